@@ -41,6 +41,7 @@ record Race(
 
   private static Race run(Hosts hosts, Entrant entrant, List<Racer> racers) {
     List<String> cards = racers.stream().map(Racer::ready).toList();
+    racers.forEach(Racer::rest);
     double cpu = racers.stream().mapToDouble(Racer::cpuSeconds).sum();
     long sent = hosts.sentBytes(0);
     List<Racer> eager = racers.subList(entrant.sources(), racers.size());

@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 /** A process that takes part in a race, and speaks the protocol of this package. */
 final class Racer implements AutoCloseable {
   private static final Duration READY_LIMIT = Duration.ofMinutes(5);
+  private static final Duration REST_LIMIT = Duration.ofMinutes(1);
+  private static final long LOOK_AGAIN_MS = 250;
+  private static final double AT_REST_SECONDS = 0.015;
   private static final int TICKS_PER_SECOND = 100;
 
   /** Where in /proc/PID/stat, after the name, its own times and those of its ended children are. */
@@ -89,6 +92,33 @@ final class Racer implements AutoCloseable {
   /** Waits until it can begin; returns its card. */
   String ready() {
     return await("ready", READY_LIMIT).text();
+  }
+
+  /**
+   * Waits until it has next to nothing to do, a minute at most. A JVM compiles for seconds after
+   * the rehearsal what was used in it, and would take the processors from all that race.
+   */
+  void rest() {
+    long end = System.nanoTime() + REST_LIMIT.toNanos();
+    double used = cpuSeconds();
+    double lately;
+    do {
+      awaitEnd(LOOK_AGAIN_MS);
+      double now = cpuSeconds();
+      lately = now - used;
+      used = now;
+    } while (lately > AT_REST_SECONDS && System.nanoTime() < end);
+  }
+
+  private void awaitEnd(long limitMs) {
+    try {
+      if (process.waitFor(limitMs, TimeUnit.MILLISECONDS)) {
+        throw new BenchFailedException(name + " ended before it began");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new BenchFailedException("interrupted", e);
+    }
   }
 
   /** Lets it begin. */
