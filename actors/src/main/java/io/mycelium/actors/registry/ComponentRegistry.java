@@ -97,6 +97,14 @@ public final class ComponentRegistry implements Releases {
     verified = longer;
   }
 
+  /** Whether a statement has effect here: what takes something back needs no witness for that. */
+  public boolean obeys(long index) {
+    return index <= lastIndex()
+        || verified().entriesFrom(index, 1).stream()
+            .map(LogEntry::statement)
+            .anyMatch(is -> is.withdrawsReleases() || is instanceof ReleaseStatement.RevokeNode);
+  }
+
   /** The manifest of a release, yanked or not. */
   public Optional<VerifiedManifest> manifest(ComponentId component, Version version) {
     return known.log().release(component, version).map(release -> release.verified());

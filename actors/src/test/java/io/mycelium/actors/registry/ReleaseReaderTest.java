@@ -229,6 +229,7 @@ final class ReleaseReaderTest {
         () ->
             assertThat(revoked.get())
                 .containsExactly(new RevokedNode(stolen, 2, "its disk was stolen")));
+    announced.awaitAssert(LIMIT, () -> assertThat(registry.obeys(2)).isTrue());
     assertThat(registry.lastIndex()).isEqualTo(1);
   }
 
@@ -286,6 +287,7 @@ final class ReleaseReaderTest {
     assertThat(release("1.1.0").revoked()).isTrue();
     assertThat(registry.exactly(HELLO, Version.parse("2.0.0"))).isEmpty();
     assertThat(registry.lastIndex()).isEqualTo(3);
+    assertThat(List.of(3L, 4L, 5L, 6L, 7L)).filteredOn(registry::obeys).containsExactly(3L, 5L, 6L);
 
     vouch();
     reader.tell(new ReleaseReader.Command.Poll());

@@ -110,19 +110,13 @@ public final class ReleaseLog {
   public ReleaseLog withdrawnAs(ReleaseLog longer) {
     return longer.entriesFrom(state.history().lastIndex() + 1).stream()
             .map(LogEntry::statement)
-            .noneMatch(ReleaseLog::withdraws)
+            .noneMatch(ReleaseStatement::withdrawsReleases)
         ? this
         : new ReleaseLog(
             new LogState(
                 state.history(),
                 state.authority(),
                 state.catalogue().withdrawnAs(longer.state.catalogue())));
-  }
-
-  private static boolean withdraws(ReleaseStatement statement) {
-    return statement instanceof ReleaseStatement.Yank
-        || statement instanceof ReleaseStatement.Revoke
-        || statement instanceof ReleaseStatement.RevokeKey;
   }
 
   /** The name of the whole log. */

@@ -175,6 +175,11 @@ public sealed interface ReleaseStatement {
     }
   }
 
+  /** Whether it takes releases back. */
+  default boolean withdrawsReleases() {
+    return this instanceof Yank || this instanceof Revoke || this instanceof RevokeKey;
+  }
+
   /** The longest reason, in characters. */
   int MAX_REASON_LENGTH = 200;
 

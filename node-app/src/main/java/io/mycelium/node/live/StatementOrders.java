@@ -65,7 +65,7 @@ final class StatementOrders {
     return switch (reply) {
       case ReleaseLogReply.Appended(long index, var head, boolean fresh) -> {
         agent.tell(new NodeAgent.Command.ReadReleases(new LogHead(head.lastIndex(), head.root())));
-        boolean known = KnownLog.await(registry, index);
+        boolean known = KnownLog.await(registry, index) || registry.obeys(index);
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("index", index);
         facts.put("fresh", fresh);
