@@ -12,13 +12,23 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Listens to one source on a thread of its own: connects, verifies and writes what comes, and
  * reports. It is ended by closing its session, never by an interrupt, which would close the content
  * file under all others.
+ *
+ * <p>A source that is faster than one processor hashes gets further readers. They take turns at the
+ * session, and each verifies what it has read itself, while the bytes are in its processor's cache
+ * (Leader/Followers: Schmidt et al., 2000). Chunks may so be reported in another order than they
+ * came; the end of the session is reported after all of them.
  */
 final class SourceWorker implements Runnable {
   /** What a worker has to say; the worker says who speaks, so that a late word is known as one. */
@@ -47,12 +57,27 @@ final class SourceWorker implements Runnable {
   /** When each chunk that did not come yet was asked for. */
   private final Map<Integer, Long> askedAtNanos = new ConcurrentHashMap<>();
 
-  private long deliveredAtNanos;
+  private final Semaphore spareReaders;
+  private final ReaderPace pace = new ReaderPace();
+  private final AtomicInteger readers = new AtomicInteger(1);
 
+  /** Who has it listens to the session. */
+  private final Lock turn = new ReentrantLock();
+
+  /** Why the session says no more. */
+  private volatile @Nullable Report ending;
+
+  /**
+   * Nothing is connected yet.
+   *
+   * @param spareReaders how many threads the workers of a download may have beside their first; one
+   *     that was taken stays until its session ends
+   */
   SourceWorker(
       Source source,
       Partial partial,
       OlderIndex older,
+      Semaphore spareReaders,
       LongSupplier nanos,
       Consumer<Report> reports) {
     this.id = source.id();
@@ -61,7 +86,7 @@ final class SourceWorker implements Runnable {
     this.partial = partial;
     this.nanos = nanos;
     this.reports = reports;
-    this.deliveredAtNanos = nanos.getAsLong();
+    this.spareReaders = spareReaders;
   }
 
   SourceId id() {
@@ -95,45 +120,117 @@ final class SourceWorker implements Runnable {
 
   @Override
   public void run() {
+    try {
+      ChunkSet chunks = session.available();
+      reports.accept(new Report.Available(this, chunks, session.isSequential()));
+    } catch (RuntimeException e) {
+      reports.accept(failure(e));
+      return;
+    }
+    read();
+  }
+
+  private void read() {
     // Off the heap, and given back at once: a heap buffer would be copied through a hidden one.
     try (Arena arena = Arena.ofConfined()) {
-      converse(arena);
-    } catch (SourceException e) {
-      String fault = e.isWithoutPlace() ? "" : String.valueOf(e.getMessage());
-      reports.accept(new Report.Lost(this, fault));
-    } catch (CacheException e) {
-      reports.accept(new Report.CacheTrouble(this, e));
+      Reader reader = new Reader(arena);
+      for (Arrival arrival = reader.next(); arrival != null; arrival = reader.next()) {
+        verify(arrival);
+      }
     } catch (RuntimeException e) {
-      // A source is a port: what it throws must not leave the download waiting.
-      reports.accept(new Report.Lost(this, "failed: " + e));
+      // At once: another reader may listen until the session is closed.
+      reports.accept(failure(e));
+    }
+    if (readers.decrementAndGet() == 0 && ending != null) {
+      reports.accept(ending);
     }
   }
 
-  private void converse(Arena arena) {
-    ChunkSet chunks = session.available();
-    reports.accept(new Report.Available(this, chunks, session.isSequential()));
-    ByteBuffer buffer = ByteBuffer.allocate(0);
-    while (true) {
-      switch (session.next()) {
-        case SourceSession.Word.Gained(ChunkSet more) ->
-            reports.accept(new Report.News(this, more));
-        case SourceSession.Word.Coming(int chunk) -> {
-          if (buffer.capacity() == 0) {
-            buffer = arena.allocate(partial.layout().longestChunkBytes()).asByteBuffer();
+  private void verify(Arrival arrival) {
+    long begun = nanos.getAsLong();
+    ChunkVerdict verdict = partial.write(arrival.chunk(), arrival.bytes(), arrival.reusedBytes());
+    long took = nanos.getAsLong() - begun;
+    reports.accept(new Report.Delivered(this, arrival.chunk(), verdict, arrival.busyNanos()));
+    if (verdict instanceof ChunkVerdict.Written
+        && pace.wantsMore(arrival.listenedNanos(), took, readers.get())
+        && spareReaders.tryAcquire()) {
+      readers.incrementAndGet();
+      // It hardly ever waits, so a virtual thread would keep its carrier from all others.
+      Thread.ofPlatform().daemon().name("transfer-reader-" + id).start(this::readAsSpare);
+    }
+  }
+
+  private void readAsSpare() {
+    try {
+      read();
+    } finally {
+      spareReaders.release();
+    }
+  }
+
+  private Report failure(RuntimeException cause) {
+    return switch (cause) {
+      case SourceException e ->
+          new Report.Lost(this, e.isWithoutPlace() ? "" : String.valueOf(e.getMessage()));
+      case CacheException e -> new Report.CacheTrouble(this, e);
+      // A source is a port: what it throws must not leave the download waiting.
+      default -> new Report.Lost(this, "failed: " + cause);
+    };
+  }
+
+  /**
+   * A chunk that is not verified yet.
+   *
+   * @param listenedNanos how long its reader had the turn
+   * @param busyNanos the part of that in which the chunk was asked for
+   */
+  private record Arrival(
+      int chunk, ByteBuffer bytes, int reusedBytes, long listenedNanos, long busyNanos) {}
+
+  /** The buffer of one thread, and its turns at the session. */
+  private final class Reader {
+    private final Arena arena;
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
+
+    Reader(Arena arena) {
+      this.arena = arena;
+    }
+
+    /** The next chunk, in place of the one before; null when the session has ended. */
+    @Nullable Arrival next() {
+      turn.lock();
+      try {
+        return ending == null ? listen(nanos.getAsLong()) : null;
+      } catch (RuntimeException e) {
+        // Within the turn: the next reader would go on in the middle of a frame.
+        ending = failure(e);
+        return null;
+      } finally {
+        turn.unlock();
+      }
+    }
+
+    private Arrival listen(long since) {
+      while (true) {
+        switch (session.next()) {
+          case SourceSession.Word.Gained(ChunkSet more) ->
+              reports.accept(new Report.News(SourceWorker.this, more));
+          case SourceSession.Word.Coming(int chunk) -> {
+            return fetch(chunk, since);
           }
-          take(chunk, buffer);
         }
       }
     }
-  }
 
-  private void take(int chunk, ByteBuffer buffer) {
-    session.fetch(chunk, buffer.clear().limit(partial.layout().span(chunk).lengthBytes()));
-    long now = nanos.getAsLong();
-    long start = Math.max(deliveredAtNanos, askedAtNanos.getOrDefault(chunk, deliveredAtNanos));
-    askedAtNanos.remove(chunk);
-    ChunkVerdict verdict = partial.write(chunk, buffer.flip(), session.reusedBytes());
-    deliveredAtNanos = nanos.getAsLong();
-    reports.accept(new Report.Delivered(this, chunk, verdict, now - start));
+    private Arrival fetch(int chunk, long since) {
+      if (buffer.capacity() == 0) {
+        buffer = arena.allocate(partial.layout().longestChunkBytes()).asByteBuffer();
+      }
+      session.fetch(chunk, buffer.clear().limit(partial.layout().span(chunk).lengthBytes()));
+      long now = nanos.getAsLong();
+      Long asked = askedAtNanos.remove(chunk);
+      long busySince = asked == null ? since : Math.max(since, asked);
+      return new Arrival(chunk, buffer.flip(), session.reusedBytes(), now - since, now - busySince);
+    }
   }
 }

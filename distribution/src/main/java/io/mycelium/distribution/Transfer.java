@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -36,6 +37,9 @@ final class Transfer {
   /** How many sources are used; they are named in order of preference. */
   static final int MAX_SOURCES = 128;
 
+  /** How many processors verify what one source sends, at most. */
+  private static final int MAX_READERS = 4;
+
   private static final long TICK_MS = 100;
   private static final Logger LOG = LoggerFactory.getLogger(Transfer.class);
 
@@ -51,6 +55,8 @@ final class Transfer {
   private final Map<SourceId, SourceWorker> workers = new HashMap<>();
   private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
   private final AtomicReference<PeerFinder.@Nullable Found> latest = new AtomicReference<>();
+  private final Semaphore spareReaders =
+      new Semaphore(Math.min(MAX_READERS, Runtime.getRuntime().availableProcessors()) - 1);
   private int looks;
   private long lookAtNanos = Long.MAX_VALUE;
   private @Nullable TransferEffect ending;
@@ -243,7 +249,8 @@ final class Transfer {
 
   private void open(SourceId id) {
     Source source = Objects.requireNonNull(sources.get(id));
-    SourceWorker worker = new SourceWorker(source, partial, older, nanos, reports::add);
+    SourceWorker worker =
+        new SourceWorker(source, partial, older, spareReaders, nanos, reports::add);
     workers.put(id, worker);
     // Trusted sources are few and may be folders: a disk that is away holds whoever reads it, and
     // with a virtual thread its carrier, of which there are as many as processors.

@@ -10,7 +10,7 @@ import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a peer answers and refuses what it may not say; one thread reads. */
+/** Reads what a peer answers and refuses what it may not say; one thread at a time reads. */
 final class PeerAnswers {
   private static final byte[] WHOLE = {Frame.CHUNK, Frame.HAVE};
   private static final byte[] IN_PARTS = {Frame.CHUNK, Frame.HAVE, Frame.OUTLINE, Frame.PARTS};

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * One conversation with one source about one bundle. One thread listens; requests, and {@link
- * #close()}, which ends whatever is going on, come from others.
+ * One conversation with one source about one bundle. One thread at a time listens; requests, and
+ * {@link #close()}, which ends whatever is going on, come from others.
  */
 public interface SourceSession extends AutoCloseable {
   /** What a source says. */
