@@ -1,6 +1,7 @@
-"""A peer of libtorrent for `bench swarm`: torrent.py FILE FOLDER ADDRESS HOST default|tuned
+"""A peer of libtorrent for `bench swarm`: torrent.py FILE FOLDER ADDRESS HOST default|tuned|resuming
 
 Host 0 has FILE and writes FILE.torrent (version 2, pieces of 1 MiB) beside it; the others fetch it into FOLDER.
+After a kill it hashes what is in FOLDER; when it is resuming, it trusts what it has written down each second.
 The protocol of lines is that of the package io.mycelium.node.bench.swarm.
 """
 
@@ -34,8 +35,17 @@ def described(file):
     return lt.bencode(torrent.generate())
 
 
+def keep_resume_data(session, path):
+    for alert in session.pop_alerts():
+        if isinstance(alert, lt.save_resume_data_alert):
+            with open(path + ".new", "wb") as out:
+                out.write(lt.write_resume_data_buf(alert.params))
+            os.rename(path + ".new", path)
+
+
 def main(file, folder, address, host, tuning):
     description = file + ".torrent"
+    resume_data = os.path.join(folder, "resume")
     if host == 0 and not os.path.exists(description):
         with open(description + ".new", "wb") as out:
             out.write(described(file))
@@ -58,6 +68,9 @@ def main(file, folder, address, host, tuning):
 
     def add():
         wanted = lt.add_torrent_params()
+        if os.path.exists(resume_data):
+            with open(resume_data, "rb") as kept:
+                wanted = lt.read_resume_data(kept.read())
         wanted.ti = lt.torrent_info(description)
         wanted.save_path = os.path.dirname(file) if host == 0 else folder
         wanted.flags &= ~(lt.torrent_flags.auto_managed | lt.torrent_flags.paused)
@@ -73,7 +86,13 @@ def main(file, folder, address, host, tuning):
         for other in others:
             if other != address:
                 torrent.connect_peer((other, PORT))
+        saved = time.monotonic()
         while not torrent.status().is_seeding:
+            if tuning == "resuming":
+                keep_resume_data(session, resume_data)
+                if time.monotonic() - saved >= 1:
+                    saved = time.monotonic()
+                    torrent.save_resume_data()
             time.sleep(0.01)
         print("done", flush=True)
 

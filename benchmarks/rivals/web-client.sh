@@ -10,8 +10,9 @@ while read -r _ address _; do
   case "$program" in
     curl) curl --silent --show-error --fail --output "$folder/file" "$address" ;;
     aria2c)
+      # By default it writes down once a minute what it has, and a kill would cost it everything.
       aria2c --quiet --no-conf --file-allocation=none --max-connection-per-server=4 --split=4 --min-split-size=1M \
-        --dir="$folder" --out=file "$address" >&2
+        --auto-save-interval=1 --allow-overwrite --dir="$folder" --out=file "$address" >&2
       ;;
   esac
   if echo "$digest  $folder/file" | sha256sum --check --status; then echo "done"; else echo "failed another digest"; fi

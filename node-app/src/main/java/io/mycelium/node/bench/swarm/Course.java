@@ -152,7 +152,7 @@ final class Course implements AutoCloseable {
     Path folder = entrants.folder();
     IntStream.range(0, entrant.hosts()).forEach(host -> create(entrants.home(host)));
     try {
-      Race race = Race.run(hosts, entrant, folder);
+      Race race = Race.run(hosts, entrant, folder, bytes());
       if (entrant.name().startsWith(Entrants.OURS)) {
         check(entrant);
       }

@@ -1,6 +1,7 @@
 package io.mycelium.node.bench.swarm;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A way to bring a file to many hosts.
@@ -9,8 +10,20 @@ import java.util.List;
  * @param hosts how many take part
  * @param sources how many hosts, from the first, have the file and want nothing
  * @param commands what each host runs
+ * @param successor what the second host runs after it was killed at half; null if it is not killed
  */
-record Entrant(String name, int hosts, int sources, Commands commands) {
+record Entrant(
+    String name, int hosts, int sources, Commands commands, @Nullable Commands successor) {
+  /** One of which nobody is killed. */
+  Entrant(String name, int hosts, int sources, Commands commands) {
+    this(name, hosts, sources, commands, null);
+  }
+
+  /** The same, whose second host is killed at half and runs its command again. */
+  Entrant killed() {
+    return new Entrant(name, hosts, sources, commands, commands);
+  }
+
   /** The processes of an entrant. */
   @FunctionalInterface
   interface Commands {

@@ -15,6 +15,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -34,6 +35,11 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
   static final String ARIA = "aria2c with 4 connections, verified";
   static final String TORRENT = "libtorrent";
   static final String TUNED_TORRENT = "libtorrent, tuned";
+  static final String RESUMING_TORRENT = "libtorrent, with resume data";
+
+  /** What the script of libtorrent calls its settings. */
+  private static final Map<String, String> TORRENTS =
+      Map.of(TORRENT, "default", TUNED_TORRENT, "tuned", RESUMING_TORRENT, "resuming");
 
   private static final List<String> HAS = List.of("--has");
   private static final String PYTHON = "/usr/bin/python3";
@@ -58,6 +64,17 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
                 host == 0
                     ? HAS
                     : List.of("--asks", Integer.toString(host == 1 ? 0 : (host - 2) / 2 + 1))));
+  }
+
+  /** Two of our nodes; the second is killed, and comes again with the ticket of a third. */
+  Entrant killedPair() {
+    List<String> asks = List.of("--asks", "0");
+    return new Entrant(
+        OURS,
+        2,
+        1,
+        (host, address) -> coldPeer(home(host), host, 3, address, host == 0 ? HAS : asks),
+        (host, address) -> coldPeer(home(host), 2, 3, address, asks));
   }
 
   /** Our nodes without the bundle; the first host is a web server, which all trust. */
@@ -130,8 +147,8 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
     return folder.resolve("host-" + host);
   }
 
-  /** Peers of libtorrent, with its own settings or with such as suit a fast network. */
-  private Entrant torrent(String name, int hosts) {
+  /** Peers of libtorrent, with some settings. */
+  private Entrant torrent(String name, String settings, int hosts) {
     return new Entrant(
         name,
         hosts,
@@ -144,7 +161,7 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
                 home(host).toString(),
                 address,
                 Integer.toString(host),
-                name.equals(TUNED_TORRENT) ? "tuned" : "default"));
+                settings));
   }
 
   /** A web server on the first host, and a program for each of the others that fetches from it. */
@@ -176,9 +193,8 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
 
   /** A rival by its name. */
   Entrant rival(String name, int hosts) {
-    return name.equals(TORRENT) || name.equals(TUNED_TORRENT)
-        ? torrent(name, hosts)
-        : web(name, hosts);
+    String settings = TORRENTS.get(name);
+    return settings == null ? web(name, hosts) : torrent(name, settings, hosts);
   }
 
   /** What has to be installed for a rival, if anything is missing. */

@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * What came of one race, in which all hosts began at the same moment.
+ * What came of one race, in which all hosts began at the same moment. Where one is killed, times
+ * count from its second beginning and bytes from its first.
  *
  * @param seconds until each host that wanted the file had all of it, verified
  * @param cpuSeconds the processor time of all processes meanwhile
@@ -21,37 +23,55 @@ record Race(
     List<Double> seconds, double cpuSeconds, long sourceBytes, List<Map<String, Long>> figures) {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  /** Runs one; nothing of it is left running. */
-  static Race run(Hosts hosts, Entrant entrant, Path folder) throws IOException {
+  /**
+   * Runs one; nothing of it is left running.
+   *
+   * @param bytes the length of the file
+   */
+  static Race run(Hosts hosts, Entrant entrant, Path folder, long bytes) throws IOException {
     List<Racer> racers = new ArrayList<>();
     try {
       for (int i = 0; i < entrant.hosts(); i++) {
-        List<String> command = entrant.commands().of(i, hosts.address(i));
-        racers.add(
-            new Racer(
-                "%s on host %d".formatted(entrant.name(), i),
-                hosts.command(i, command),
-                folder.resolve("host-%d.log".formatted(i))));
+        racers.add(start(hosts, i, entrant.name(), entrant.commands(), folder));
       }
-      return run(hosts, entrant, racers);
+      List<String> cards = racers.stream().map(Racer::ready).toList();
+      racers.forEach(Racer::rest);
+      long sent = hosts.sentBytes(0);
+      Entrant.Commands successor = entrant.successor();
+      if (successor != null) {
+        try (Racer killed = racers.get(1)) {
+          killed.go(cards);
+          killed.workUntil("taken half", () -> hosts.sentBytes(0) - sent >= bytes / 2);
+        }
+        racers.set(1, start(hosts, 1, entrant.name(), successor, folder));
+        racers.get(1).ready();
+      }
+      return run(racers, entrant.sources(), cards, () -> hosts.sentBytes(0) - sent);
     } finally {
       racers.forEach(Racer::close);
     }
   }
 
-  private static Race run(Hosts hosts, Entrant entrant, List<Racer> racers) {
-    List<String> cards = racers.stream().map(Racer::ready).toList();
-    racers.forEach(Racer::rest);
+  private static Racer start(
+      Hosts hosts, int host, String name, Entrant.Commands commands, Path folder)
+      throws IOException {
+    return new Racer(
+        "%s on host %d".formatted(name, host),
+        hosts.command(host, commands.of(host, hosts.address(host))),
+        folder.resolve("host-%d.log".formatted(host)));
+  }
+
+  private static Race run(
+      List<Racer> racers, int sources, List<String> cards, LongSupplier sourceBytes) {
     double cpu = racers.stream().mapToDouble(Racer::cpuSeconds).sum();
-    long sent = hosts.sentBytes(0);
-    List<Racer> eager = racers.subList(entrant.sources(), racers.size());
+    List<Racer> eager = racers.subList(sources, racers.size());
     long begun = System.nanoTime();
     eager.forEach(racer -> racer.go(cards));
     List<Racer.Done> done = eager.stream().map(racer -> racer.done(LIMIT)).toList();
     return new Race(
         done.stream().map(each -> (each.nanos() - begun) / 1e9).toList(),
         racers.stream().mapToDouble(Racer::cpuSeconds).sum() - cpu,
-        hosts.sentBytes(0) - sent,
+        sourceBytes.getAsLong(),
         done.stream().map(Racer.Done::figures).toList());
   }
 

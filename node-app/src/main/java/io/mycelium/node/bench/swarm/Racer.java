@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** A process that takes part in a race, and speaks the protocol of this package. */
@@ -21,6 +22,7 @@ final class Racer implements AutoCloseable {
   private static final Duration READY_LIMIT = Duration.ofMinutes(5);
   private static final Duration REST_LIMIT = Duration.ofMinutes(1);
   private static final long LOOK_AGAIN_MS = 250;
+  private static final long LOOK_SOON_MS = 50;
   private static final double AT_REST_SECONDS = 0.015;
   private static final int TICKS_PER_SECOND = 100;
 
@@ -110,10 +112,21 @@ final class Racer implements AutoCloseable {
     } while (lately > AT_REST_SECONDS && System.nanoTime() < end);
   }
 
+  /** Lets it work until something is true of which nobody gives notice. */
+  void workUntil(String what, BooleanSupplier isTrue) {
+    long end = System.nanoTime() + READY_LIMIT.toNanos();
+    while (!isTrue.getAsBoolean()) {
+      if (System.nanoTime() - end > 0) {
+        throw new BenchFailedException("%s has not %s in %s".formatted(name, what, READY_LIMIT));
+      }
+      awaitEnd(LOOK_SOON_MS);
+    }
+  }
+
   private void awaitEnd(long limitMs) {
     try {
       if (process.waitFor(limitMs, TimeUnit.MILLISECONDS)) {
-        throw new BenchFailedException(name + " ended before it began");
+        throw new BenchFailedException(name + " ended before its time");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -4,6 +4,7 @@ import static io.mycelium.node.bench.swarm.Entrants.ARIA;
 import static io.mycelium.node.bench.swarm.Entrants.CURL;
 import static io.mycelium.node.bench.swarm.Entrants.LIARS;
 import static io.mycelium.node.bench.swarm.Entrants.OURS;
+import static io.mycelium.node.bench.swarm.Entrants.RESUMING_TORRENT;
 import static io.mycelium.node.bench.swarm.Entrants.TORRENT;
 import static io.mycelium.node.bench.swarm.Entrants.TREE;
 import static io.mycelium.node.bench.swarm.Entrants.TUNED_TORRENT;
@@ -33,6 +34,9 @@ final class SwarmRows {
   private static final int MAX_BAD_OF_ONE = 2;
   private static final int HONEST_TO_LIARS = 4;
   private static final double GIB = 1 << 30;
+
+  /** How long the link of B8 takes for a file: rivals write down each second what they have. */
+  private static final int KILLED_SECONDS = 10;
 
   private final Course course;
   private final String title;
@@ -100,6 +104,11 @@ final class SwarmRows {
             figure.unit(),
             course.rounds(OURS, figure.of()).orElseThrow(),
             limit));
+    return this;
+  }
+
+  private SwarmRows withoutBadBytes() {
+    rows.add(Row.limited(BENCH, title + ": nodes with bad bytes on disk", "", course.rotten(), 0));
     return this;
   }
 
@@ -202,12 +211,10 @@ final class SwarmRows {
       Entrants entrants = course.entrants();
       course.run(hosts, List.of(entrants.swarm(peers + 1), entrants.swarmWithLiars(hosts, liars)));
       SwarmRows rows =
-          new SwarmRows(course, "B7 %d MB to %d, %d liars".formatted(megabytes, peers, liars));
+          new SwarmRows(course, "B7 %d MB to %d, %d liars".formatted(megabytes, peers, liars))
+              .withoutBadBytes();
       double honest = rows.ours(Figure.LAST);
       double lied = course.median(LIARS, Race::last).orElseThrow();
-      rows.rows.add(
-          Row.limited(
-              BENCH, rows.title + ": nodes with bad bytes on disk", "", course.rotten(), 0));
       rows.rows.add(
           Row.limitedRatio(
               BENCH,
@@ -253,8 +260,38 @@ final class SwarmRows {
   }
 
   static List<Row> killed(Course.Work work, int megabytes) throws IOException {
+    String title = "B8 %d MB".formatted(megabytes);
+    List<Row> rows = new ArrayList<>();
     try (Course course = new Course(work, Course.LOOPBACK, 2, megabytes)) {
-      return Restart.rows(course, work.rounds(), "B8 %d MB".formatted(megabytes));
+      rows.addAll(Restart.rows(course, work.rounds(), title));
+    }
+    Optional<String> refusal = Namespaces.refusal();
+    if (refusal.isPresent()) {
+      rows.add(Row.information(BENCH, "B8 has no rivals: " + refusal.get(), "left out", 1));
+    } else if (work.asked()) {
+      rows.addAll(killedOverALink(work, megabytes, title + " over a link, killed at half"));
+    }
+    return rows;
+  }
+
+  /** Rivals don't say what they fetch again, so the link counts it. */
+  private static List<Row> killedOverALink(Course.Work work, int megabytes, String title)
+      throws IOException {
+    String[] rivals = {TORRENT, RESUMING_TORRENT, ARIA};
+    try (Course course = new Course(work, Math.ceilDiv(megabytes, KILLED_SECONDS), 2, megabytes)) {
+      Entrants entrants = course.entrants();
+      course.run(List.of(entrants.killedPair()), name -> entrants.rival(name, 2).killed(), rivals);
+      long bytes = course.bytes();
+      Figure more =
+          new Figure("sent beyond one copy", "%", race -> 100.0 * race.sourceBytes() / bytes - 100);
+      Figure rest = new Figure("from the restart to the end", "s", Race::last);
+      return new SwarmRows(course, title)
+          .withoutBadBytes()
+          .beside(more, OURS)
+          .beside(more, rivals)
+          .beside(rest, OURS)
+          .beside(rest, rivals)
+          .rows;
     }
   }
 }
