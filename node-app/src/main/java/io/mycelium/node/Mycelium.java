@@ -26,7 +26,7 @@ public final class Mycelium {
   /** Runs one verb and ends with its exit code. */
   public static void main(String[] arguments) {
     boolean node = List.of(arguments).equals(List.of(OwnProgram.NODE));
-    System.exit(node ? runNode() : commandLine().execute(arguments));
+    System.exit(node ? runNode() : commandLineFor(arguments).execute(arguments));
   }
 
   /** A node is started by its warden, not by people: no start of it pays for a command line. */
@@ -45,6 +45,12 @@ public final class Mycelium {
       LoggerFactory.getLogger(Mycelium.class).error("this node can't run", e);
       return CommandLine.ExitCode.SOFTWARE;
     }
+  }
+
+  /** As much of the command line as these arguments need. */
+  static CommandLine commandLineFor(String... arguments) {
+    String verb = arguments.length == 0 ? "" : arguments[0];
+    return RootCommand.commandLineOf(verb).orElseGet(Mycelium::commandLine);
   }
 
   /** The command line with all its verbs. */

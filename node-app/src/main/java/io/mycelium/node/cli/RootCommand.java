@@ -3,6 +3,8 @@ package io.mycelium.node.cli;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.node.warden.OperatorWords;
 import io.mycelium.node.warden.WardenException;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -16,36 +18,37 @@ import picocli.CommandLine.Spec;
     name = "mycelium",
     description = "A fleet of small nodes that gain abilities on demand.",
     mixinStandardHelpOptions = true,
-    version = "mycelium 0.1.0",
-    subcommands = {
-      UpCommand.class,
-      DownCommand.class,
-      GetCommand.class,
-      DescribeCommand.class,
-      WaitCommand.class,
-      EventsCommand.class,
-      TaskCommand.class,
-      KeysCommand.class,
-      BundleCommand.class,
-      ReleaseCommand.class,
-      RolloutCommand.class,
-      NodeVerbsCommand.class,
-      CacheCommand.class,
-      MemoryCommand.class,
-      NodeCommand.class,
-      TokenCommand.class,
-      BackupCommand.class,
-      RestoreCommand.class,
-      DoctorCommand.class,
-      AutoComplete.GenerateCompletion.class,
-      WardenProcessCommand.class,
-    })
+    version = "mycelium 0.1.0")
 public final class RootCommand implements Callable<Integer> {
   /** Done. */
   static final int DONE = 0;
 
   /** Refused or failed. */
   static final int FAILED = 1;
+
+  private static final List<Class<?>> VERBS =
+      List.of(
+          UpCommand.class,
+          DownCommand.class,
+          GetCommand.class,
+          DescribeCommand.class,
+          WaitCommand.class,
+          EventsCommand.class,
+          TaskCommand.class,
+          KeysCommand.class,
+          BundleCommand.class,
+          ReleaseCommand.class,
+          RolloutCommand.class,
+          NodeVerbsCommand.class,
+          CacheCommand.class,
+          MemoryCommand.class,
+          NodeCommand.class,
+          TokenCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          DoctorCommand.class,
+          AutoComplete.GenerateCompletion.class,
+          WardenProcessCommand.class);
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -58,12 +61,29 @@ public final class RootCommand implements Callable<Integer> {
 
   /** The same with other sources of passphrases. */
   static CommandLine commandLine(PrivateKeys keys) {
+    return commandLine(keys, VERBS);
+  }
+
+  private static CommandLine commandLine(PrivateKeys keys, List<Class<?>> verbs) {
     CommandLine line = new CommandLine(new RootCommand(), new Commands(keys));
+    verbs.forEach(line::addSubcommand);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     // A verb reads @FILE itself: what is in the file is no part of the command line.
     line.setExpandAtFiles(false);
     line.setExecutionExceptionHandler(RootCommand::failed);
     return line;
+  }
+
+  /**
+   * The command line with one verb alone, because reading the options of all takes longer than most
+   * verbs do. Nothing for a word that is no verb, and for the verb that describes the others.
+   */
+  public static Optional<CommandLine> commandLineOf(String verb) {
+    return VERBS.stream()
+        .filter(type -> !type.equals(AutoComplete.GenerateCompletion.class))
+        .filter(type -> type.getAnnotation(Command.class).name().equals(verb))
+        .findFirst()
+        .map(type -> commandLine(PrivateKeys.ofProcess(), List.of(type)));
   }
 
   private static int failed(Exception e, CommandLine line, CommandLine.ParseResult parsed)
