@@ -2,6 +2,8 @@ package io.mycelium.node.bench.swarm;
 
 import io.mycelium.node.bench.Samples;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ record Race(
       }
       List<String> cards = racers.stream().map(Racer::ready).toList();
       racers.forEach(Racer::rest);
+      touch(folder, bytes * (entrant.hosts() - entrant.sources()));
       long sent = hosts.sentBytes(0);
       Entrant.Commands successor = entrant.successor();
       if (successor != null) {
@@ -50,6 +53,21 @@ record Race(
     } finally {
       racers.forEach(Racer::close);
     }
+  }
+
+  /**
+   * Uses the memory once that the race will fill. A virtual machine gets a page from its host at
+   * the first use, which takes longer than to write it, and whoever came first would pay for all.
+   */
+  private static void touch(Path folder, long bytes) throws IOException {
+    Path file = folder.resolve("touched");
+    byte[] block = new byte[1 << 20];
+    try (OutputStream out = Files.newOutputStream(file)) {
+      for (long done = 0; done < bytes; done += block.length) {
+        out.write(block);
+      }
+    }
+    Files.delete(file);
   }
 
   private static Racer start(
