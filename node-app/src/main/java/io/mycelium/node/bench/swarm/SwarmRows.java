@@ -51,6 +51,14 @@ final class SwarmRows {
   /** One figure of a race, as rows name it. */
   private record Figure(String metric, String unit, ToDoubleFunction<Race> of) {
     static final Figure LAST = new Figure("the last has it", "s", Race::last);
+
+    /** Near 100 the processors that all hosts share were the limit, and not the links. */
+    static final Figure BUSY =
+        new Figure(
+            "processors busy",
+            "%",
+            race ->
+                100 * race.cpuSeconds() / race.last() / Runtime.getRuntime().availableProcessors());
   }
 
   private double ours(Figure figure) {
@@ -148,6 +156,7 @@ final class SwarmRows {
       return new SwarmRows(course, "B3 %d MB to %d".formatted(megabytes, peers))
           .limited(last, 1 / efficiency(megabytes))
           .beside(last, TORRENT, CURL)
+          .beside(Figure.BUSY, OURS, TORRENT)
           .titled("B4 %d MB to %d".formatted(megabytes, peers))
           .limited(copies, MAX_SOURCE_COPIES)
           .beside(copies, TORRENT, CURL)
@@ -198,6 +207,7 @@ final class SwarmRows {
       return new SwarmRows(course, "B6 %d MB to %d".formatted(megabytes, peers))
           .limited(spread, MAX_SPREAD)
           .beside(spread, TREE, CURL)
+          .beside(Figure.BUSY, OURS, TREE)
           .by(TREE, Figure.LAST, 1)
           .by(CURL, Figure.LAST, 1)
           .rows;
