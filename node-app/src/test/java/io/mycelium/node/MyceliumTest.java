@@ -13,8 +13,8 @@ final class MyceliumTest {
 
     assertThat(line.getSubcommands()).containsOnlyKeys("get");
     assertThat(line.getSubcommands().values())
-        .allMatch(CommandLine::isCaseInsensitiveEnumValuesAllowed)
-        .noneMatch(CommandLine::isExpandAtFiles);
+        .allMatch(CommandLine::isCaseInsensitiveEnumValuesAllowed);
+    assertThat(line.isExpandAtFiles()).isFalse();
   }
 
   @Test
