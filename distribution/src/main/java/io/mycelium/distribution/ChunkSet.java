@@ -91,6 +91,13 @@ public final class ChunkSet {
     return new ChunkSet(size, other);
   }
 
+  /** The chunks of this set that another one lacks. */
+  public ChunkSet without(ChunkSet others) {
+    BitSet rest = (BitSet) bits.clone();
+    rest.andNot(others.bits);
+    return new ChunkSet(size, rest);
+  }
+
   /** The indexes in the set, ascending. */
   public IntStream stream() {
     return bits.stream();

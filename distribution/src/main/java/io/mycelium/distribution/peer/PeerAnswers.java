@@ -92,6 +92,7 @@ final class PeerAnswers {
       throw new ProtocolException("news of %d bytes".formatted(length));
     }
     ByteBuffer body = Frame.readFully(open, ByteBuffer.allocate(length));
+    BitSet news = new BitSet();
     while (body.hasRemaining()) {
       int chunk = checked(body.getInt());
       // So there are no more news than chunks, however little the rest of this node keeps up.
@@ -99,8 +100,9 @@ final class PeerAnswers {
         throw new ProtocolException("it announces chunk %d again".formatted(chunk));
       }
       present.set(chunk);
+      news.set(chunk);
     }
-    return new Word.Gained(ChunkSet.of(layout.chunkCount(), present));
+    return new Word.Gained(ChunkSet.of(layout.chunkCount(), news));
   }
 
   private Word coming(int chunk, int length) throws ProtocolException {

@@ -255,7 +255,7 @@ final class PeerConnection implements Runnable {
 
   private ChunkSet sendNews(Wire wire, SharedContent content, ChunkSet told) throws IOException {
     ChunkSet present = content.present();
-    int[] news = present.stream().filter(chunk -> !told.has(chunk)).toArray();
+    int[] news = present.without(told).stream().toArray();
     allow(limits.sendTimeout());
     for (int from = 0; from < news.length; from += Frame.MAX_NEWS) {
       int to = Math.min(news.length, from + Frame.MAX_NEWS);

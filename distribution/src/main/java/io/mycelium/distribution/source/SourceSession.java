@@ -15,7 +15,7 @@ public interface SourceSession extends AutoCloseable {
     /** The bytes of a chunk come now and are to be taken with {@link #fetch}. */
     record Coming(int chunk) implements Word {}
 
-    /** It has more than before; these are all chunks that it has. */
+    /** It has these chunks too, which it lacked before. */
     record Gained(ChunkSet chunks) implements Word {}
   }
 

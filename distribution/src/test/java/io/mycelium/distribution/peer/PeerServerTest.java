@@ -140,9 +140,9 @@ class PeerServerTest {
       partial.write(1, other.chunk(1));
       assertThat(session.available().stream()).containsExactly(1);
       partial.write(3, other.chunk(3));
-      assertThat(session.next()).isEqualTo(gained(1, 3));
+      assertThat(session.next()).isEqualTo(gained(3));
       partial.write(0, other.chunk(0));
-      assertThat(session.next()).isEqualTo(gained(0, 1, 3));
+      assertThat(session.next()).isEqualTo(gained(0));
     }
   }
 

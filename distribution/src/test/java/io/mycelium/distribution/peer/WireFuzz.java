@@ -115,8 +115,8 @@ public final class WireFuzz {
           PeerAnswers.fill(wire, ByteBuffer.allocate(CHUNK_BYTES));
         }
         case Word.Gained(ChunkSet chunks) -> {
-          if (!has.stream().allMatch(chunks::has)) {
-            throw new AssertionError("%s became %s".formatted(has, chunks));
+          if (chunks.count() == 0 || has.stream().anyMatch(chunks::has)) {
+            throw new AssertionError("%s are no news beside %s".formatted(chunks, has));
           }
         }
       }
