@@ -116,7 +116,18 @@ public record ContentLayout(
    * for an empty one.
    */
   public List<Optional<Digest>> fileRoots() {
-    List<Optional<Digest>> roots = new ArrayList<>(files.size());
+    return ownChunks().stream().map(ContentLayout::rootOf).toList();
+  }
+
+  private static Optional<Digest> rootOf(List<Span> chunks) {
+    return chunks.isEmpty()
+        ? Optional.empty()
+        : Optional.of(MerkleTree.root(chunks.stream().map(span -> span.digest().bytes()).toList()));
+  }
+
+  /** The chunks of each file; none for a file that shares one with another. */
+  public List<List<Span>> ownChunks() {
+    List<List<Span>> own = new ArrayList<>(files.size());
     int next = 0;
     long start = 0;
     for (long length : files) {
@@ -130,17 +141,10 @@ public record ContentLayout(
       }
       boolean alone =
           next > first && spans.get(first).offset() == start && end(spans.get(next - 1)) == end;
-      roots.add(
-          alone
-              ? Optional.of(
-                  MerkleTree.root(
-                      spans.subList(first, next).stream()
-                          .map(span -> span.digest().bytes())
-                          .toList()))
-              : Optional.empty());
+      own.add(alone ? spans.subList(first, next) : List.of());
       start = end;
     }
-    return List.copyOf(roots);
+    return List.copyOf(own);
   }
 
   /** The chunks that lie in a file with chunks of its own. */

@@ -19,6 +19,9 @@ public record Digest(String hex) implements Comparable<Digest> {
 
   private static final int SHORT_LENGTH = 12;
 
+  /** The bit of ASCII that figures and lower-case letters have. */
+  private static final int NOT_UPPER_CASE = 0x20;
+
   /** Refuses anything but {@value #HEX_LENGTH} lower-case hexadecimal digits. */
   public Digest {
     if (hex.length() != HEX_LENGTH || !isHex(hex)) {
@@ -38,7 +41,8 @@ public record Digest(String hex) implements Comparable<Digest> {
   }
 
   private static boolean isDigit(int character) {
-    return (character >= '0' && character <= '9') || (character >= 'a' && character <= 'f');
+    // By a table: whether the next one is a figure or a letter, no processor can predict.
+    return HexFormat.isHexDigit(character) && (character & NOT_UPPER_CASE) != 0;
   }
 
   /** The digest of some content. */

@@ -2,6 +2,7 @@ package io.mycelium.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,18 @@ class DigestTest {
     assertThat(Digest.of(content).hex()).isEqualTo(ABC);
     assertThat(Digest.of(ByteBuffer.wrap(content))).isEqualTo(Digest.ofHex(ABC));
     assertThat(Digest.ofRaw(Digest.ofHex(ABC).bytes())).isEqualTo(Digest.ofHex(ABC));
+  }
+
+  @Test
+  void ofHex_ofAllCharacters_takesSixteen() {
+    StringBuilder taken = new StringBuilder();
+    for (char each = 0; each < 0x800; each++) {
+      String hex = each + ABC.substring(1);
+      if (catchThrowable(() -> Digest.ofHex(hex)) == null) {
+        taken.append(each);
+      }
+    }
+    assertThat(taken).hasToString("0123456789abcdef");
   }
 
   @Test

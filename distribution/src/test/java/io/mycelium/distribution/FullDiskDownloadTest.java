@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class FullDiskDownloadTest {
   private static final CacheLimits LIMITS =
-      new CacheLimits(1L << 30, 0, 10, 1 << 20, Duration.ofHours(1));
+      new CacheLimits(1L << 30, 0, 10, 1 << 20, 1 << 20, Duration.ofHours(1));
 
   private final TestContent content = TestContent.of(4, 64 << 10, 12 << 20);
   private final AtomicBoolean begun = new AtomicBoolean();

@@ -21,7 +21,7 @@ public final class InterruptedDownload {
 
   /** Forces often, so that there are both forced chunks and a last window. */
   static final CacheLimits LIMITS =
-      new CacheLimits(1L << 30, 0, 10, 20L * CHUNK_BYTES, Duration.ofHours(1));
+      new CacheLimits(1L << 30, 0, 10, 20L * CHUNK_BYTES, 20L * CHUNK_BYTES, Duration.ofHours(1));
 
   private InterruptedDownload() {}
 

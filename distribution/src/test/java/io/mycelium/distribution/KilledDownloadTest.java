@@ -62,7 +62,7 @@ class KilledDownloadTest {
       assertThat(partial.resumedBytes())
           .isGreaterThanOrEqualTo(InterruptedDownload.CONTENT_BYTES / 2);
       assertThat(partial.rehashedBytes())
-          .isLessThanOrEqualTo(2 * InterruptedDownload.LIMITS.syncEveryBytes());
+          .isLessThanOrEqualTo(2 * InterruptedDownload.LIMITS.maxBacklogBytes());
       partial.verified().complement().stream()
           .forEach(chunk -> partial.write(chunk, content.chunk(chunk)));
       cache.complete(content.layout().root()).verify();

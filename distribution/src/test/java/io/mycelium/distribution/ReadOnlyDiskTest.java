@@ -25,7 +25,7 @@ class ReadOnlyDiskTest {
   private static final int CONTENT_BYTES = 12 << 20;
   private static final int SYNC_BYTES = 1 << 20;
   private static final CacheLimits LIMITS =
-      new CacheLimits(1L << 30, 0, 10, SYNC_BYTES, Duration.ofHours(1));
+      new CacheLimits(1L << 30, 0, 10, SYNC_BYTES, SYNC_BYTES, Duration.ofHours(1));
 
   private final TestContent content = TestContent.of(4, 64 << 10, CONTENT_BYTES);
   private final Digest root = content.layout().root();

@@ -11,7 +11,6 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -118,9 +117,9 @@ final class ChunkReuse {
     try {
       try {
         ChunkSet common = begin(layout, folder);
-        List<Optional<Digest>> roots = layout.fileRoots();
-        for (int file = 0; file < roots.size() && common.count() > 0; file++) {
-          if (roots.get(file).isPresent()
+        List<List<ContentLayout.Span>> own = layout.ownChunks();
+        for (int file = 0; file < own.size() && common.count() > 0; file++) {
+          if (!own.get(file).isEmpty()
               && savesMoreThanItWrites(layout, file, common, folder)
               && putTogether(layout, file, common, folder)) {
             folder.replace(layout, file);

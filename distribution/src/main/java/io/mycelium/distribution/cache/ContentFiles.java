@@ -1,7 +1,6 @@
 package io.mycelium.distribution.cache;
 
 import io.mycelium.distribution.ContentLayout;
-import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -15,7 +14,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,10 +78,11 @@ final class ContentFiles {
   }
 
   /** Where those files lie that are here and have chunks of their own. */
-  List<Extent> extents(List<Optional<Digest>> fileRoots, Extents extents) throws IOException {
+  List<Extent> extents(List<List<ContentLayout.Span>> ownChunks, Extents extents)
+      throws IOException {
     List<Extent> found = new ArrayList<>();
     for (int i = 0; i < starts.length; i++) {
-      if (fileRoots.get(i).isPresent() && Files.exists(file(i))) {
+      if (!ownChunks.get(i).isEmpty() && Files.exists(file(i))) {
         found.addAll(extents.of(file(i)));
       }
     }

@@ -75,7 +75,7 @@ final class Inventory {
 
   /** Where the files of a bundle lie that others may have too. */
   List<Extent> extents(ContentLayout layout, BundleFolder folder) throws IOException {
-    return folder.content(layout).extents(layout.fileRoots(), extents);
+    return folder.content(layout).extents(layout.ownChunks(), extents);
   }
 
   void remove(Digest root) {

@@ -262,7 +262,7 @@ public final class Partial implements AutoCloseable {
   }
 
   private synchronized ChunkVerdict note(int index, int reused) throws IOException {
-    if (unforcedBytes >= limits.syncEveryBytes()) {
+    if (unforcedBytes >= limits.maxBacklogBytes()) {
       // The disk is slower than the network: what waits for it must not grow without end.
       awaitForced();
     }

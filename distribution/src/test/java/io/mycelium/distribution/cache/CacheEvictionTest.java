@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real cache of three bundles that is full. */
 class CacheEvictionTest {
   private static final CacheLimits LIMITS =
-      new CacheLimits(30_000, 0, 10, 64 << 20, Duration.ofHours(1));
+      new CacheLimits(30_000, 0, 10, 64 << 20, 64 << 20, Duration.ofHours(1));
   private static final Optional<Copies.Holders> PLENTY = Optional.of(new Copies.Holders(4, 4));
 
   private final TestContent first = TestContent.of(1, 1_000, 10_000);
@@ -161,7 +161,7 @@ class CacheEvictionTest {
     cache =
         new ComponentDiskCache(
             folder,
-            new CacheLimits(1L << 30, 0, 10, 64 << 20, Duration.ofHours(1)),
+            new CacheLimits(1L << 30, 0, 10, 64 << 20, 64 << 20, Duration.ofHours(1)),
             new CachePorts(
                 path -> free,
                 disk -> Extents.ofWholeFiles(),

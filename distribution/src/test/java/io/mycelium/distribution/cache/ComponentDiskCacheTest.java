@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ComponentDiskCacheTest {
   private static final CacheLimits LIMITS =
-      new CacheLimits(1_000_000, 1_000, 3, 64 << 20, Duration.ofHours(1));
+      new CacheLimits(1_000_000, 1_000, 3, 64 << 20, 64 << 20, Duration.ofHours(1));
 
   private final TestContent content = TestContent.of(1, 1_000, 10_500);
   private final AtomicLong free = new AtomicLong(10_000_000);

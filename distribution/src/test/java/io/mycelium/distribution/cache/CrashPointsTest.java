@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CrashPointsTest {
   private static final int MOST_STEPS = 1_000;
   private static final CacheLimits LIMITS =
-      new CacheLimits(14_000, 0, 10, 2_000, Duration.ofHours(1));
+      new CacheLimits(14_000, 0, 10, 2_000, 2_000, Duration.ofHours(1));
 
   /** Two versions of one component: a file is the same in both, the other has become longer. */
   private final TestContent first = TestContent.ofFiles("first", 1_000, 9, 3_000, 1, 3_000);

@@ -30,7 +30,7 @@ class FetchedTogetherTest {
   private static final int CHUNK = 1_000;
   private static final int LIBRARY = 99;
   private static final CacheLimits LIMITS =
-      new CacheLimits(100_000, 0, 10, 64 << 20, Duration.ofHours(1));
+      new CacheLimits(100_000, 0, 10, 64 << 20, 64 << 20, Duration.ofHours(1));
 
   private final TestContent first = version("one", 1, 1_500, 10_500);
   private final TestContent second = version("two", 2, 2_700, 10_500);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Bundles that have a large library in common: it is on the disk once. */
 class FileReuseTest {
   private static final CacheLimits LIMITS =
-      new CacheLimits(30_000, 0, 10, 64 << 20, Duration.ofHours(1));
+      new CacheLimits(30_000, 0, 10, 64 << 20, 64 << 20, Duration.ofHours(1));
   private static final int LIBRARY = 99;
   private static final FileTime LONG_AGO = FileTime.from(Instant.parse("2001-02-03T04:05:06Z"));
 

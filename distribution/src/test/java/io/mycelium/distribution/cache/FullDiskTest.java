@@ -26,7 +26,7 @@ class FullDiskTest {
   private static final int DISK_BYTES = SmallDisk.MEGABYTES << 20;
   private static final int CHUNK_BYTES = 64 << 10;
   private static final CacheLimits LIMITS =
-      new CacheLimits(1L << 30, 0, 10, 1 << 20, Duration.ofHours(1));
+      new CacheLimits(1L << 30, 0, 10, 1 << 20, 1 << 20, Duration.ofHours(1));
 
   // A multiple of what is forced at once, so that all of it is on disk.
   private static final int WRITTEN = 112;

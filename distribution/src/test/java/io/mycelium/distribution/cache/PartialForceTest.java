@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Chunks go on coming while those before them are forced to disk. */
 class PartialForceTest {
   private static final CacheLimits LIMITS =
-      new CacheLimits(1_000_000, 0, 10, 2_000, Duration.ofHours(1));
+      new CacheLimits(1_000_000, 0, 10, 2_000, 2_000, Duration.ofHours(1));
 
   private final TestContent content = TestContent.of(1, 1_000, 5_000);
   private final Deque<Runnable> behind = new ArrayDeque<>();
@@ -41,9 +41,13 @@ class PartialForceTest {
   }
 
   private ComponentDiskCache cache(Path where, DiskStep step) {
+    return cache(where, LIMITS, step);
+  }
+
+  private ComponentDiskCache cache(Path where, CacheLimits limits, DiskStep step) {
     return new ComponentDiskCache(
         where,
-        LIMITS,
+        limits,
         new CachePorts(
             path -> 1_000_000,
             disk -> Extents.ofWholeFiles(),
@@ -115,6 +119,29 @@ class PartialForceTest {
       writing.join();
 
       assertThat(partial.verified().count()).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void chunks_areForcedEarlyByAnIdleDisk_andTogetherByABusyOne() throws Exception {
+    CacheLimits limits = new CacheLimits(1_000_000, 0, 10, 1_000, 3_000, Duration.ofHours(1));
+    Path where = folder.resolve("cache");
+    try (ComponentDiskCache cache = cache(where, limits, DiskStep.NONE);
+        Partial partial = cache.begin(content.layout(), TestContent.envelope());
+        Forcing _ = this::forceAll) {
+      write(partial, 0);
+      assertThat(behind).hasSize(1);
+      Thread writing = Thread.ofPlatform().start(() -> write(partial, 1, 2, 3, 4));
+      awaitWaiting(writing);
+      assertThat(partial.verified().count())
+          .as("one is forced, three are the backlog")
+          .isEqualTo(4);
+
+      behind.remove().run();
+      writing.join();
+      behind.remove().run();
+
+      assertThat(afterAKill(where)).isEqualTo(List.of(5_000L, 0L));
     }
   }
 

@@ -32,7 +32,7 @@ class ReleaseReuseTest {
             "1.1.0",
             Map.of("app.jar", "this one is longer", "lib/library.jar", library, "NOTICE", "n"));
     byte[] bytes = ("old" + library).getBytes(StandardCharsets.UTF_8);
-    CacheLimits limits = new CacheLimits(1 << 20, 0, 10, 64 << 20, Duration.ofHours(1));
+    CacheLimits limits = new CacheLimits(1 << 20, 0, 10, 64 << 20, 64 << 20, Duration.ofHours(1));
 
     try (ComponentDiskCache cache = new ComponentDiskCache(folder.resolve("cache"), limits)) {
       new TestContent(ContentLayout.of(old.manifest()), bytes).storeIn(cache, old.envelope());

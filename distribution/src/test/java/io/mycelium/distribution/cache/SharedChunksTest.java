@@ -28,7 +28,7 @@ class SharedChunksTest {
   private static final int MOST_BYTES = 30_000;
   private static final int STEPS = 60;
   private static final CacheLimits LIMITS =
-      new CacheLimits(MOST_BYTES, 0, 10, 64 << 20, Duration.ofHours(1));
+      new CacheLimits(MOST_BYTES, 0, 10, 64 << 20, 64 << 20, Duration.ofHours(1));
 
   private final TestContent first = version("one", 1, 1_500, 9_000);
   private final TestContent second = version("two", 2, 2_700, 12_500);

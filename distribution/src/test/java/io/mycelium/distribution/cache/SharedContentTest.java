@@ -29,7 +29,7 @@ class SharedContentTest {
   private static final int ROTTEN = 2;
   private static final int BOUND_SECONDS = 20;
   private static final CacheLimits LIMITS =
-      new CacheLimits(1 << 20, 0, 10, 1 << 20, Duration.ofHours(1));
+      new CacheLimits(1 << 20, 0, 10, 1 << 20, 1 << 20, Duration.ofHours(1));
 
   private final TestContent content = TestContent.of(1, 1_000, CHUNKS * 1_000);
   private final Digest root = content.layout().root();

@@ -62,6 +62,7 @@ final class NodeCache implements AutoCloseable {
                 limits.keepFreeBytes(),
                 limits.maxBundles(),
                 limits.syncEveryBytes(),
+                limits.maxBacklogBytes(),
                 limits.syncEvery()),
             CachePorts.ofSystem(
                 new Keeping(

@@ -42,7 +42,7 @@ final class CacheOrdersTest {
   private static final Principal OLGA = new Principal("olga", Role.OPERATOR);
   private static final ComponentId COUNTER = new ComponentId("counter");
   private static final CacheLimits LIMITS =
-      new CacheLimits(2_500, 0, 10, 1 << 20, Duration.ofHours(1));
+      new CacheLimits(2_500, 0, 10, 1 << 20, 1 << 20, Duration.ofHours(1));
 
   @TempDir private Path folder;
 
