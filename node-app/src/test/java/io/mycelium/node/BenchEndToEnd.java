@@ -78,6 +78,7 @@ final class BenchEndToEnd {
   void swarm_ofOneRound_bringsTheBundleToAllAndLeavesNothing() throws Exception {
     assertThat(metrics("swarm", List.of("B2", "B7", "B8", "--megabytes", "4", "--peers", "2")))
         .anyMatch(metric -> metric.startsWith("B2 4 MB to 2: the last has it, ours"))
+        .contains("B2 4 MB to 2: processor time for a GiB, ours in new JVMs")
         .anyMatch(metric -> metric.matches("B7 (.*nodes with bad bytes on disk|left out.*)"))
         .anyMatch(metric -> metric.startsWith("B8 4 MB, killed at half: fetched again"))
         .anyMatch(metric -> metric.matches("B8 (.*sent beyond one copy, ours|has no rivals.*)"));

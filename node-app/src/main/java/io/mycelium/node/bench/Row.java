@@ -48,14 +48,19 @@ public record Row(
     return new Row(bench, metric, unit, rounded(value), null, null, null, true);
   }
 
-  /** The least and the most of the rounds whose median another row has. */
+  /** The least, the most and the interquartile range of the rounds whose median another row has. */
   public static List<Row> spread(String bench, String metric, String unit, Samples rounds) {
     return List.of(
         information(bench, metric + ", least of the rounds", unit, rounds.least()),
-        information(bench, metric + ", most of the rounds", unit, rounds.most()));
+        information(bench, metric + ", most of the rounds", unit, rounds.most()),
+        information(
+            bench,
+            metric + ", interquartile range",
+            unit,
+            rounds.percentile(75) - rounds.percentile(25)));
   }
 
-  /** The median of all rounds, which must not be above a limit, with the least and the most. */
+  /** The median of all rounds, which must not be above a limit, with their spread. */
   public static List<Row> limited(
       String bench, String metric, String unit, Samples rounds, double limit) {
     List<Row> rows = new ArrayList<>();

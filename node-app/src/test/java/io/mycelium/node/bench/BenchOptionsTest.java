@@ -16,13 +16,15 @@ final class BenchOptionsTest {
 
   @Test
   void run_showsTheLoadOfTheMachineBesideItsRows() {
-    List<Row> rows = Row.limited("some", "each", "s", Samples.of(List.of(1.0, 2.0, 9.0)), 2);
+    List<Row> rows =
+        Row.limited("some", "each", "s", Samples.of(List.of(1.0, 1.5, 2.0, 4.0, 9.0)), 2);
 
     assertThat(run(rows)).isZero();
     assertThat(shown.toString().lines().map(line -> line.replaceAll(" {2,}", "|")))
         .contains("some|each|s|2.00|-|-|2.00|yes")
         .contains("some|each, least of the rounds|s|1.00|-|-|-|yes")
         .contains("some|each, most of the rounds|s|9.00|-|-|-|yes")
+        .contains("some|each, interquartile range|s|2.50|-|-|-|yes")
         .anyMatch(line -> line.startsWith("some|load of the machine before|threads|"))
         .anyMatch(line -> line.startsWith("some|load of the machine after|threads|"));
   }

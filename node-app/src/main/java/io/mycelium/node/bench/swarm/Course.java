@@ -39,13 +39,17 @@ final class Course implements AutoCloseable {
   /** An entrant that took longer races once: it has lost by minutes, and nobody waits for more. */
   private static final double LONG_SECONDS = 120;
 
-  private static final int WARM_UP_MEGABYTES = 16;
+  private static final int WARM_UPS_PER_ROUND = 4;
+  private static final long WARM_UP_BYTES = 2_000_000_000;
+  private static final double WARM_UP_SECONDS = 90;
 
   private final Work work;
   private final Hosts hosts;
+  private final Racers racers;
   private final Entrants entrants;
   private final Map<String, List<Race>> races = new LinkedHashMap<>();
   private final List<Row> missing = new ArrayList<>();
+  private final List<Race> warmUps = new ArrayList<>();
   private int rotten;
 
   /**
@@ -72,16 +76,13 @@ final class Course implements AutoCloseable {
    */
   Course(Work work, int link, int count, int megabytes) throws IOException {
     this.work = work;
-    Path small = work.folder().resolve("small");
     this.entrants =
         new Entrants(
             work.home().resolve("benchmarks/rivals"),
             LargeBundle.create(work.home(), work.folder().resolve("large"), megabytes),
-            Files.exists(small)
-                ? LargeBundle.open(small)
-                : LargeBundle.create(work.home(), small, WARM_UP_MEGABYTES),
             work.folder().resolve("race"));
     this.hosts = link == LOOPBACK ? Hosts.loopback() : Namespaces.create(count, link);
+    this.racers = new Racers(hosts, work.folder());
   }
 
   Work work() {
@@ -90,6 +91,10 @@ final class Course implements AutoCloseable {
 
   Entrants entrants() {
     return entrants;
+  }
+
+  Racers racers() {
+    return racers;
   }
 
   Hosts hosts() {
@@ -119,28 +124,38 @@ final class Course implements AutoCloseable {
         all.add(made.apply(rival));
       }
     }
+    // Who is killed has a new JVM anyway. Of the others, the first is on the most hosts.
+    if (ours.getFirst().successor() == null) {
+      warmUp(ours.getFirst());
+    }
     for (int round = 1; round <= work.rounds(); round++) {
       for (Entrant entrant : all) {
         List<Race> earlier = races.computeIfAbsent(entrant.name(), _ -> new ArrayList<>());
         if (isOver(earlier)) {
           continue;
         }
-        Race race = race(entrant);
-        earlier.add(race);
-        work.progress()
-            .println(
-                "round %d of %d: %s, %d MB to %d hosts in %.2f s, %.1f s of processor time"
-                    .formatted(
-                        round,
-                        work.rounds(),
-                        entrant.name(),
-                        bytes() / 1_000_000,
-                        race.seconds().size(),
-                        race.last(),
-                        race.cpuSeconds()));
-        work.progress().flush();
+        earlier.add(race(entrant, "round %d of %d".formatted(round, work.rounds())));
       }
     }
+  }
+
+  /** Races that do not count, in which our JVMs compile what the rounds will use. */
+  private void warmUp(Entrant entrant) throws IOException {
+    while (wantsWarmUp(warmUps, work.rounds(), bytes())) {
+      warmUps.add(race(entrant, "warm-up " + (warmUps.size() + 1)));
+    }
+  }
+
+  /** Few long races are enough: compiling is a small part of them. */
+  static boolean wantsWarmUp(List<Race> earlier, int rounds, long bytes) {
+    return earlier.size() < WARM_UPS_PER_ROUND * rounds
+        && earlier.size() * bytes < WARM_UP_BYTES
+        && earlier.stream().mapToDouble(Race::last).sum() < WARM_UP_SECONDS;
+  }
+
+  /** The race of our JVMs when they had just started, if they stayed for more. */
+  Optional<Race> first() {
+    return warmUps.stream().findFirst();
   }
 
   /** Whether an entrant that raced before need not race again. */
@@ -148,11 +163,26 @@ final class Course implements AutoCloseable {
     return earlier.stream().anyMatch(race -> race.last() > LONG_SECONDS);
   }
 
-  private Race race(Entrant entrant) throws IOException {
+  private Race race(Entrant entrant, String title) throws IOException {
     Path folder = entrants.folder();
     IntStream.range(0, entrant.hosts()).forEach(host -> create(entrants.home(host)));
     try {
-      Race race = Race.run(hosts, entrant, folder, bytes());
+      Race race = Race.run(this, entrant);
+      work.progress()
+          .println(
+              "%s: %s, %d MB to %d hosts in %.2f s, %.1f s of processor time"
+                  .formatted(
+                      title,
+                      entrant.name(),
+                      bytes() / 1_000_000,
+                      race.seconds().size(),
+                      race.last(),
+                      race.cpuSeconds()));
+      work.progress().flush();
+      if (entrant.successor() == null && race.most("resumed") > 0) {
+        throw new BenchFailedException(
+            "a node had %d bytes before its race".formatted(race.most("resumed")));
+      }
       if (entrant.name().startsWith(Entrants.OURS)) {
         check(entrant);
       }
@@ -207,6 +237,7 @@ final class Course implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    racers.close();
     hosts.close();
     FileTree.delete(entrants.bundle().folder());
   }

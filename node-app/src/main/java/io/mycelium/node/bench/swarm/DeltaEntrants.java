@@ -60,13 +60,13 @@ record DeltaEntrants(Entrants entrants, LargeBundle old, String address) {
         1,
         (host, at) ->
             host == 0
-                ? List.of(
+                ? new Part.Program(
                     entrants.script("delta-server.sh"),
                     name,
                     entrants.bundle().file().toString(),
                     entrants.home(0).toString(),
                     at)
-                : List.of(
+                : new Part.Program(
                     entrants.script("delta-client.sh"),
                     name,
                     old.file().toString(),

@@ -1,6 +1,5 @@
 package io.mycelium.node.bench.swarm;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +27,10 @@ record Entrant(
   @FunctionalInterface
   interface Commands {
     /**
-     * The command of a host.
+     * The part of a host.
      *
      * @param address where it listens
      */
-    List<String> of(int host, String address);
+    Part of(int host, String address);
   }
 }

@@ -2,7 +2,6 @@ package io.mycelium.node.bench.swarm;
 
 import io.mycelium.node.bench.BenchFailedException;
 import io.mycelium.node.bench.LargeBundle;
-import io.mycelium.node.warden.OwnProgram;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,10 +23,9 @@ import java.util.stream.Stream;
  *
  * @param rivals the folder with the scripts that run rivals
  * @param bundle what is brought to all hosts
- * @param small what our processes fetch first, to be warm
  * @param folder where hosts have what they fetch
  */
-record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder) {
+record Entrants(Path rivals, LargeBundle bundle, Path folder) {
   static final String OURS = "ours";
   static final String TREE = "our static tree";
   static final String LIARS = "ours with liars";
@@ -36,6 +34,9 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
   static final String TORRENT = "libtorrent";
   static final String TUNED_TORRENT = "libtorrent, tuned";
   static final String RESUMING_TORRENT = "libtorrent, with resume data";
+
+  /** No rival, but what none can beat. */
+  static final String HASH = "SHA-256 alone on all processors";
 
   /** What the script of libtorrent calls its settings. */
   private static final Map<String, String> TORRENTS =
@@ -121,25 +122,27 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
   }
 
   /** One of our nodes, whose JVM is warm. */
-  List<String> peer(int host, int hosts, String address, List<String> role) {
-    List<String> warm = new ArrayList<>(List.of("--warm-up", small.folder().toString()));
-    warm.addAll(role);
-    return coldPeer(home(host), host, hosts, address, warm);
+  Part peer(int host, int hosts, String address, List<String> role) {
+    return new Part.Peer(arguments(home(host), host, hosts, address, role));
   }
 
   /** One of our nodes, whose JVM has done nothing before. */
-  List<String> coldPeer(Path home, int host, int hosts, String address, List<String> role) {
+  Part coldPeer(Path home, int host, int hosts, String address, List<String> role) {
+    return new Part.ColdPeer(arguments(home, host, hosts, address, role));
+  }
+
+  private List<String> arguments(
+      Path home, int host, int hosts, String address, List<String> role) {
     List<String> arguments =
         new ArrayList<>(
             List.of(
-                "bench-peer",
                 home.toString(),
                 bundle.folder().toString(),
                 address,
                 Integer.toString(host),
                 Integer.toString(hosts)));
     arguments.addAll(role);
-    return OwnProgram.command(arguments);
+    return arguments;
   }
 
   /** Where a host has what it fetches. */
@@ -154,7 +157,7 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
         hosts,
         1,
         (host, address) ->
-            List.of(
+            new Part.Program(
                 PYTHON,
                 script("torrent.py"),
                 bundle.file().toString(),
@@ -174,7 +177,7 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
         (host, address) ->
             host == 0
                 ? webServer(address)
-                : List.of(
+                : new Part.Program(
                     script("web-client.sh"),
                     name.equals(CURL) ? "curl" : "aria2c",
                     home(host).toString(),
@@ -182,8 +185,9 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
   }
 
   /** A web server with the bundle, and with what lies beside it. */
-  List<String> webServer(String address) {
-    return List.of(script("web-server.sh"), bundle.file().toString(), home(0).toString(), address);
+  Part webServer(String address) {
+    return new Part.Program(
+        script("web-server.sh"), bundle.file().toString(), home(0).toString(), address);
   }
 
   /** Where a script is that runs a rival. */
@@ -193,6 +197,10 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
 
   /** A rival by its name. */
   Entrant rival(String name, int hosts) {
+    if (name.equals(HASH)) {
+      Part hashing = new Part.Program(PYTHON, script("hash-alone.py"), bundle.file().toString());
+      return new Entrant(name, hosts - 1, 0, (_, _) -> hashing);
+    }
     String settings = TORRENTS.get(name);
     return settings == null ? web(name, hosts) : torrent(name, settings, hosts);
   }
@@ -200,6 +208,7 @@ record Entrants(Path rivals, LargeBundle bundle, LargeBundle small, Path folder)
   /** What has to be installed for a rival, if anything is missing. */
   static Optional<String> missing(String rival) {
     return switch (rival) {
+      case HASH -> Files.isExecutable(Path.of(PYTHON)) ? Optional.empty() : Optional.of("python3");
       case CURL -> missing(List.of("nginx", "curl"));
       case ARIA -> missing(List.of("nginx", "aria2c"));
       case DeltaEntrants.ZSYNC, DeltaEntrants.CASYNC -> missing(List.of("nginx", rival));

@@ -25,20 +25,19 @@ record Race(
     List<Double> seconds, double cpuSeconds, long sourceBytes, List<Map<String, Long>> figures) {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  /**
-   * Runs one; nothing of it is left running.
-   *
-   * @param bytes the length of the file
-   */
-  static Race run(Hosts hosts, Entrant entrant, Path folder, long bytes) throws IOException {
+  /** Runs one; nothing of it is left at work. */
+  static Race run(Course course, Entrant entrant) throws IOException {
+    Hosts hosts = course.hosts();
+    long bytes = course.bytes();
     List<Racer> racers = new ArrayList<>();
     try {
       for (int i = 0; i < entrant.hosts(); i++) {
-        racers.add(start(hosts, i, entrant.name(), entrant.commands(), folder));
+        racers.add(
+            course.racers().start(entrant.name(), i, entrant.commands().of(i, hosts.address(i))));
       }
       List<String> cards = racers.stream().map(Racer::ready).toList();
-      racers.forEach(Racer::rest);
-      touch(folder, bytes * (entrant.hosts() - entrant.sources()));
+      Racer.rest(racers);
+      touch(course.entrants().folder(), bytes * (entrant.hosts() - entrant.sources()));
       long sent = hosts.sentBytes(0);
       Entrant.Commands successor = entrant.successor();
       if (successor != null) {
@@ -46,12 +45,15 @@ record Race(
           killed.go(cards);
           killed.workUntil("taken half", () -> hosts.sentBytes(0) - sent >= bytes / 2);
         }
-        racers.set(1, start(hosts, 1, entrant.name(), successor, folder));
+        racers.set(1, course.racers().start(entrant.name(), 1, successor.of(1, hosts.address(1))));
         racers.get(1).ready();
       }
-      return run(racers, entrant.sources(), cards, () -> hosts.sentBytes(0) - sent);
-    } finally {
+      Race race = run(racers, entrant.sources(), cards, () -> hosts.sentBytes(0) - sent);
+      course.racers().dismiss(racers);
+      return race;
+    } catch (IOException | RuntimeException e) {
       racers.forEach(Racer::close);
+      throw e;
     }
   }
 
@@ -68,15 +70,6 @@ record Race(
       }
     }
     Files.delete(file);
-  }
-
-  private static Racer start(
-      Hosts hosts, int host, String name, Entrant.Commands commands, Path folder)
-      throws IOException {
-    return new Racer(
-        "%s on host %d".formatted(name, host),
-        hosts.command(host, commands.of(host, hosts.address(host))),
-        folder.resolve("host-%d.log".formatted(host)));
   }
 
   private static Race run(

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class Racer implements AutoCloseable {
   private final Path log;
   private final Process process;
   private final BlockingQueue<Line> lines = new LinkedBlockingQueue<>();
+  private double seenCpuSeconds;
   private long bytes;
   private boolean ended;
 
@@ -97,19 +99,17 @@ final class Racer implements AutoCloseable {
   }
 
   /**
-   * Waits until it has next to nothing to do, a minute at most. A JVM compiles for seconds after
-   * the rehearsal what was used in it, and would take the processors from all that race.
+   * Waits until all have next to nothing to do, a minute at most. A JVM compiles for seconds after
+   * a race what was used in it, and would take the processors from the next.
    */
-  void rest() {
+  static void rest(List<Racer> racers) {
     long end = System.nanoTime() + REST_LIMIT.toNanos();
-    double used = cpuSeconds();
-    double lately;
-    do {
-      awaitEnd(LOOK_AGAIN_MS);
-      double now = cpuSeconds();
-      lately = now - used;
-      used = now;
-    } while (lately > AT_REST_SECONDS && System.nanoTime() < end);
+    List<Racer> busy = new ArrayList<>(racers);
+    while (!busy.isEmpty() && System.nanoTime() < end) {
+      busy.forEach(racer -> racer.seenCpuSeconds = racer.cpuSeconds());
+      busy.getFirst().awaitEnd(LOOK_AGAIN_MS);
+      busy.removeIf(racer -> racer.cpuSeconds() - racer.seenCpuSeconds <= AT_REST_SECONDS);
+    }
   }
 
   /** Lets it work until something is true of which nobody gives notice. */
@@ -136,9 +136,25 @@ final class Racer implements AutoCloseable {
 
   /** Lets it begin. */
   void go(List<String> cards) {
+    say("go " + String.join(" ", cards));
+  }
+
+  /** Gives one of ours its role in the next race. */
+  Racer enter(List<String> role) {
+    say("enter " + String.join("\t", role));
+    return this;
+  }
+
+  /** Waits until one of ours has closed its cache and its connections. */
+  void leave() {
+    say("leave");
+    await("left", READY_LIMIT);
+  }
+
+  private void say(String line) {
     try {
       Writer input = process.outputWriter(StandardCharsets.UTF_8);
-      input.write("go " + String.join(" ", cards) + "\n");
+      input.write(line + "\n");
       input.flush();
     } catch (IOException e) {
       throw new BenchFailedException(name + " does not listen any more", e);

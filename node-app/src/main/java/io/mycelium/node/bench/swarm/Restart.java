@@ -64,7 +64,7 @@ final class Restart {
     try (Racer source = peer(course, SOURCE, SOURCE, "--has")) {
       String card = source.ready();
       long had;
-      try (Racer killed = peer(course, FIRST, FIRST, "--asks", "0")) {
+      try (Racer killed = peer(course, FIRST, FIRST, "--asks", "0", "--tells")) {
         killed.go(List.of(card, killed.ready()));
         had = killed.awaitBytes(course.bytes() / 2);
       }
@@ -86,10 +86,8 @@ final class Restart {
   /** The JVM of a node that has just started is cold, so it does not warm up here. */
   private static Racer peer(Course course, int home, int host, String... role) throws IOException {
     Entrants entrants = course.entrants();
-    return new Racer(
-        "host " + host,
-        entrants.coldPeer(
-            entrants.home(home), host, HOSTS, course.hosts().address(host), List.of(role)),
-        entrants.folder().resolve("host-%d.log".formatted(host)));
+    String address = course.hosts().address(host);
+    Part part = entrants.coldPeer(entrants.home(home), host, HOSTS, address, List.of(role));
+    return course.racers().start(Entrants.OURS, host, part);
   }
 }

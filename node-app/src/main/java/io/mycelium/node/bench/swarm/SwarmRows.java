@@ -2,6 +2,7 @@ package io.mycelium.node.bench.swarm;
 
 import static io.mycelium.node.bench.swarm.Entrants.ARIA;
 import static io.mycelium.node.bench.swarm.Entrants.CURL;
+import static io.mycelium.node.bench.swarm.Entrants.HASH;
 import static io.mycelium.node.bench.swarm.Entrants.LIARS;
 import static io.mycelium.node.bench.swarm.Entrants.OURS;
 import static io.mycelium.node.bench.swarm.Entrants.RESUMING_TORRENT;
@@ -104,6 +105,14 @@ final class SwarmRows {
     return this;
   }
 
+  /** What ours reached in JVMs that had just started, for information. */
+  private SwarmRows cold(Figure figure) {
+    String metric = "%s: %s, ours in new JVMs".formatted(title, figure.metric());
+    double value = figure.of().applyAsDouble(course.first().orElseThrow());
+    rows.add(Row.information(BENCH, metric, figure.unit(), value));
+    return this;
+  }
+
   private SwarmRows limited(Figure figure, double limit) {
     rows.addAll(
         Row.limited(
@@ -122,10 +131,12 @@ final class SwarmRows {
 
   static List<Row> toOne(Course.Work work, int peers, int megabytes) throws IOException {
     try (Course course = new Course(work, Course.LOOPBACK, peers + 1, megabytes)) {
-      course.run(peers + 1, List.of(course.entrants().swarm(peers + 1)), TORRENT, ARIA);
+      course.run(peers + 1, List.of(course.entrants().swarm(peers + 1)), TORRENT, ARIA, HASH);
       return new SwarmRows(course, "B1 %d MB to %d".formatted(megabytes, peers))
           .by(TORRENT, Figure.LAST, MAX_BY_TORRENT)
           .by(ARIA, Figure.LAST, MAX_BY_ARIA)
+          .beside(Figure.LAST, HASH)
+          .cold(Figure.LAST)
           .rows;
     }
   }
@@ -138,6 +149,7 @@ final class SwarmRows {
           new Figure("processor time for a GiB", "s", race -> race.cpuSeconds() / delivered);
       return new SwarmRows(course, "B2 %d MB to %d".formatted(megabytes, peers))
           .by(TUNED_TORRENT, cpu, MAX_CPU_BY_TUNED_TORRENT)
+          .cold(cpu)
           .beside(cpu, TORRENT)
           .beside(Figure.LAST, OURS, TUNED_TORRENT, TORRENT)
           .rows;
@@ -155,10 +167,12 @@ final class SwarmRows {
               "copies that left the source", "", race -> (double) race.sourceBytes() / bytes);
       return new SwarmRows(course, "B3 %d MB to %d".formatted(megabytes, peers))
           .limited(last, 1 / efficiency(megabytes))
+          .cold(last)
           .beside(last, TORRENT, CURL)
           .beside(Figure.BUSY, OURS, TORRENT)
           .titled("B4 %d MB to %d".formatted(megabytes, peers))
           .limited(copies, MAX_SOURCE_COPIES)
+          .cold(copies)
           .beside(copies, TORRENT, CURL)
           .rows;
     }
@@ -193,6 +207,7 @@ final class SwarmRows {
               "copies that left the source", "", race -> (double) race.sourceBytes() / bytes);
       return new SwarmRows(course, "B5 %d MB to %d cold nodes".formatted(megabytes, peers))
           .limited(copies, MAX_COLD_COPIES)
+          .cold(copies)
           .beside(copies, CURL)
           .beside(Figure.LAST, OURS, CURL)
           .rows;
@@ -210,6 +225,7 @@ final class SwarmRows {
           .beside(Figure.BUSY, OURS, TREE)
           .by(TREE, Figure.LAST, 1)
           .by(CURL, Figure.LAST, 1)
+          .cold(Figure.LAST)
           .rows;
     }
   }
@@ -219,7 +235,7 @@ final class SwarmRows {
     int hosts = peers + liars + 1;
     try (Course course = new Course(work, Course.LINK, hosts, megabytes)) {
       Entrants entrants = course.entrants();
-      course.run(hosts, List.of(entrants.swarm(peers + 1), entrants.swarmWithLiars(hosts, liars)));
+      course.run(hosts, List.of(entrants.swarmWithLiars(hosts, liars), entrants.swarm(peers + 1)));
       SwarmRows rows =
           new SwarmRows(course, "B7 %d MB to %d, %d liars".formatted(megabytes, peers, liars))
               .withoutBadBytes();
@@ -264,6 +280,7 @@ final class SwarmRows {
           .by(best, sent, MAX_BY_BEST_DELTA)
           .beside(sent, rivals)
           .by(DeltaEntrants.CASYNC, Figure.LAST, MAX_BY_CASYNC)
+          .cold(Figure.LAST)
           .beside(Figure.LAST, rivals)
           .rows;
     }

@@ -14,6 +14,14 @@
  * process: failed TEXT
  * </pre>
  *
+ * <p>One of ours can take part in several races, so these lines are around each:
+ *
+ * <pre>
+ * bench:   enter ARGUMENTS       its role, with tabs between the arguments
+ * bench:   leave
+ * process: left                  cache and connections are closed
+ * </pre>
+ *
  * <p>The bench takes the times, so nobody measures itself. A process serves on after it is done,
  * and ends with its standard input, so none outlives a bench that was killed.
  */

@@ -1,5 +1,6 @@
 package io.mycelium.node.bench.swarm;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
@@ -20,6 +21,15 @@ final class CourseTest {
     assertThat(Course.isOver(List.of())).isFalse();
     assertThat(Course.isOver(List.of(took(30)))).isFalse();
     assertThat(Course.isOver(List.of(took(410)))).isTrue();
+  }
+
+  @Test
+  void warmUp_endsByItsRacesItsBytesOrItsTime() {
+    assertThat(Course.wantsWarmUp(List.of(), 1, Long.MAX_VALUE)).isTrue();
+    assertThat(Course.wantsWarmUp(nCopies(19, took(3)), 5, 64_000_000)).isTrue();
+    assertThat(Course.wantsWarmUp(nCopies(20, took(3)), 5, 64_000_000)).isFalse();
+    assertThat(Course.wantsWarmUp(nCopies(4, took(3)), 5, 512_000_000)).isFalse();
+    assertThat(Course.wantsWarmUp(nCopies(3, took(30)), 5, 64_000_000)).isFalse();
   }
 
   private static Race took(double seconds) {

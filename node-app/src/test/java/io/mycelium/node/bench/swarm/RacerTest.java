@@ -20,7 +20,7 @@ final class RacerTest {
     List<String> command = List.of("sh", "-c", BUSY_THEN_IDLE, idle.toString());
     try (Racer racer = new Racer("busy", command, folder.resolve("log"))) {
       racer.ready();
-      racer.rest();
+      Racer.rest(List.of(racer));
       assertThat(idle).exists();
     }
   }
