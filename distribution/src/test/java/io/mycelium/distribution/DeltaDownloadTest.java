@@ -1,6 +1,7 @@
 package io.mycelium.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -34,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
@@ -264,6 +266,24 @@ class DeltaDownloadTest {
 
     long list = Files.size(files.resolve(PIECES));
     assertThat(budget.usedBytes()).isEqualTo(report.transferredBytes() + list);
+  }
+
+  @Test
+  void download_withLessBudgetThanTheListHas_asksForItOnce() throws IOException {
+    old.storeIn(cache);
+    Source source =
+        Sources.open(SourceSettings.of(URI.create("http://127.0.0.1:%d/".formatted(nginx.port()))));
+    ByteBudget.Limit limit = new ByteBudget.Limit(1_000, Duration.ofDays(1));
+    ByteBudget budget =
+        new ByteBudget(source.id(), limit, folder.resolve("budgets"), () -> Instant.EPOCH);
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> download(new MeteredSource(source, budget), () -> 0))
+          .hasMessageContaining("is used up");
+    }
+
+    assertThat(budget.usedBytes()).isEqualTo(1_000);
+    assertThat(requests()).filteredOn(line -> line.contains(PIECES)).hasSize(1);
   }
 
   @Test

@@ -140,6 +140,16 @@ public final class ByteBudget {
     usedBytes = used;
   }
 
+  /** What may still come in this period. */
+  synchronized long leftBytes() {
+    return Math.max(0, maxBytes() - usedBytes);
+  }
+
+  /** Takes bytes whose number was not known before they came, or all that are left. */
+  synchronized void takeUpTo(long bytes) {
+    take(Math.min(bytes, leftBytes()));
+  }
+
   /** Gives back bytes that were taken and did not come. */
   synchronized void giveBack(long bytes) {
     turn();

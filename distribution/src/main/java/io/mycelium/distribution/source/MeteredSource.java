@@ -61,9 +61,13 @@ public final class MeteredSource implements Source {
     @Override
     public boolean readPieces(ByteArrayOutputStream file, BooleanSupplier goesOn) {
       int before = file.size();
-      boolean complete = parts.readPieces(file, goesOn);
-      budget.take(file.size() - before);
-      return complete;
+      BooleanSupplier isPaid = () -> file.size() - before < budget.leftBytes();
+      try {
+        return isPaid.getAsBoolean()
+            && parts.readPieces(file, () -> isPaid.getAsBoolean() && goesOn.getAsBoolean());
+      } finally {
+        budget.takeUpTo(file.size() - before);
+      }
     }
 
     @Override

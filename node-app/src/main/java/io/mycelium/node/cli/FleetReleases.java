@@ -124,6 +124,24 @@ final class FleetReleases {
   }
 
   /**
+   * Whether the fleet's own folder has the bundle of a release; an import may have brought none.
+   *
+   * @param why hears the reason if not
+   */
+  boolean has(Release release, Consumer<String> why) {
+    ContentLayout layout = ContentLayout.of(release.verified().manifest());
+    try (SourceSession session = new DirectorySource(directory.source()).session(layout)) {
+      session.available();
+      return true;
+    } catch (SourceException e) {
+      why.accept(
+          "%s is left out: %s; import its bundle, or name the components that are wanted"
+              .formatted(layout.name(), e.getMessage()));
+      return false;
+    }
+  }
+
+  /**
    * Copies bundles from the fleet's own folder, each checked against its release.
    *
    * @return how many were not there yet
@@ -135,7 +153,14 @@ final class FleetReleases {
   /** Copies bundles into the fleet's own folder, each checked against its release. */
   void copyFrom(Source source, List<Release> releases) {
     FleetSource own = new FleetSource(directory.source());
-    copy(source, releases, (layout, bundle) -> own.put(bundle, layout.root()).added());
+    try {
+      copy(source, releases, (layout, bundle) -> own.put(bundle, layout.root()).added());
+    } catch (RefusedException e) {
+      throw new RefusedException(
+          e.getMessage()
+              + "; no statement was imported, and no revocation: without that bundle's file the rest can be",
+          e);
+    }
   }
 
   /** Takes a bundle file, and says whether it is new there. */

@@ -54,7 +54,7 @@ final class Preheat {
 
   /** Whether all are on disk. */
   boolean isDone() {
-    return copies.stream().allMatch(copy -> Names.fact(copy, "state").equals("cached"));
+    return copies.stream().allMatch(Preheat::isCached);
   }
 
   /** Shows how far they are until none is on its way; refused when the time is over. */
@@ -78,6 +78,10 @@ final class Preheat {
                 .formatted(limit.toSeconds(), line));
       }
     }
+  }
+
+  private static boolean isCached(JsonNode copy) {
+    return Names.fact(copy, "state").equals("cached");
   }
 
   private static boolean isUnderWay(JsonNode copy) {
@@ -109,7 +113,7 @@ final class Preheat {
   }
 
   /** One line for all of them. */
-  private String line() {
+  String line() {
     long done = sum("done-bytes");
     long bytes = sum("bytes");
     Set<String> peers = new LinkedHashSet<>();
@@ -123,7 +127,7 @@ final class Preheat {
                   (from.getValue().path("link").asText().equals("trusted") ? sources : peers)
                       .add(from.getKey()));
     }
-    long here = copies.stream().filter(copy -> !isUnderWay(copy)).count();
+    long here = copies.stream().filter(Preheat::isCached).count();
     return "%s %d of %d copies, %d of %d bytes at %d KiB/s from %d peers and %d sources, %d %% of the bound"
         .formatted(
             ProgressBar.of(bytes == 0 ? 0 : (double) done / bytes),

@@ -62,6 +62,7 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
       @Parameters(paramLabel = "COMPONENT", arity = "0..*", description = WHICH)
           @Nullable Set<String> components) {
     List<String> leftOut = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
     try (BundleTarget target = target(source.of(address))) {
       int done =
           with(
@@ -71,13 +72,14 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
                 List<Release> chosen =
                     FleetReleases.usable(releases.log(), chosen(components)).stream()
                         .filter(release -> isFoundIn(address, release, leftOut::add))
+                        .filter(release -> releases.has(release, missing::add))
                         .toList();
                 int added = releases.copyTo(target, chosen);
                 return Map.of(
                     "to", address.toString(), "bundles", chosen.size(), "new-bundles", added);
               });
       leftOut.forEach(copiesSpec.commandLine().getErr()::println);
-      return done;
+      return unless(missing, done);
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
@@ -93,27 +95,33 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
       @Parameters(paramLabel = "FOLDER") Path folder,
       @Parameters(paramLabel = "COMPONENT", arity = "0..*", description = WHICH)
           @Nullable Set<String> components) {
-    return with(
-        fleet,
-        output,
-        releases -> {
-          ReleaseLog log = releases.log();
-          List<Release> chosen = FleetReleases.usable(log, chosen(components));
-          try (DirectoryTarget target = new DirectoryTarget(folder)) {
-            Files.createDirectories(folder);
-            releases.copyTo(target, chosen);
-            StatementFile.write(log, folder.resolve(StatementFile.NAME));
-          } catch (IOException e) {
-            throw new RefusedException("%s can't be written: %s".formatted(folder, e), e);
-          }
-          return Map.of(
-              "to",
-              folder.toString(),
-              "statements",
-              log.head().lastIndex(),
-              "bundles",
-              chosen.size());
-        });
+    List<String> missing = new ArrayList<>();
+    int done =
+        with(
+            fleet,
+            output,
+            releases -> {
+              ReleaseLog log = releases.log();
+              List<Release> chosen =
+                  FleetReleases.usable(log, chosen(components)).stream()
+                      .filter(release -> releases.has(release, missing::add))
+                      .toList();
+              try (DirectoryTarget target = new DirectoryTarget(folder)) {
+                Files.createDirectories(folder);
+                releases.copyTo(target, chosen);
+                StatementFile.write(log, folder.resolve(StatementFile.NAME));
+              } catch (IOException e) {
+                throw new RefusedException("%s can't be written: %s".formatted(folder, e), e);
+              }
+              return Map.of(
+                  "to",
+                  folder.toString(),
+                  "statements",
+                  log.head().lastIndex(),
+                  "bundles",
+                  chosen.size());
+            });
+    return unless(missing, done);
   }
 
   @Command(
@@ -152,8 +160,13 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
                   "bundles",
                   brought.size());
             });
-    refused.forEach(copiesSpec.commandLine().getErr()::println);
-    return refused.isEmpty() ? done : RootCommand.FAILED;
+    return unless(refused, done);
+  }
+
+  /** The exit code of a verb that has gone on after failures, which are said now. */
+  private int unless(List<String> failures, int done) {
+    failures.forEach(copiesSpec.commandLine().getErr()::println);
+    return failures.isEmpty() ? done : RootCommand.FAILED;
   }
 
   @Command(

@@ -102,6 +102,27 @@ class BundleCommandTest {
   }
 
   @Test
+  void inspect_ofABundleWithAttestations_showsItsPartsAndWhoBuiltIt() throws IOException {
+    Files.writeString(
+        folder.resolve("content/sbom.cdx.json"),
+        """
+        {"components": [{"purl": "pkg:maven/acme/lib@2"}]}
+        """);
+    Files.writeString(
+        folder.resolve("content/provenance.intoto.json"),
+        """
+        {"predicate": {
+          "runDetails": {"builder": {"id": "urn:acme:builder"}},
+          "buildDefinition": {"externalParameters": {"module": "acme:hello"}}}}
+        """);
+    assertThat(run("bundle", "create", folder, "--key", key("me"))).as(err.toString()).isZero();
+
+    assertThat(run("bundle", "inspect", bundle, "--key", publicKey("me"))).isZero();
+
+    assertThat(out.toString()).contains("pkg:maven/acme/lib@2", "urn:acme:builder", "acme:hello");
+  }
+
+  @Test
   void create_forAGroup_signsWhatOnlyTheGroupCanRead() throws IOException {
     byte[] emptyJar = Arrays.copyOf(new byte[] {'P', 'K', 5, 6}, 22);
     Files.write(folder.resolve("content/lib/hello.jar"), emptyJar);

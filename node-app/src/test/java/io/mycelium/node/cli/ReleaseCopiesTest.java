@@ -244,8 +244,31 @@ final class ReleaseCopiesTest {
     FakeFleet rebuilt = new FakeFleet();
     assertThat(run(rebuilt, directory, "release", "import", carried.toString()))
         .isEqualTo(RootCommand.FAILED);
-    assertThat(err.toString()).contains("chunk 0 of", "signed is");
+    assertThat(err.toString()).contains("chunk 0 of", "signed is", "without that bundle's file");
     assertThat(rebuilt.said()).isEmpty();
+
+    Files.delete(bundle);
+    assertThat(run(rebuilt, directory, "release", "import", carried.toString())).isZero();
+    assertThat(rebuilt.said()).containsExactlyElementsOf(fleet.said());
+  }
+
+  @Test
+  void exportAndMirror_ofAFleetThatLacksABundle_copyTheRestAndSaySo() throws IOException {
+    for (String file : files(directory.source())) {
+      Files.delete(directory.source().resolve(file));
+    }
+    publish("acme.late", "1.0.0");
+    Path carried = temp.resolve("carried");
+    Path mirror = temp.resolve("mirror");
+
+    assertThat(release("export", carried.toString())).isEqualTo(RootCommand.FAILED);
+    assertThat(release("mirror", "--to", mirror.toUri().toString())).isEqualTo(RootCommand.FAILED);
+
+    assertThat(files(carried)).containsExactly("acme.late-1.0.0.bundle", "releases.log");
+    assertThat(files(mirror)).containsExactly("acme.late-1.0.0.bundle");
+    assertThat(err.toString().lines())
+        .filteredOn(line -> line.startsWith("acme.hello-1.0.0 is left out"))
+        .hasSize(2);
   }
 
   @Test
