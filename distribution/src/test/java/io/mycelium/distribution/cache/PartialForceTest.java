@@ -147,6 +147,7 @@ class PartialForceTest {
 
   private static void awaitWaiting(Thread thread) {
     while (thread.getState() != Thread.State.WAITING) {
+      assertThat(thread.isAlive()).as("it has to wait, and not to end").isTrue();
       Thread.onSpinWait();
     }
   }

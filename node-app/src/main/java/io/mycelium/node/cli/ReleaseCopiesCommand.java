@@ -79,7 +79,7 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
                     "to", address.toString(), "bundles", chosen.size(), "new-bundles", added);
               });
       leftOut.forEach(copiesSpec.commandLine().getErr()::println);
-      return unless(missing, done);
+      return exitCode(missing, done);
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }
@@ -121,7 +121,7 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
                   "bundles",
                   chosen.size());
             });
-    return unless(missing, done);
+    return exitCode(missing, done);
   }
 
   @Command(
@@ -160,11 +160,11 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
                   "bundles",
                   brought.size());
             });
-    return unless(refused, done);
+    return exitCode(refused, done);
   }
 
   /** The exit code of a verb that has gone on after failures, which are said now. */
-  private int unless(List<String> failures, int done) {
+  private int exitCode(List<String> failures, int done) {
     failures.forEach(copiesSpec.commandLine().getErr()::println);
     return failures.isEmpty() ? done : RootCommand.FAILED;
   }
