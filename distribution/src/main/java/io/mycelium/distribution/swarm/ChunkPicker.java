@@ -19,24 +19,11 @@ final class ChunkPicker {
   private final short[] distant;
   private final short[] trusted;
   private final long salt;
-  private final long turnNanos;
+  private final TurnClock clock;
   private final int chunkBytes;
   private SourceTurns turns = SourceTurns.alone();
 
-  /** How long a trusted source takes for a chunk. */
-  private long sourceNanos;
-
-  /** Whether what peers have need not come from outside. */
-  private boolean peersSuffice = true;
-
   private int missingCount;
-  private long newsAtNanos;
-
-  /**
-   * For how long others were waited for in vain. They are not waited for again, or nodes that bring
-   * nothing would hold up each chunk.
-   */
-  private long waitedNanos;
 
   /** How many peers had everything from the beginning. */
   private int wholePeers;
@@ -48,9 +35,8 @@ final class ChunkPicker {
    * Picks of what is missing.
    *
    * @param chunkBytes how long a chunk is at most
-   * @param turnNanos how long nothing new may turn up until the next nodes bring a chunk
    */
-  ChunkPicker(ChunkSet missing, int chunkBytes, long turnNanos, RandomGenerator random, long now) {
+  ChunkPicker(ChunkSet missing, int chunkBytes, TurnClock clock, RandomGenerator random, long now) {
     this.nothing = Bits.none(missing.size());
     this.missing = Bits.of(missing);
     this.open = this.missing.clone();
@@ -60,10 +46,9 @@ final class ChunkPicker {
     this.trusted = new short[missing.size()];
     this.missingCount = missing.count();
     this.chunkBytes = chunkBytes;
-    this.turnNanos = turnNanos;
+    this.clock = clock;
     // Without it all nodes that start together would ask for the same chunks in the same order.
     this.salt = random.nextLong();
-    this.newsAtNanos = now;
     this.spreadAtNanos = now;
   }
 
@@ -73,18 +58,6 @@ final class ChunkPicker {
 
   void takeTurns(SourceTurns now) {
     turns = now;
-  }
-
-  void peersSuffice(boolean now) {
-    peersSuffice = now;
-  }
-
-  boolean peersSuffice() {
-    return peersSuffice;
-  }
-
-  void sourceTakes(long nanos) {
-    sourceNanos = nanos;
   }
 
   boolean isMissing(int chunk) {
@@ -103,7 +76,7 @@ final class ChunkPicker {
   void arrived(int chunk, long now) {
     // What it brought in place of others is no sign of them.
     if (!hasPeer(chunk) && turns.of(chunk) == 0) {
-      newsAtNanos = now;
+      clock.brought(now);
     }
     if (!hasSpread(chunk)) {
       spreadAtNanos = now;
@@ -145,7 +118,7 @@ final class ChunkPicker {
     for (int chunk = chunks.next(0); chunk >= 0; chunk = chunks.next(chunk + 1)) {
       if (!Bits.has(source.chunks, chunk)) {
         if (source.isPeer() && !hasPeer(chunk)) {
-          newsAtNanos = now;
+          clock.turnedUp(now);
         }
         if (source.kind == SourceKind.PEER && !source.whole && !hasSpread(chunk)) {
           spreadAtNanos = now;
@@ -228,24 +201,14 @@ final class ChunkPicker {
   /**
    * Whether a source of a kind is asked for a chunk: from outside the zone comes only what no
    * usable peer inside has, while peers give enough, and the node whose turn it is brings it. The
-   * next ones wait until nothing that was nowhere has turned up for a while.
+   * next ones wait for the {@link TurnClock}.
    */
   private boolean mayAsk(SourceKind kind, int chunk, long now) {
     if (kind == SourceKind.PEER) {
       return true;
     }
     boolean nearer = peers[chunk] > 0 || (kind == SourceKind.TRUSTED && distant[chunk] > 0);
-    if (nearer && peersSuffice) {
-      return false;
-    }
-    int turn = turns.of(chunk);
-    if (turn == 0) {
-      return true;
-    }
-    // Each time as many nodes as had a turn before: many in little time, if it ever comes to that.
-    long wait = sourceNanos + turnNanos * (Integer.SIZE - Integer.numberOfLeadingZeros(turn));
-    waitedNanos = Math.max(waitedNanos, now - newsAtNanos);
-    return waitedNanos > wait;
+    return !(nearer && clock.peersSuffice()) && clock.hasCome(turns.of(chunk), now);
   }
 
   /**

@@ -31,7 +31,6 @@ final class Neighbours {
   private final TransferLimits limits;
   private final long begunAtNanos;
   private long renewedAtNanos;
-  private long peersSufficedAtNanos;
 
   /** When a peer gave a chunk last, or the beginning: new peers alone don't make it later. */
   private long peerGaveAtNanos;
@@ -41,7 +40,6 @@ final class Neighbours {
     this.limits = limits;
     this.begunAtNanos = now;
     this.renewedAtNanos = now;
-    this.peersSufficedAtNanos = now;
     this.peerGaveAtNanos = now;
   }
 
@@ -163,10 +161,10 @@ final class Neighbours {
   }
 
   /**
-   * Whether the peers that are asked have lately given enough together: what is plenty, or half of
-   * what a trusted source gave, which over a slow link is all that can be had.
+   * Whether the peers that are asked give enough together: what is plenty, or half of what a
+   * trusted source gave, which over a slow link is all that can be had.
    */
-  boolean peersSuffice(int chunkBytes, long now) {
+  boolean peersGiveEnough(int chunkBytes, long now) {
     double peers =
         sources.values().stream()
             .filter(each -> each.isPeer() && !each.flights.isEmpty())
@@ -178,10 +176,7 @@ final class Neighbours {
             .mapToDouble(each -> 1 / each.nanosPerByte())
             .max()
             .orElse(Double.POSITIVE_INFINITY);
-    if (peers >= Math.min(limits.peersBytesPerSecond() / 1e9, trusted / 2)) {
-      peersSufficedAtNanos = now;
-    }
-    return now - peersSufficedAtNanos <= limits.trustedAfter().toNanos();
+    return peers >= Math.min(limits.peersBytesPerSecond() / 1e9, trusted / 2);
   }
 
   /**

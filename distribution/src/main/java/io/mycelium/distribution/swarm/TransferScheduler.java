@@ -28,12 +28,20 @@ import java.util.random.RandomGenerator;
  * limit in time is running, or the transfer has failed. Ticks make time pass.
  */
 public final class TransferScheduler {
+  /** For this part of the time until all was asked for, what peers owe is left to peers. */
+  private static final int GRACE_PART = 10;
+
   private final ContentLayout layout;
   private final TransferLimits limits;
+  private final TurnClock clock;
   private final ChunkPicker picker;
   private final Neighbours neighbours;
   private final List<TransferEffect> effects = new ArrayList<>();
   private final int longestChunkBytes;
+  private final long begunAtNanos;
+
+  /** How long it took until all was asked for; -1 before. Set once, so no peer can draw it out. */
+  private long untilEndgameNanos = -1;
 
   /** When a source came, or had or gave something new. */
   private long progressAtNanos;
@@ -57,12 +65,12 @@ public final class TransferScheduler {
     this.layout = layout;
     this.limits = limits;
     this.longestChunkBytes = layout.longestChunkBytes();
-    this.picker =
-        new ChunkPicker(
-            missing, longestChunkBytes, limits.trustedAfter().toNanos(), random, nowNanos);
+    this.clock = new TurnClock(limits, longestChunkBytes, nowNanos);
+    this.picker = new ChunkPicker(missing, longestChunkBytes, clock, random, nowNanos);
     this.neighbours = new Neighbours(picker, limits, nowNanos);
     this.progressAtNanos = nowNanos;
     this.hopeAtNanos = nowNanos;
+    this.begunAtNanos = nowNanos;
   }
 
   /**
@@ -154,6 +162,7 @@ public final class TransferScheduler {
       hopeAtNanos = now;
       if (source != null && source.isPeer()) {
         neighbours.peerGave(now);
+        clock.peerGave(now);
       }
       withdraw(chunk);
     }
@@ -228,8 +237,10 @@ public final class TransferScheduler {
 
   /** Looks at all sources: whom to contact, whom to ask for more, and whether there is hope. */
   private void review(long now) {
-    picker.peersSuffice(neighbours.peersSuffice(longestChunkBytes, now));
-    picker.sourceTakes(neighbours.sourceTakesNanos(longestChunkBytes, now));
+    clock.review(
+        neighbours.peersGiveEnough(longestChunkBytes, now),
+        neighbours.sourceTakesNanos(longestChunkBytes, now),
+        now);
     neighbours.toRenew(now).ifPresent(source -> drop(source, "", now));
     neighbours.peersToOpen(now).forEach(source -> open(source, now));
     neighbours.trustedToOpen(longestChunkBytes, now).ifPresent(source -> open(source, now));
@@ -241,6 +252,9 @@ public final class TransferScheduler {
       }
     }
     if (picker.isAllAsked()) {
+      if (untilEndgameNanos < 0) {
+        untilEndgameNanos = now - begunAtNanos;
+      }
       ready.stream().filter(each -> each.flights.isEmpty()).forEach(idle -> hedge(idle, now));
     }
     failIfStuck(now);
@@ -294,18 +308,30 @@ public final class TransferScheduler {
    * them: else they could pass a chunk on among themselves for long.
    */
   private boolean mayHedge(SourceState idle, SourceState owner, Flight flight, long now) {
+    if (!idle.isPeer() && owner.isPeer() && isInGrace(now)) {
+      return false;
+    }
     int chunk = flight.chunk();
     if (!idle.isPeer() && neighbours.peersGiveNothing(now) && neighbours.onlyPeersOwe(chunk)) {
       return true;
     }
     boolean isInTime = owner.isPeer() && owner.isInTime(longestChunkBytes, now);
-    if (!idle.isPeer() && isInTime && picker.peersSuffice()) {
+    if (!idle.isPeer() && isInTime && clock.peersSuffice()) {
       return false;
     }
     long patience = idle.isPeer() ? limits.hedgeAfter().toNanos() : limits.trustedAfter().toNanos();
     double expected = idle.expectedNanos(layout.span(chunk).lengthBytes());
     return picker.isOnTheWayOnce(chunk)
         && now - flight.askedAtNanos() > Math.max(patience, (long) (2 * expected));
+  }
+
+  /**
+   * Over slow links every chunk takes seconds. Each node would fetch its last dozen from a trusted
+   * source as well, to save a few hundredths of its time.
+   */
+  private boolean isInGrace(long now) {
+    long grace = Math.min(untilEndgameNanos / GRACE_PART, limits.stalledAfter().toNanos() / 4);
+    return now - begunAtNanos - untilEndgameNanos < grace;
   }
 
   private void failIfStuck(long now) {

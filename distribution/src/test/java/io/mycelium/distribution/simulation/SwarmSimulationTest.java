@@ -76,6 +76,17 @@ class SwarmSimulationTest {
   }
 
   @Test
+  void nodesThatTakeSecondsForAChunk_leaveTheirLastOnesToEachOther() {
+    Links slow = new Links(500_000, 25_000_000, Duration.ofMillis(2), Duration.ofMillis(15));
+
+    SwarmFigures figures =
+        run(SwarmScenario.of(16, SEED).withLinks(slow).withArrival(Duration.ofSeconds(20)));
+
+    assertThat(figures.sourceCopies()).as("%s", figures).isBetween(1.0, 1.15);
+    assertThat(figures.efficiency()).as("%s", figures).isBetween(0.8, 1.0);
+  }
+
+  @Test
   void siteWhoseLinkIsSlow_getsItsBundleThoughManyWaitForMinutesForAChunk() {
     Links site = new Links(25_000_000, 400_000, Duration.ofMillis(1), Duration.ofMillis(20));
 
