@@ -17,9 +17,11 @@ import io.mycelium.distribution.source.ByteBudget;
 import io.mycelium.distribution.source.DeltaSource;
 import io.mycelium.distribution.source.MeteredSource;
 import io.mycelium.distribution.source.Source;
+import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.distribution.source.Sources;
 import io.mycelium.distribution.swarm.TransferLimits;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -284,6 +286,24 @@ class DeltaDownloadTest {
 
     assertThat(budget.usedBytes()).isEqualTo(1_000);
     assertThat(requests()).filteredOn(line -> line.contains(PIECES)).hasSize(1);
+  }
+
+  @Test
+  void list_thatIsLongerThanTheBudget_isBrokenOff() throws IOException {
+    Files.write(files.resolve(PIECES), new byte[1 << 20]);
+    Source source =
+        Sources.open(SourceSettings.of(URI.create("http://127.0.0.1:%d/".formatted(nginx.port()))));
+    ByteBudget.Limit limit = new ByteBudget.Limit(100_000, Duration.ofDays(1));
+    ByteBudget budget =
+        new ByteBudget(source.id(), limit, folder.resolve("budgets"), () -> Instant.EPOCH);
+    ByteArrayOutputStream list = new ByteArrayOutputStream();
+
+    try (SourceSession session = new MeteredSource(source, budget).session(edited.layout())) {
+      var _ = session.available();
+      assertThat(session.parts().orElseThrow().readPieces(list, () -> true)).isFalse();
+    }
+
+    assertThat(list.size()).isBetween(100_000, 200_000);
   }
 
   @Test
