@@ -34,7 +34,7 @@ final class Namespaces implements Hosts {
   static Optional<String> refusal() {
     String name = OWN + "try";
     try {
-      run("tc -V; ip netns add %s; ip netns delete %s".formatted(name, name));
+      run("tc -V >/dev/null; ip netns add %s; ip netns delete %s".formatted(name, name));
       return Optional.empty();
     } catch (BenchFailedException e) {
       return Optional.of(
