@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -15,16 +16,18 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Makes the start-up cache: a node starts, answers, fetches a component and runs it, and leaves in
- * good order, and its JVM writes down what it has loaded and compiled. Run by the launcher, which
- * also tells the JVMs which file to write.
+ * Makes the start-up cache: a node starts, answers, fetches, runs and serves components, and leaves
+ * in good order, and its JVM writes down what it has loaded and compiled. Run by the launcher,
+ * which also tells the JVMs which file to write.
  */
 @Command(name = "startup-cache", hidden = true)
 public final class StartupCacheCommand implements Callable<Integer> {
   private static final double MEBI = 1024.0 * 1024;
 
   /** Enough that the JVM compiles what hashes and writes it. */
-  private static final int CONTENT_BYTES = 32 << 20;
+  private static final int CONTENT_BYTES = 16 << 20;
+
+  private static final String PEER = "node-2";
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -50,13 +53,13 @@ public final class StartupCacheCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
-    try (TemporaryFleet fleet = new TemporaryFleet(program)) {
-      err.println("  a node has started");
+    try (TemporaryFleet fleet = new TemporaryFleet(program, 2, "")) {
+      err.println("  two nodes have started");
       fleet.run("get", "nodes");
       fleet.run("describe", "nodes", fleet.node().node());
       fleet.run("events");
-      runComponent(fleet);
-      err.println("  it has run a component");
+      runComponents(fleet);
+      err.println("  they have exchanged components");
       fleet.endNode();
     } catch (BenchFailedException e) {
       err.println("mycelium: " + e.getMessage());
@@ -70,24 +73,37 @@ public final class StartupCacheCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void runComponent(TemporaryFleet fleet) throws IOException {
-    byte[] content = new byte[CONTENT_BYTES];
-    new SplittableRandom(1).nextBytes(content);
-    Path folder = fleet.file("prepared");
-    EmptyBundle.in(home).copy(folder, "1.0.0", content);
-    String key = fleet.file("publisher.key").toString();
-    String bundle = fleet.file("empty.bundle").toString();
+  /** The first node has one release from its peer, and gives it another that it has brought. */
+  private void runComponents(TemporaryFleet fleet) throws IOException {
     fleet.run("keys", "generate", fleet.file("publisher").toString());
     fleet.run("release", "delegate", EmptyBundle.COMPONENT, fleet.file("publisher.pub").toString());
+    runRelease(fleet, "1.0.0", List.of(PEER, TemporaryFleet.NODE));
+    runRelease(fleet, "2.0.0", List.of(TemporaryFleet.NODE, PEER));
+  }
+
+  private void runRelease(TemporaryFleet fleet, String version, List<String> nodes)
+      throws IOException {
+    byte[] content = new byte[CONTENT_BYTES];
+    new SplittableRandom(version.hashCode()).nextBytes(content);
+    Path folder = fleet.file(version);
+    EmptyBundle.in(home).copy(folder, version, content);
+    String key = fleet.file("publisher.key").toString();
+    String bundle = fleet.file(version + ".bundle").toString();
     fleet.run("bundle", "create", folder.toString(), "--key", key, "-o", bundle);
     fleet.run("release", "publish", bundle, "--key", key);
-    fleet.run(
-        "task",
-        "submit",
-        "--component",
-        EmptyBundle.COMPONENT,
-        "--operation",
-        EmptyBundle.OPERATION,
-        "--wait");
+    for (String node : nodes) {
+      fleet.run(
+          "task",
+          "submit",
+          "--component",
+          EmptyBundle.COMPONENT,
+          "--versions",
+          version,
+          "--operation",
+          EmptyBundle.OPERATION,
+          "--option",
+          "node=" + node,
+          "--wait");
+    }
   }
 }

@@ -22,6 +22,7 @@ public final class OwnProgram {
   /** The JVM property that names the start-up cache that a node is to make when it ends. */
   static final String CACHE_TO_MAKE = "mycelium.cache-to-make";
 
+  private static final String CACHE_MAKER = "node-1";
   private static final String CACHE = "-XX:AOTCache=";
   private static final String MAIN = "io.mycelium.node.Mycelium";
 
@@ -57,11 +58,11 @@ public final class OwnProgram {
     return command;
   }
 
-  /** The command of a node; with {@link #CACHE_TO_MAKE} set, of one that makes the cache. */
+  /** The command of a node; with {@link #CACHE_TO_MAKE} set, the first one makes the cache. */
   static List<String> node(Path directory) {
     List<String> flags = new ArrayList<>(List.of("-D%s=%s".formatted(DIRECTORY, directory)));
     String cache = System.getProperty(CACHE_TO_MAKE);
-    if (cache != null) {
+    if (cache != null && directory.endsWith(CACHE_MAKER)) {
       flags.add("-XX:AOTCacheOutput=" + cache);
     }
     return command(flags, List.of(NODE));
