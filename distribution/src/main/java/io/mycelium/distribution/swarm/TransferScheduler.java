@@ -31,6 +31,9 @@ public final class TransferScheduler {
   /** For this part of the time until all was asked for, what peers owe is left to peers. */
   private static final int GRACE_PART = 10;
 
+  /** But for no more than this part of the time after which a transfer has stalled. */
+  private static final int MAX_GRACE_PART = 4;
+
   private final ContentLayout layout;
   private final TransferLimits limits;
   private final TurnClock clock;
@@ -305,7 +308,8 @@ public final class TransferScheduler {
    * Whether an idle source is asked for what another one owes: after a while, and at most once; a
    * trusted one not while a peer is only as slow as ever and all together are fast enough. While
    * peers give nothing, a trusted source is asked at once for what only they owe, be it two of
-   * them: else they could pass a chunk on among themselves for long.
+   * them: else they could pass a chunk on among themselves for long. It waits out {@link #isInGrace
+   * the grace} first.
    */
   private boolean mayHedge(SourceState idle, SourceState owner, Flight flight, long now) {
     if (!idle.isPeer() && owner.isPeer() && isInGrace(now)) {
@@ -330,7 +334,8 @@ public final class TransferScheduler {
    * source as well, to save a few hundredths of its time.
    */
   private boolean isInGrace(long now) {
-    long grace = Math.min(untilEndgameNanos / GRACE_PART, limits.stalledAfter().toNanos() / 4);
+    long grace =
+        Math.min(untilEndgameNanos / GRACE_PART, limits.stalledAfter().toNanos() / MAX_GRACE_PART);
     return now - begunAtNanos - untilEndgameNanos < grace;
   }
 

@@ -14,7 +14,11 @@ final class TurnClock {
   /** After an outage peers have to make up for this much of it. More than the last turn waits. */
   private static final long MAX_ARREARS_NANOS = Duration.ofSeconds(30).toNanos();
 
+  /** What peers can save up beside the advance; else a fast gigabyte would pay for a stall. */
+  private static final long MAX_SAVED_NANOS = Duration.ofSeconds(30).toNanos();
+
   private final long turnNanos;
+  private final long advanceNanos;
 
   /** How long a chunk takes from peers that give plenty. */
   private final long plentyNanos;
@@ -36,7 +40,8 @@ final class TurnClock {
     this.signAtNanos = now;
     this.enoughAtNanos = now;
     // The first chunks of all neighbours share the link, and come together.
-    this.paidUntilNanos = now + limits.maxNeighbours() * plentyNanos;
+    this.advanceNanos = limits.maxNeighbours() * plentyNanos;
+    this.paidUntilNanos = now + advanceNanos;
   }
 
   /** Takes into account how the sources do now. */
@@ -68,8 +73,9 @@ final class TurnClock {
 
   /** A peer gave a chunk that was missing. */
   void peerGave(long now) {
-    long arrears = Math.min(now - paidUntilNanos, MAX_ARREARS_NANOS);
-    paidUntilNanos = now - arrears + Math.max(plentyNanos, 2 * sourceNanos);
+    long balance =
+        Math.clamp(paidUntilNanos - now, -MAX_ARREARS_NANOS, advanceNanos + MAX_SAVED_NANOS);
+    paidUntilNanos = now + balance + Math.max(plentyNanos, 2 * sourceNanos);
   }
 
   /** Whether a node may bring a chunk that it needs now and for which so many come before it. */

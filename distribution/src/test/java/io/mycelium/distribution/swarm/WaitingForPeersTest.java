@@ -49,18 +49,21 @@ class WaitingForPeersTest {
 
   @Test
   void peer_thatComesAgainAndAgainWithTheSameClaims_isWaitedForOnce() {
-    comeAndGoFor15Seconds();
+    comeAndGo(15);
 
     assertThat(askedOfStore).isNotEmpty();
   }
 
   @Test
-  void peer_thatWasFastOnce_andThenLeavesWhenItIsAsked_doesNotCountAsFast() {
+  void peer_thatGaveMuchAtOnce_andThenOnlyComesAndGoes_hasSavedUpHalfAMinute() {
     feed(new TransferFact.Offered(PEER, SourceKind.PEER));
     pass(TICK);
-    deliver(1);
+    // Worth 69 s.
+    for (int chunk = 0; chunk < 1_100; chunk++) {
+      feed(new TransferFact.Verified(PEER, owed.remove()));
+    }
 
-    comeAndGoFor15Seconds();
+    comeAndGo(30 + 15);
 
     assertThat(askedOfStore).isNotEmpty();
   }
@@ -165,8 +168,8 @@ class WaitingForPeersTest {
     assertThat(askedOfStore).isNotEmpty();
   }
 
-  private void comeAndGoFor15Seconds() {
-    for (int i = 0; i < 15; i++) {
+  private void comeAndGo(int seconds) {
+    for (int i = 0; i < seconds; i++) {
       feed(new TransferFact.Offered(PEER, SourceKind.PEER));
       pass(Duration.ofSeconds(1));
       feed(new TransferFact.Failed(PEER, "connection reset"));
