@@ -327,4 +327,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dlint.skip compiles without Error Prone and NullAway, which take most of a build's time. -->
+    <profile>
+      <id>without-lint</id>
+      <activation><property><name>lint.skip</name></property></activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.self="override"/>
+                <annotationProcessorPaths combine.self="override"/>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+  </profiles>
 </project>
