@@ -37,7 +37,7 @@
 
     <aircompressor.version>3.3</aircompressor.version>
     <archunit.version>1.5.0</archunit.version>
-    <!-- What Chicory's compiler writes classes with; Pekko's lmdbjava brings an older one. -->
+    <!-- Chicory's compiler writes classes with it. -->
     <asm.version>9.9.1</asm.version>
     <assertj.version>3.27.6</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -53,7 +53,6 @@
     <jazzer.version>0.30.0</jazzer.version>
     <jetty.version>12.1.4</jetty.version>
     <jmh.version>1.37</jmh.version>
-    <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.5.21</logback.version>
@@ -140,7 +139,6 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId><version>${aircompressor.version}</version></dependency>
-      <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency>
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.framework</artifactId>
@@ -152,6 +150,20 @@
       <dependency><groupId>org.apache.maven</groupId><artifactId>maven-plugin-api</artifactId><version>${maven-api.version}</version></dependency>
       <dependency><groupId>org.apache.maven.plugin-tools</groupId><artifactId>maven-plugin-annotations</artifactId><version>${maven-plugin-tools.version}</version></dependency>
       <dependency><groupId>org.apache.maven.resolver</groupId><artifactId>maven-resolver-supplier-mvn3</artifactId><version>${maven-resolver.version}</version></dependency>
+      <!-- LMDB stores durable keys of distributed data, and there are none. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-distributed-data_${scala.binary}</artifactId>
+        <version>${pekko.version}</version>
+        <exclusions><exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion></exclusions>
+      </dependency>
+      <!-- Only Pekko's own TLS providers read PEM files with pekko-pki; nodes use MutualTls. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-remote_${scala.binary}</artifactId>
+        <version>${pekko.version}</version>
+        <exclusions><exclusion><groupId>org.apache.pekko</groupId><artifactId>pekko-pki_${scala.binary}</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
