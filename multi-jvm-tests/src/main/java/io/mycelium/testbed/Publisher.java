@@ -62,8 +62,11 @@ public final class Publisher {
     Path prepared = prepared(component);
     Path folder = work.resolve(component + "-" + version);
     try (Stream<Path> files = Files.walk(prepared)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, folder.resolve(prepared.relativize(file).toString()));
+      // Files.copy would keep the permissions of a read-only installation.
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Path copy = folder.resolve(prepared.relativize(file).toString());
+        Files.createDirectories(copy.resolveSibling(""));
+        Files.write(copy, Files.readAllBytes(file));
       }
       Path declaration = folder.resolve("declaration.json");
       ObjectNode declared = (ObjectNode) Json.parse(Files.readString(declaration));

@@ -67,7 +67,7 @@ public final class Verbs {
 
   /** Starts a verb that goes on until it is ended; all that it prints goes to the file. */
   public Process start(Path output, String... verb) throws IOException {
-    List<String> command = new ArrayList<>(List.of(home.resolve("mycelium").toString()));
+    List<String> command = new ArrayList<>(List.of(launcher().toString()));
     command.addAll(List.of(verb));
     if (!WITHOUT_FLEET.contains(verb[0])) {
       command.addAll(List.of("--data", data.toString()));
@@ -77,6 +77,12 @@ public final class Verbs {
     builder.environment().putAll(environment);
     builder.environment().put("MYCELIUM_SKIP_BUILD", "1");
     return builder.start();
+  }
+
+  /** The launcher of an installation, or else of a checkout. */
+  private Path launcher() {
+    Path installed = home.resolve("bin/mycelium");
+    return Files.exists(installed) ? installed : home.resolve("mycelium");
   }
 
   /** Runs a verb that must be done; returns what it printed. */
