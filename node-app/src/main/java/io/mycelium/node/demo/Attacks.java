@@ -60,7 +60,7 @@ final class Attacks {
   }
 
   private Path prepared() {
-    return places.home().resolve("components/" + SERVICES + "/target/bundle");
+    return PreparedComponents.folder(places.home(), SERVICES);
   }
 
   /** Publishes a second release, lets the first node fetch it, and changes a bit on its disk. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,11 @@ public final class DemoCommand implements Callable<Integer> {
     }
     if (json != null) {
       JsonFile.require(json);
+    }
+    Optional<String> missing = PreparedComponents.missing(home);
+    if (missing.isPresent()) {
+      spec.commandLine().getErr().println("mycelium: " + missing.get());
+      return 1;
     }
     PrintWriter out = spec.commandLine().getOut();
     Path work = Files.createTempDirectory("mycelium-demo");

@@ -57,9 +57,7 @@ final class Publishing {
   }
 
   private long bundle(String component, String retention) {
-    Path prepared = places.home().resolve("components/" + component + "/target/bundle");
-    StepFailedException.require(
-        Files.isDirectory(prepared), prepared + " is not there: build the project first");
+    Path prepared = PreparedComponents.folder(places.home(), component);
     Path bundle = file(component + ".bundle");
     shell.run(
         "bundle",
