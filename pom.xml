@@ -76,6 +76,8 @@
     <test.jvm.shared>true</test.jvm.shared>
     <!-- How many JVMs test a module at once. -->
     <test.jvm.count>1</test.jvm.count>
+    <!-- MYCELIUM_STARTUP_CACHE of the programs that tests start; with "wait" they share one cache in build/cache. -->
+    <test.startup.cache>off</test.startup.cache>
   </properties>
 
   <dependencyManagement>
@@ -282,6 +284,10 @@
               </configurationParameters>
             </properties>
             <argLine>${test.jvm.flags} ${test.jvm.modules}</argLine>
+            <environmentVariables>
+              <MYCELIUM_STARTUP_CACHE>${test.startup.cache}</MYCELIUM_STARTUP_CACHE>
+              <XDG_CACHE_HOME>${maven.multiModuleProjectDirectory}/build/cache</XDG_CACHE_HOME>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>

@@ -136,7 +136,8 @@
                 <macrodef name="unsign">
                   <attribute name="jar"/>
                   <sequential>
-                    <jar destfile="${project.build.directory}/mycelium/lib/@{jar}-${bouncycastle.version}.jar">
+                    <jar destfile="${project.build.directory}/mycelium/lib/@{jar}-${bouncycastle.version}.jar"
+                      modificationtime="${project.build.outputTimestamp}">
                       <zipfileset src="${project.build.directory}/signed/@{jar}-${bouncycastle.version}.jar"
                         excludes="META-INF/*.SF,META-INF/*.RSA,META-INF/MANIFEST.MF"/>
                       <manifest><attribute name="Multi-Release" value="true"/></manifest>

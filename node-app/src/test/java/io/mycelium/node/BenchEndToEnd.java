@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.http.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The benches, as far as they can be tested without a clock, and the cache that starts use. */
+/** The benches, as far as they can be tested without a clock. */
 final class BenchEndToEnd {
   @TempDir private Path temp;
 
@@ -144,39 +143,5 @@ final class BenchEndToEnd {
     }
     assertThat(code).isEqualTo(all ? 0 : 1);
     return rows;
-  }
-
-  @Test
-  void nodes_mapTheStartupCache() throws Exception {
-    program.done("up", "--nodes", "1", "--detach");
-    String maps =
-        Files.readString(Path.of("/proc", Long.toString(program.node("node-1").pid()), "maps"));
-    assertThat(maps).contains(cache().toRealPath().toString());
-  }
-
-  @Test
-  void start_withADamagedCache_works() throws Exception {
-    program.done("up", "--nodes", "1", "--detach");
-    program.done("down");
-    Path cache = cache();
-    Path whole = temp.resolve("whole.aot");
-    Files.move(cache, whole);
-    try {
-      Files.write(cache, "no cache at all".getBytes(StandardCharsets.UTF_8));
-      assertThat(program.done("up", "--nodes", "1", "--detach")).contains("READY node-1");
-    } finally {
-      Files.delete(cache);
-      Files.move(whole, cache);
-    }
-    // With the whole cache again: the warning of the JVM would be among the answer here.
-    assertThat(program.nodes()).hasSize(1);
-  }
-
-  private static Path cache() throws IOException {
-    try (Stream<Path> files = Files.list(Program.HOME.resolve("node-app/target/mycelium"))) {
-      List<Path> caches = files.filter(each -> each.toString().endsWith(".aot")).toList();
-      assertThat(caches).hasSize(1);
-      return caches.getFirst();
-    }
   }
 }

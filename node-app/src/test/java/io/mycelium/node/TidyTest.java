@@ -118,7 +118,8 @@ class TidyTest {
 
   @Test
   void flags_ofTheTests_areThoseOfTheShippedProgram() throws IOException {
-    String shipped = between(Files.readString(ROOT.resolve("mycelium")), "\nflags=(", ")\n");
+    String shipped =
+        between(Files.readString(ROOT.resolve("launcher/libexec/launch.sh")), "\nflags=(", ")\n");
     String tested =
         between(Files.readString(ROOT.resolve("pom.xml")), "<test.jvm.flags>", "</test.jvm.flags>");
 

@@ -1,0 +1,39 @@
+# shellcheck shell=bash
+# Functions that the launchers and the build scripts share.
+
+fail() {
+  printf 'mycelium: %s\n' "$*" >&2
+  exit 1
+}
+
+need_maven() {
+  command -v mvn >/dev/null || fail "no Maven found on PATH; install Maven 3.8 or later, for example with your package manager."
+}
+
+# lock FILE [MESSAGE]: holds a lock on descriptor 9 until the script ends. If another process has
+# it, prints the message and waits; without a message, fails. Without flock there is no lock.
+lock() {
+  exec 9>"$1"
+  command -v flock >/dev/null || return 0
+  flock -n 9 || { [[ -n "${2:-}" ]] && printf '%s\n' "$2" >&2 && flock 9; }
+}
+
+# is_up_to_date FILE FOLDER: whether nothing in the folder has changed since the file was written.
+# It compares change times, because Maven and tar give new files old modification times.
+is_up_to_date() {
+  [[ -e "$1" && -z "$(find "$2" -cnewer "$1" -print -quit)" ]]
+}
+
+# is_in_use FOLDER: whether the command line of a process names a file in the folder.
+is_in_use() {
+  if [[ -e /proc/self/cmdline ]]; then
+    grep -qsF -- "$1/" /proc/[0-9]*/cmdline
+  else
+    [[ "$(ps -axww -o args=)" == *"$1/"* ]]
+  fi
+}
+
+# A short name for the standard input.
+checksum() {
+  cksum | cut -d' ' -f1
+}

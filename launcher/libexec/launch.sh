@@ -1,0 +1,93 @@
+# shellcheck shell=bash
+# Starts the JVM of the program, in the same way from a checkout and from an installation.
+
+libexec="${BASH_SOURCE[0]%/*}"
+# shellcheck source=launcher/libexec/common.sh
+source "$libexec/common.sh"
+
+# One set of flags for everything that Mycelium runs; a warden passes its own on to its nodes.
+# The JDK keeps classes of components in soft references, which must go at the second collection.
+# A node removes the shutdown hooks of a component, which needs --add-opens.
+# Warnings of the JVM go to standard error, apart from the output of commands.
+flags=(
+  -Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
+  -XX:SoftRefLRUPolicyMSPerMB=1 -Xlog:disable -Xlog:all=warning:stderr
+  --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
+  --add-opens java.base/java.lang=ALL-UNNAMED
+)
+
+# Adds the jars of a folder to module_path and class_path. The order must not depend on the locale:
+# the start-up cache is valid only for class paths that begin with its own.
+add_jars() {
+  local jar LC_ALL=C
+  for jar in "$1"/*.jar; do
+    case "${jar##*/}" in
+      component-api-*) module_path="$jar" ;;
+      *) class_path="$class_path${class_path:+:}$jar" ;;
+    esac
+  done
+}
+
+# cache_folder RUNTIME LIB: prints where the start-up cache of this runtime and these jars belongs,
+# or nothing if the user has no cache folder.
+cache_folder() {
+  local base="${XDG_CACHE_HOME:-}"
+  if [[ "$base" != /* ]]; then
+    [[ "${HOME:-}" == /* && -d "$HOME" ]] || return 0
+    base="$HOME/.cache"
+  fi
+  printf '%s/mycelium/startup-%s\n' "$base" "$({ cat "$1/release" && echo "$@" "${flags[@]}"; } | checksum)"
+}
+
+# Runs a command at the lowest priority, without the caller's terminal and open files.
+in_background() (
+  local descriptor
+  for descriptor in /dev/fd/*; do
+    descriptor="${descriptor##*/}"
+    if ((descriptor > 2)); then eval "exec $descriptor>&-"; fi
+  done
+  if command -v setsid >/dev/null; then set -- setsid "$@"; fi
+  nohup nice -n 19 "$@" &
+) </dev/null >/dev/null 2>&1
+
+# make_cache MODE FOLDER LIB JAVA...: has the start-up cache made, unless it is there.
+make_cache() {
+  (umask 077 && mkdir -p "$2") 2>/dev/null && [[ -O "$2" ]] && touch "$2" 2>/dev/null || return 0
+  if is_up_to_date "$2/startup.aot" "$3"; then
+    return 0
+  elif [[ "$1" == wait ]]; then
+    "$libexec/startup-cache" "$@" </dev/null || true
+  else
+    in_background "$libexec/startup-cache" "$@"
+  fi
+}
+
+# launch HOME RUNTIME LIB MORE_JARS ARGUMENT...: replaces this process with the program.
+# MORE_JARS is a folder of jars for the end of the class path, or empty.
+launch() {
+  local runtime="$2" lib="$3" more_jars="$4" module_path="" class_path="" cache=""
+  local mode="${MYCELIUM_STARTUP_CACHE:-background}"
+  export MYCELIUM_HOME="$1"
+  shift 4
+  [[ "$lib" != *:* ]] || fail "a Java class path can't contain ':': move $MYCELIUM_HOME to a path without one"
+  case "$mode" in
+    background | wait) cache="$(cache_folder "$runtime" "$lib")" ;;
+    off) ;;
+    *) fail "MYCELIUM_STARTUP_CACHE is '$mode'; set it to background, wait or off" ;;
+  esac
+
+  add_jars "$lib"
+  local java=("$runtime/bin/java" "${flags[@]}" --module-path "$module_path" --add-modules io.mycelium.api)
+  if [[ -n "$cache" ]]; then
+    case "${1:-}" in
+      up | demo) make_cache "$mode" "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
+      bench) make_cache wait "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
+    esac
+    # The cache holds code, so another user's file is not used.
+    if [[ -O "$cache/startup.aot" ]] && is_up_to_date "$cache/startup.aot" "$lib"; then
+      java+=(-XX:AOTCache="$cache/startup.aot" -XX:AOTMode=auto)
+    fi
+  fi
+  if [[ -n "$more_jars" ]]; then add_jars "$more_jars"; fi
+  exec "${java[@]}" -cp "$class_path" io.mycelium.node.Mycelium "$@"
+}

@@ -1,0 +1,145 @@
+package io.mycelium.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When the launcher makes, uses and deletes start-up caches. */
+final class LauncherCacheTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final String MODE = "MYCELIUM_STARTUP_CACHE";
+  private static final String FLAG = "-XX:AOTCache";
+  private static final String CACHE = FLAG + "=(.*\\.aot)";
+
+  @TempDir private Path temp;
+
+  @SuppressWarnings("NullAway.Init")
+  private FakeCheckout checkout;
+
+  @BeforeEach
+  void create() throws Exception {
+    checkout = new FakeCheckout(temp);
+    checkout.environment().put(MODE, "wait");
+  }
+
+  @Test
+  void up_byDefault_makesOneCacheInTheBackground_atLowPriorityAndWithoutSecrets() throws Exception {
+    checkout.environment().remove(MODE);
+    checkout.environment().put("MYCELIUM_TOKEN", "secret");
+    Path hold = Files.createFile(temp.resolve("hold"));
+    // The pipeline ends only when no process has the pipe, which is also on descriptor 7.
+    FakeCheckout.script(temp.resolve("piped"), "\"$1/mycelium\" up 2>&1 7>&1 | cat");
+    try {
+      assertThat(checkout.through(temp.resolve("piped"))).doesNotContain(FLAG, "making");
+      await().atMost(LIMIT).until(() -> !trainings().isEmpty());
+      assertThat(checkout.done("demo")).doesNotContain(FLAG);
+    } finally {
+      Files.delete(hold);
+    }
+
+    await().atMost(LIMIT).until(() -> checkout.done("doctor").contains(FLAG));
+    assertThat(trainings()).containsExactly("nice=19 token=");
+    assertThat(caches()).singleElement().matches(it -> it.startsWith(temp.resolve("home/.cache")));
+  }
+
+  @Test
+  void bench_byDefault_waitsForTheCache() throws Exception {
+    checkout.environment().remove(MODE);
+    checkout.environment().put("XDG_CACHE_HOME", temp.resolve("xdg").toString());
+
+    assertThat(FakeCheckout.pathIn(checkout.done("bench"), CACHE))
+        .startsWith(temp.resolve("xdg/mycelium"));
+  }
+
+  @Test
+  void cache_turnedOff_isNeitherMadeNorUsed() throws Exception {
+    checkout.environment().put(MODE, "off");
+    assertThat(checkout.done("bench")).doesNotContain(FLAG);
+    assertThat(temp.resolve("home")).isEmptyDirectory();
+
+    checkout.environment().put(MODE, "wait");
+    assertThat(checkout.done("up")).contains(FLAG);
+    checkout.environment().put(MODE, "off");
+    assertThat(checkout.done("up")).doesNotContain(FLAG);
+  }
+
+  @Test
+  void mode_thatIsUnknown_isRefusedWithTheChoices() throws Exception {
+    checkout.environment().put(MODE, "no");
+
+    assertThat(checkout.refused("up")).contains(MODE + " is 'no'", "background, wait or off");
+  }
+
+  @Test
+  void up_withoutAUsableHome_startsWithoutCacheAndWithoutMessage() throws Exception {
+    Files.createFile(temp.resolve("home/.cache"));
+    assertThat(checkout.done("up")).startsWith("this is 25").doesNotContain(FLAG);
+
+    checkout.environment().put("HOME", temp.resolve("missing").toString());
+    assertThat(checkout.done("up")).startsWith("this is 25").doesNotContain(FLAG);
+    assertThat(temp.resolve("missing")).doesNotExist();
+
+    checkout.environment().remove("HOME");
+    assertThat(checkout.done("up")).startsWith("this is 25").doesNotContain(FLAG);
+  }
+
+  @Test
+  void training_thatFails_isNotRepeatedAtOnce_andTheProgramStarts() throws Exception {
+    Files.createFile(temp.resolve("broken"));
+
+    assertThat(checkout.done("up")).contains("could not be made", "this is 25");
+    assertThat(checkout.done("up")).contains("this is 25").doesNotContain(FLAG);
+    assertThat(trainings()).hasSize(1);
+  }
+
+  @Test
+  void launcher_inAFolderThatWasMoved_makesAStartUpCacheOfItsOwn() throws Exception {
+    assertThat(checkout.done("up")).contains(FLAG);
+    assertThat(checkout.done("doctor")).contains(FLAG);
+
+    checkout.moveTo(temp.resolve("moved"));
+
+    assertThat(checkout.done("doctor")).contains("doctor").doesNotContain(FLAG);
+    assertThat(checkout.done("up")).contains(FLAG);
+    assertThat(caches()).hasSize(1);
+  }
+
+  @Test
+  void caches_beyondTheLastThree_areDeletedUnlessInUse() throws Exception {
+    checkout.done("up");
+    Process running = checkout.stay();
+    try {
+      Path inUse = FakeCheckout.pathIn(running.inputReader().readLine(), CACHE);
+      for (int update = 2; update <= 6; update++) {
+        Files.writeString(
+            temp.resolve("jdks/jdk-25/release"), "JAVA_VERSION=\"25.0.%d\"\n".formatted(update));
+        assertThat(checkout.done("up")).contains(FLAG);
+      }
+
+      assertThat(caches()).hasSize(4).contains(inUse);
+    } finally {
+      running.getOutputStream().close();
+      running.waitFor();
+    }
+  }
+
+  private List<String> trainings() throws IOException {
+    Path file = temp.resolve("trainings");
+    return Files.exists(file) ? Files.readAllLines(file) : List.of();
+  }
+
+  private List<Path> caches() throws IOException {
+    try (Stream<Path> files = Files.walk(temp.resolve("home"))) {
+      return files.filter(file -> file.toString().endsWith(".aot")).toList();
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.mycelium.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.distribution.FileTree;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher of a checkout: the JDK, its own commands, and the jars that a process runs from. */
+final class LauncherTest {
+  private static final String NODE_JAR = " -cp (.*node-app-1\\.jar)";
+
+  @TempDir private Path temp;
+
+  @SuppressWarnings("NullAway.Init")
+  private FakeCheckout checkout;
+
+  @BeforeEach
+  void create() throws Exception {
+    checkout = new FakeCheckout(temp);
+  }
+
+  @Test
+  void launcher_withoutJdk25_saysWhatToInstall() throws Exception {
+    FileTree.delete(temp.resolve("jdks/jdk-25"));
+
+    assertThat(checkout.refused("doctor")).contains("no JDK 25 found").contains("JAVA_HOME");
+  }
+
+  @Test
+  void launcher_withAJdk25AmongOthers_usesIt_andWithoutMavenSaysWhatToInstall() throws Exception {
+    assertThat(checkout.done("doctor")).contains("this is 25").contains("doctor");
+    assertThat(checkout.refused("test")).contains("no Maven found");
+  }
+
+  @Test
+  void test_withArguments_runsTheTestScriptOnTheJdk() throws Exception {
+    FakeCheckout.script(temp.resolve("tools/mvn"), "exit 9");
+    FakeCheckout.script(checkout.home().resolve("scripts/test"), "echo \"$JAVA_HOME|$1|$2\"");
+
+    assertThat(checkout.done("test", "--suite", "a b"))
+        .isEqualTo(temp.resolve("jdks/jdk-25") + "|--suite|a b\n");
+  }
+
+  @Test
+  void help_inACheckout_namesTestAndPackage() throws Exception {
+    assertThat(checkout.done("--help")).containsSubsequence("--help", "  test ", "  package ");
+  }
+
+  @Test
+  void build_whileAProcessRuns_leavesItsJarsUntilItHasEnded() throws Exception {
+    Process running = checkout.stay();
+    Path jar;
+    try {
+      jar = FakeCheckout.pathIn(running.inputReader().readLine(), NODE_JAR);
+      assertThat(jarAfterBuilding("second")).hasContent("second");
+      assertThat(jarAfterBuilding("third")).hasContent("third");
+      assertThat(jar).hasContent("first");
+    } finally {
+      running.getOutputStream().close();
+      running.waitFor();
+    }
+
+    assertThat(jarAfterBuilding("fourth")).hasContent("fourth");
+    assertThat(jar).doesNotExist();
+  }
+
+  @Test
+  void build_ofTheSameJars_keepsTheirPath() throws Exception {
+    assertThat(jarAfterBuilding("first")).isEqualTo(jarAfterBuilding("first"));
+  }
+
+  @Test
+  void build_thatFails_showsTheError_andLeavesTheLastJars() throws Exception {
+    Path jar = jarAfterBuilding("first");
+    FakeCheckout.script(temp.resolve("tools/mvn"), "echo '[ERROR] no such symbol'; exit 1");
+    checkout.environment().remove("MYCELIUM_SKIP_BUILD");
+
+    assertThat(checkout.refused("down")).contains("no such symbol", "build/build.log");
+    checkout.environment().put("MYCELIUM_SKIP_BUILD", "1");
+    assertThat(FakeCheckout.pathIn(checkout.done("down"), NODE_JAR)).isEqualTo(jar);
+  }
+
+  @Test
+  void launcher_withoutJarsAndWithoutABuild_saysHowToBuild() throws Exception {
+    FileTree.delete(checkout.lib());
+
+    assertThat(checkout.refused("doctor")).contains("no jars", "MYCELIUM_SKIP_BUILD");
+  }
+
+  @Test
+  void launcher_inAPathWithAColon_saysToMoveIt() throws Exception {
+    checkout.moveTo(temp.resolve("a:b"));
+
+    assertThat(checkout.refused("doctor")).contains("can't contain ':'", "a:b");
+  }
+
+  @Test
+  void benchmarkJars_areAtTheEndOfTheClassPathOfBenchOnly() throws Exception {
+    Path jars = Files.createDirectories(checkout.home().resolve("benchmarks/target/lib"));
+    Files.writeString(jars.resolve("benchmarks-1.jar"), "benchmarks");
+
+    assertThat(checkout.done("bench")).containsPattern("node-app-1.jar:[^:]*benchmarks-1.jar ");
+    assertThat(checkout.done("doctor")).doesNotContain("benchmarks-1.jar");
+  }
+
+  @Test
+  void package_withJarsOverTheLimit_failsAndNamesBothSizes() throws Exception {
+    try (var jar = new RandomAccessFile(checkout.lib().resolve("large.jar").toFile(), "rw")) {
+      jar.setLength(101_000_000);
+    }
+
+    assertThat(checkout.refused("package")).contains("101.0 MB", "the limit is 100.0 MB");
+  }
+
+  private Path jarAfterBuilding(String content) throws Exception {
+    checkout.build(content);
+    return FakeCheckout.pathIn(checkout.done("doctor"), NODE_JAR);
+  }
+}
