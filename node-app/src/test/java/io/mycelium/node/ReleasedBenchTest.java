@@ -1,0 +1,38 @@
+package io.mycelium.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Every released bench and flag still exists. Uses no other test class, so it can be moved. */
+final class ReleasedBenchTest {
+  @Test
+  void benches_ofTheRelease_stillExist() throws IOException {
+    CommandLine program = Mycelium.commandLine();
+
+    assertThat(Files.readAllLines(Path.of("../compatibility/0.1.0/bench.txt")))
+        .isNotEmpty()
+        .allMatch(line -> exists(program.getCommandSpec(), line));
+  }
+
+  /** A line is command names, then perhaps {@code --flag}, {@code --flag=} or {@code #position}. */
+  private static boolean exists(CommandSpec command, String line) {
+    if (line.startsWith("-")) {
+      var option = command.optionsMap().get(line.replaceFirst("=.*", ""));
+      return option != null && (option.arity().max() > 0) == line.contains("=");
+    }
+    if (line.startsWith("#")) {
+      int position = Integer.parseInt(line.substring(1).replaceFirst("=.*", ""));
+      return command.positionalParameters().stream()
+          .anyMatch(each -> each.index().contains(position));
+    }
+    String[] words = line.split(" ", 2);
+    CommandLine child = command.subcommands().get(words[0]);
+    return child != null && (words.length == 1 || exists(child.getCommandSpec(), words[1]));
+  }
+}

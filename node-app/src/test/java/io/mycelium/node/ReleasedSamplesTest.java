@@ -1,0 +1,75 @@
+package io.mycelium.node;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The checks of {@code compatibility/} that need no running fleet. */
+final class ReleasedSamplesTest {
+  /** A usual absolute path, a file URL but that of the sample, or a member address off loopback. */
+  private static final Pattern PATH_OR_HOST =
+      Pattern.compile(
+          "(?<![A-Za-z])/(tmp|home|root|work|Users|var|opt|usr|mnt|srv)/[\\w./-]+"
+              + "|file:/(?!//mycelium-sample/)[\\w./-]+"
+              + "|://[\\w-]+@(?!127\\.)[\\w.-]+");
+
+  /** The folder of each release. */
+  static List<Path> releases() throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("../compatibility"))) {
+      return files.filter(Files::isDirectory).sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void commands_ofARelease_stillExist(Path release) throws IOException {
+    assertThat(Files.readAllLines(release.resolve("commands.txt")))
+        .isNotEmpty()
+        .isSubsetOf(Surface.commands());
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void settings_ofARelease_stillExist(Path release) throws IOException {
+    assertThat(Files.readAllLines(release.resolve("settings.txt")))
+        .isNotEmpty()
+        .isSubsetOf(Surface.settings());
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void samples_ofARelease_nameNoPathOrHostOfAMachine(Path release) throws IOException {
+    List<String> found = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(release)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        search(file.toString(), Files.readAllBytes(file), found);
+      }
+    }
+    assertThat(found).isEmpty();
+  }
+
+  private static void search(String name, byte[] content, List<String> found) throws IOException {
+    PATH_OR_HOST
+        .matcher(new String(content, ISO_8859_1))
+        .results()
+        .forEach(path -> found.add(name + ": " + path.group()));
+    // What is no archive has no entries.
+    try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(content))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        search(name + "!" + entry.getName(), zip.readAllBytes(), found);
+      }
+    }
+  }
+}
