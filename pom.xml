@@ -290,6 +290,37 @@
             </environmentVariables>
           </configuration>
         </plugin>
+        <!-- Compares a module with its released jar; see docs/internals/compatibility.md. -->
+        <plugin>
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp-maven-plugin</artifactId>
+          <version>0.27.0</version>
+          <executions>
+            <execution>
+              <id>released-api</id>
+              <phase>verify</phase>
+              <goals><goal>cmp</goal></goals>
+              <configuration>
+                <oldVersion>
+                  <file><path>${project.basedir}/../compatibility/0.1.0/api/${project.artifactId}.jar</path></file>
+                </oldVersion>
+                <newVersion>
+                  <file><path>${project.build.directory}/${project.build.finalName}.jar</path></file>
+                </newVersion>
+                <parameter>
+                  <accessModifier>protected</accessModifier>
+                  <onlyModified>true</onlyModified>
+                  <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                  <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                  <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                  <skipHtmlReport>true</skipHtmlReport>
+                  <skipMarkdownReport>true</skipMarkdownReport>
+                  <skipXmlReport>true</skipXmlReport>
+                </parameter>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>

@@ -14,4 +14,12 @@
   <name>Mycelium :: component-api</name>
   <description>What a component author compiles against. JDK only.</description>
 
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
 </project>
