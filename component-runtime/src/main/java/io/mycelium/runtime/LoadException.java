@@ -22,7 +22,7 @@ public final class LoadException extends RuntimeException {
    * @param component unloads already; its answer to another unload says how that ends
    * @param bytes that it held until then
    */
-  public record Left(LoadedComponent component, long bytes) {}
+  public record Left(LoadedSlot component, long bytes) {}
 
   /** Why a load was refused or failed. */
   public enum Reason {
@@ -70,7 +70,7 @@ public final class LoadException extends RuntimeException {
     return Optional.ofNullable(left);
   }
 
-  LoadException leaves(LoadedComponent component) {
+  LoadException leaves(LoadedSlot component) {
     left = new Left(component, component.memoryBytes());
     return this;
   }

@@ -36,7 +36,13 @@ final class Slot {
     this.declaredBytes = request.memoryBytes();
     log = new SlotLog(new BoundedLog(request.facilities().log(), new LineBudget(ports.nanos())));
     threads = new SlotThreads(name, code.loader(), code::thread, log::warn);
-    context = new SlotContext(request, threads, new SlotResources(name), log, ports);
+    context =
+        new SlotContext(
+            request,
+            threads,
+            new SlotResources(name),
+            log,
+            new SlotContext.Shared(ports.nanos(), ports.services()));
   }
 
   static Slot open(LoadRequest request, Supplier<SlotCode> code, Ports ports) {

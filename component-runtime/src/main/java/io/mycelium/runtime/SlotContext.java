@@ -21,6 +21,7 @@ import io.mycelium.api.Secrets;
 import io.mycelium.api.Services;
 import io.mycelium.api.Timers;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.services.ServiceDoor;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The tracked context: all that a component takes here can be found again at unload. */
@@ -46,8 +48,15 @@ final class SlotContext implements ComponentContext {
   private final SlotFacilities facilities;
   private final SlotServices services;
 
+  /** What all slots of a runtime have in common: a monotonic clock and the service registry. */
+  record Shared(LongSupplier nanos, ServiceDoor services) {}
+
   SlotContext(
-      LoadRequest request, SlotThreads threads, SlotResources resources, SlotLog log, Ports ports) {
+      LoadRequest request,
+      SlotThreads threads,
+      SlotResources resources,
+      SlotLog log,
+      Shared shared) {
     this.request = request;
     this.threads = threads;
     this.resources = resources;
@@ -55,12 +64,12 @@ final class SlotContext implements ComponentContext {
     SlotStorage storage = request.storage();
     scratch = new SlotDirectory(storage.scratch(), storage.scratchQuotaBytes());
     data = new SlotDirectory(storage.data(), storage.dataQuotaBytes());
-    scratchQuota = new QuotaWatch(scratch, ports.nanos());
-    dataQuota = new QuotaWatch(data, ports.nanos());
+    scratchQuota = new QuotaWatch(scratch, shared.nanos());
+    dataQuota = new QuotaWatch(data, shared.nanos());
     executor = Executors.newThreadPerTaskExecutor(threads.factory("executor"));
     timers = new SlotTimers(threads, resources, log);
     facilities = new SlotFacilities(request.facilities(), threads, resources, log);
-    services = new SlotServices(request, ports.services(), threads, resources);
+    services = new SlotServices(request, shared.services(), threads, resources);
   }
 
   /** The off-heap memory that is open now. */

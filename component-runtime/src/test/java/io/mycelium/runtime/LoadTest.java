@@ -244,7 +244,8 @@ class LoadTest {
         .isInstanceOfSatisfying(
             UnloadOutcome.Leaked.class, leak -> assertThat(leak.path()).contains("left-behind"));
     timer.cancel();
-    assertThat(Fixture.await(left.component().collected()).collections()).isPositive();
+    assertThat(Fixture.await(((LoadedComponent) left.component()).collected()).collections())
+        .isPositive();
   }
 
   @Test

@@ -1,11 +1,9 @@
 package io.mycelium.node;
 
-import io.mycelium.node.bench.BenchCommand;
-import io.mycelium.node.bench.BenchNodeCommand;
 import io.mycelium.node.bench.StartupCacheCommand;
-import io.mycelium.node.bench.swarm.BenchPeerCommand;
-import io.mycelium.node.bench.swarm.SwarmBench;
 import io.mycelium.node.boot.BootstrapAgent;
+import io.mycelium.node.cli.CommandProvider;
+import io.mycelium.node.cli.MissingBenchCommand;
 import io.mycelium.node.cli.RootCommand;
 import io.mycelium.node.demo.DemoCommand;
 import io.mycelium.node.warden.NodeChannel;
@@ -16,6 +14,7 @@ import io.mycelium.node.warden.WardenException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
@@ -55,12 +54,16 @@ public final class Mycelium {
 
   /** The command line with all its verbs. */
   static CommandLine commandLine() {
-    return RootCommand.commandLine()
-        .addSubcommand(new DemoCommand(RootCommand::commandLine))
-        .addSubcommand(
-            BenchCommand.commandLine(RootCommand::commandLine).addSubcommand(new SwarmBench()))
-        .addSubcommand(new BenchNodeCommand())
-        .addSubcommand(new BenchPeerCommand())
-        .addSubcommand(new StartupCacheCommand(RootCommand::commandLine));
+    CommandLine line =
+        RootCommand.commandLine()
+            .addSubcommand(new DemoCommand(RootCommand::commandLine))
+            .addSubcommand(new StartupCacheCommand(RootCommand::commandLine));
+    for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
+      provider.commands(RootCommand::commandLine).forEach(line::addSubcommand);
+    }
+    if (!line.getSubcommands().containsKey(MissingBenchCommand.NAME)) {
+      line.addSubcommand(new MissingBenchCommand());
+    }
+    return line;
   }
 }

@@ -56,26 +56,9 @@ public final class DynamicComponentManager {
       Duration renewInterval,
       Consumer<? super Lease> renew,
       Consumer<? super Witness.Seen> witness,
-      Memory memory,
+      MemoryPorts memory,
       LastEnd lastEnd,
       Consumer<? super ComponentId> stocked) {}
-
-  /**
-   * The memory of a node.
-   *
-   * @param settings its limits
-   * @param evict asks an instance to let an idle slot go; the instance looks again
-   * @param reading hears what is held, now and then, on the manager's thread
-   */
-  public record Memory(
-      MemorySettings settings, Evict evict, Consumer<? super MemoryReading> reading) {}
-
-  /** Asks the instance of a component to let one of its idle slots go. */
-  @FunctionalInterface
-  public interface Evict {
-    /** Asks; told again it changes nothing. */
-    void ask(ComponentId component, long generation, String reason);
-  }
 
   /** What the manager is told. */
   public sealed interface Message {}

@@ -24,7 +24,7 @@ final class LoadGate {
     void callOff(SlotKey key, HeldSlot slot);
   }
 
-  private final DynamicComponentManager.Memory memory;
+  private final MemoryPorts memory;
   private final MemoryKeeper keeper;
   private final SlotTable slots;
   private final Function<Wanted, Slots.Demand> demand;
@@ -38,7 +38,7 @@ final class LoadGate {
    * @param nanos a monotonic clock
    */
   LoadGate(
-      DynamicComponentManager.Memory memory,
+      MemoryPorts memory,
       MemoryKeeper keeper,
       SlotTable slots,
       Function<Wanted, Slots.Demand> demand,

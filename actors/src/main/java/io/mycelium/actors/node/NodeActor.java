@@ -3,11 +3,7 @@ package io.mycelium.actors.node;
 import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
-import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.EventCodec;
-import io.mycelium.actors.instance.ComponentActor;
-import io.mycelium.actors.instance.ComponentCommand;
-import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import java.time.InstantSource;
@@ -18,7 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
-/** The memory of one node: its starts, its kind, its instances, its loss. */
+/** The event-sourced entity of one node: its starts, its kind, its instances, its loss. */
 public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeState> {
   /** Entity ids are node ids. */
   public static final EntityTypeKey<NodeCommand> KEY =
@@ -28,26 +24,26 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
   private static final EventCodec<NodeState> STATES = EventCodec.of(NodeState.class);
 
   private final NodeId node;
-  private final Entities entities;
+  private final NodeInstances instances;
   private final Drains drains;
   private long turn;
 
-  private NodeActor(NodeId node, Entities entities, Drains drains, InstantSource clock) {
+  private NodeActor(NodeId node, NodeInstances instances, Drains drains, InstantSource clock) {
     super(PersistenceId.of(KEY.name(), node.value()), EVENTS, clock);
     this.node = node;
-    this.entities = entities;
+    this.instances = instances;
     this.drains = drains;
   }
 
   /**
    * The entity of a node.
    *
-   * @param entities how it reaches its instances
+   * @param instances how it reaches its instances
    * @param drains where it says whether it takes new tasks, before it says so to who asked for it
    */
   public static Behavior<NodeCommand> create(
-      NodeId node, Entities entities, Drains drains, InstantSource clock) {
-    return Behaviors.setup(context -> new NodeActor(node, entities, drains, clock));
+      NodeId node, NodeInstances instances, Drains drains, InstantSource clock) {
+    return Behaviors.setup(context -> new NodeActor(node, instances, drains, clock));
   }
 
   @Override
@@ -123,21 +119,19 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
 
   private Decision<NodeEvent, NodeState> register(NodeState state, ComponentId component) {
     if (!state.instances().contains(component)) {
-      NodeDecisions.askable(state, turn++)
-          .forEach(each -> tell(each, new ComponentCommand.StillHere()));
+      NodeDecisions.askable(state, turn++).forEach(instances::probe);
     }
     Optional<String> refusal = NodeDecisions.refusal(state, component);
     if (refusal.isPresent()) {
       return Decision.<NodeEvent, NodeState>none()
-          .thenRun(
-              same -> tell(component, new ComponentCommand.RegistrationRefused(refusal.get())));
+          .thenRun(same -> instances.refused(component, refusal.get()));
     }
     return Decision.<NodeEvent, NodeState>persistAll(NodeDecisions.register(state, component))
         .thenRun(
             after -> {
-              tell(component, new ComponentCommand.Registered(after.incarnation()));
+              instances.registered(component, after.incarnation());
               if (after.lost()) {
-                tell(component, new ComponentCommand.Lost(after.incarnation()));
+                instances.lost(component, after.incarnation());
               }
             });
   }
@@ -146,8 +140,7 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
   private Decision<NodeEvent, NodeState> unregister(NodeState state, ComponentId component) {
     List<NodeEvent> events = NodeDecisions.unregister(state, component);
     return Decision.<NodeEvent, NodeState>persistAll(events)
-        .thenRun(
-            after -> events.forEach(left -> tell(component, new ComponentCommand.StillHere())));
+        .thenRun(after -> events.forEach(left -> instances.probe(component)));
   }
 
   private Decision<NodeEvent, NodeState> changeKind(
@@ -173,18 +166,12 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
   }
 
   private void tellOfStart(NodeState state) {
-    ComponentCommand start = new ComponentCommand.Incarnated(state.incarnation());
-    state.instances().forEach(component -> tell(component, start));
+    state.instances().forEach(component -> instances.started(component, state.incarnation()));
   }
 
   private void tellOfLoss(NodeState state, long incarnation) {
     if (state.lost() && incarnation == state.incarnation()) {
-      ComponentCommand loss = new ComponentCommand.Lost(incarnation);
-      state.instances().forEach(component -> tell(component, loss));
+      state.instances().forEach(component -> instances.lost(component, incarnation));
     }
-  }
-
-  private void tell(ComponentId component, ComponentCommand message) {
-    entities.tell(ComponentActor.KEY, new InstanceId(node, component).toString(), message);
   }
 }

@@ -61,7 +61,7 @@ class DynamicComponentManagerTest {
                     Duration.ofSeconds(5),
                     lease -> {},
                     seen -> {},
-                    new DynamicComponentManager.Memory(
+                    new MemoryPorts(
                         new MemorySettings(LIMITS, Map.of("p", 100L), LOOK, Duration.ofSeconds(60)),
                         (component, generation, reason) ->
                             evicted.add(component + "#" + generation + " " + reason),

@@ -31,7 +31,7 @@ final class PlainManager {
             MINUTE,
             lease -> {},
             seen -> {},
-            new DynamicComponentManager.Memory(
+            new MemoryPorts(
                 new MemorySettings(
                     new MemoryLimits(100, 150, 200, Duration.ZERO), Map.of(), every, MINUTE),
                 (component, generation, reason) -> {},

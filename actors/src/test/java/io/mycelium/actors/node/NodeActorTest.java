@@ -12,6 +12,7 @@ import io.mycelium.actors.event.RoundTrips;
 import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.ShardedInstances;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import java.time.Instant;
@@ -37,7 +38,12 @@ class NodeActorTest {
   private final RecordingEntities entities = new RecordingEntities();
   private final EventSourcedBehaviorTestKit<NodeCommand, Envelope, Audited<NodeState>> node =
       AuditedKit.run(
-          ACTORS, NodeActor.create(NODE, entities, drains, InstantSource.fixed(Instant.EPOCH)));
+          ACTORS,
+          NodeActor.create(
+              NODE,
+              new ShardedInstances(NODE, entities),
+              drains,
+              InstantSource.fixed(Instant.EPOCH)));
 
   @AfterAll
   static void stop() {

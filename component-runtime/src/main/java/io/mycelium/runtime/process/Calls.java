@@ -17,7 +17,7 @@ final class Calls {
   private final Connection node;
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
-  private final Semaphore permits = new Semaphore(LentFacilities.MAX_CALLS);
+  private final Semaphore permits = new Semaphore(ToNode.MAX_CALLS);
 
   private static final class Waiting {
     final List<KeyValueStore.Entry> entries = new ArrayList<>();

@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What the node lends to one child, called by its frames. */
 final class LentFacilities implements AutoCloseable {
-  /** The most calls of one slot at a time; the child waits before it makes more. */
-  static final int MAX_CALLS = 64;
-
   /** The most watches of one slot at a time. */
   static final int MAX_WATCHES = 1024;
 
@@ -40,7 +37,7 @@ final class LentFacilities implements AutoCloseable {
   private final NodeFacilities lent;
   private final Executor calls;
   private final BiConsumer<Object, ToChild> send;
-  private final Semaphore permits = new Semaphore(MAX_CALLS);
+  private final Semaphore permits = new Semaphore(ToNode.MAX_CALLS);
   private final Map<Long, Registration> watches = new ConcurrentHashMap<>();
   private final Map<Integer, Object> figures = new ConcurrentHashMap<>();
   private final @Nullable LentPrograms programs;
@@ -90,7 +87,8 @@ final class LentFacilities implements AutoCloseable {
       answer(
           call,
           new Reply.Failed(
-              ToChild.Kind.STATE, "the slot makes %d calls at once already".formatted(MAX_CALLS)));
+              ToChild.Kind.STATE,
+              "the slot makes %d calls at once already".formatted(ToNode.MAX_CALLS)));
       return;
     }
     calls.execute(

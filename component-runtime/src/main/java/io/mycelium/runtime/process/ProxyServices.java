@@ -28,7 +28,7 @@ final class ProxyServices implements ServiceDoor {
   private final Connection node;
   private final PageBuffer pages = new PageBuffer();
   private final OutgoingCalls calls = new OutgoingCalls();
-  private final Semaphore permits = new Semaphore(LentServices.MAX_CALLS);
+  private final Semaphore permits = new Semaphore(Services.MAX_CALLS);
   private final AtomicLong offerNumbers = new AtomicLong();
   private final Map<Long, Offer> offers = new ConcurrentHashMap<>();
   private final Map<Long, Incoming> running = new ConcurrentHashMap<>();
@@ -63,7 +63,7 @@ final class ProxyServices implements ServiceDoor {
     if (!permits.tryAcquire()) {
       return new ServiceAnswer.Failed(
           "%s calls %s and has %d calls at once, which is its limit"
-              .formatted(consumer, required.name(), LentServices.MAX_CALLS));
+              .formatted(consumer, required.name(), Services.MAX_CALLS));
     }
     CompletableFuture<ServiceAnswer> answer = new CompletableFuture<>();
     long number = calls.open(answer::complete);

@@ -10,6 +10,9 @@ import java.time.Duration;
 
 /** What the process of a slot says to its node. */
 sealed interface ToNode {
+  /** The most calls of one slot at a time; the child waits before it makes more. */
+  int MAX_CALLS = 64;
+
   /** The first frame: what proves that the child is the one that was started. */
   record Hello(int protocol, String mark) implements ToNode {}
 

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.http.Json;
-import io.mycelium.node.warden.Warden;
+import io.mycelium.node.warden.FleetDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -73,10 +73,10 @@ final class RevokeBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (nodes < 1 || nodes > Warden.MAX_NODES) {
+    if (nodes < 1 || nodes > FleetDirectory.MAX_NODES) {
       throw new ParameterException(
           spec.commandLine(),
-          "--nodes %d is not within 1 to %d".formatted(nodes, Warden.MAX_NODES));
+          "--nodes %d is not within 1 to %d".formatted(nodes, FleetDirectory.MAX_NODES));
     }
     return options.run(this::measure);
   }

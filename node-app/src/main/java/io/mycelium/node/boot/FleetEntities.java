@@ -14,6 +14,7 @@ import io.mycelium.actors.instance.Hands;
 import io.mycelium.actors.instance.Holders;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.ShardedInstances;
 import io.mycelium.actors.keyvalue.KeyValueActor;
 import io.mycelium.actors.keyvalue.KeyValueCommand;
 import io.mycelium.actors.node.Drains;
@@ -114,8 +115,11 @@ final class FleetEntities {
     Drains drains = new Drains();
     home(
         NodeActor.KEY,
-        context ->
-            NodeActor.create(new NodeId(context.getEntityId()), entities, drains, ports.clock()),
+        context -> {
+          NodeId node = new NodeId(context.getEntityId());
+          return NodeActor.create(
+              node, new ShardedInstances(node, entities), drains, ports.clock());
+        },
         new NodeCommand.Stop());
     ComponentSettings settings = ComponentSettings.from(system.settings().config());
     Holders holders =

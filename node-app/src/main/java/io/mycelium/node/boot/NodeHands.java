@@ -5,6 +5,7 @@ import io.mycelium.actors.agent.ClusterReach;
 import io.mycelium.actors.agent.DeliveryNotes;
 import io.mycelium.actors.agent.DynamicComponentManager;
 import io.mycelium.actors.agent.FleetKeyValueStore;
+import io.mycelium.actors.agent.MemoryPorts;
 import io.mycelium.actors.agent.MemoryReading;
 import io.mycelium.actors.agent.MemorySettings;
 import io.mycelium.actors.agent.NodeAgent;
@@ -292,7 +293,7 @@ final class NodeHands implements AutoCloseable {
                         renewInterval(),
                         lease -> renew(entities, lease),
                         witness::tell,
-                        new DynamicComponentManager.Memory(
+                        new MemoryPorts(
                             MemorySettings.from(system.settings().config()),
                             (component, generation, reason) ->
                                 tell(

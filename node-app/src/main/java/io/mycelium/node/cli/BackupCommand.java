@@ -53,6 +53,6 @@ final class BackupCommand implements Callable<Integer> {
                 status -> FleetBackup.ofStopped(fleet.data(), target, status), progress);
     JsonNode made = Json.MAPPER.valueToTree(new Resource(target.toString(), Map.of("holds", done)));
     spec.commandLine().getOut().println(output.done(made, "backed up " + done));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

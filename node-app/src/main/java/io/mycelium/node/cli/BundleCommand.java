@@ -92,7 +92,7 @@ final class BundleCommand implements Runnable {
       throw new RefusedException(
           "%s can't be bundled: %s".formatted(folder, RefusedException.reason(e)), e);
     }
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   @Command(
@@ -116,7 +116,7 @@ final class BundleCommand implements Runnable {
       throw new RefusedException(
           "%s can't be signed: %s".formatted(file, RefusedException.reason(e)), e);
     }
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   @Command(
@@ -134,7 +134,7 @@ final class BundleCommand implements Runnable {
       throw new RefusedException(
           "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
     }
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   @Command(
@@ -154,7 +154,7 @@ final class BundleCommand implements Runnable {
       throw new RefusedException(
           "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
     }
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private void show(Path file, BundleReader bundle, VerifiedManifest manifest, OutputOptions output)

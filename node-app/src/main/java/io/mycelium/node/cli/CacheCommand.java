@@ -109,7 +109,7 @@ final class CacheCommand implements Runnable {
 
   private int show(OutputOptions output, JsonNode report, List<String> columns) {
     spec.commandLine().getOut().println(output.report(report, columns));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private int tell(FleetOptions fleet, OutputOptions output, String bundle, String verb) {
@@ -121,7 +121,7 @@ final class CacheCommand implements Runnable {
                 "application/json",
                 new byte[0]);
     spec.commandLine().getOut().println(output.one(answer));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private long bytes(String size) {

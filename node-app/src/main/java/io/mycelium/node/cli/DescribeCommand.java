@@ -34,6 +34,6 @@ final class DescribeCommand implements Callable<Integer> {
                 Names.path(
                     client, what.kind(), LocalNames.inTheFleet(fleet.data(), what.kind(), name))));
     spec.commandLine().getOut().println(shown);
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

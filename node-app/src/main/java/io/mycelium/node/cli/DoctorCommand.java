@@ -7,7 +7,6 @@ import io.mycelium.node.http.Json;
 import io.mycelium.node.warden.FleetDirectory;
 import io.mycelium.node.warden.OperatorWords;
 import io.mycelium.node.warden.OrphanNodes;
-import io.mycelium.node.warden.Warden;
 import io.mycelium.node.warden.WardenClient;
 import io.mycelium.node.warden.WardenException;
 import io.mycelium.node.warden.WardenState;
@@ -83,8 +82,8 @@ final class DoctorCommand implements Callable<Integer> {
     List<Resource> items = checks.stream().map(Check::resource).toList();
     spec.commandLine().getOut().println(output.list(Json.MAPPER.valueToTree(items), COLUMNS));
     return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
-        ? RootCommand.FAILED
-        : RootCommand.DONE;
+        ? ExitCodes.FAILED
+        : ExitCodes.DONE;
   }
 
   private static Check java() {
@@ -250,7 +249,7 @@ final class DoctorCommand implements Callable<Integer> {
     int all = warden.get().state().nodes().size();
     String says =
         notReady.isEmpty()
-            ? "all %d of at most %d are ready".formatted(all, Warden.MAX_NODES)
+            ? "all %d of at most %d are ready".formatted(all, FleetDirectory.MAX_NODES)
             : String.join(", ", notReady);
     return new Check("nodes", notReady.isEmpty(), says);
   }

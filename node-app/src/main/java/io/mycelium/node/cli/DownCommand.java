@@ -44,7 +44,7 @@ final class DownCommand implements Callable<Integer> {
     spec.commandLine()
         .getOut()
         .println(output.done(stopped, "the fleet in %s is down".formatted(data)));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private static void stop(WardenClient warden) {

@@ -40,14 +40,14 @@ final class EventsCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     if (follow) {
       client.follow(path(after), event -> print(out, event));
-      return RootCommand.DONE;
+      return ExitCodes.DONE;
     }
     long next = after;
     while (true) {
       JsonNode page = client.get(path(next));
       page.path("items").forEach(event -> print(out, event));
       if (page.path("items").isEmpty()) {
-        return RootCommand.DONE;
+        return ExitCodes.DONE;
       }
       next = page.path("next").asLong();
     }

@@ -87,7 +87,7 @@ final class FleetReleases {
    */
   static PublicKeySet firstKey(FleetOptions fleet, @Nullable Path file) {
     if (file != null) {
-      return KeyStatementsCommand.publicKey(file);
+      return PublicKeys.read(file);
     }
     return FleetDirectory.open(fleet.data())
         .orElseThrow(

@@ -49,7 +49,7 @@ final class GetCommand implements Callable<Integer> {
         shown = now;
       }
     }
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private String show(Map<String, ApiClient> clients) {

@@ -4,15 +4,11 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.StatementDraft;
-import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.KeyGroup;
-import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.node.warden.FleetDirectory;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +93,7 @@ abstract sealed class KeyStatementsCommand permits KeysCommand {
           String revoked,
       @Option(names = "--reason", required = true) String reason) {
     try {
-      var statement = new ReleaseStatement.RevokeKey(id(revoked), reason);
+      var statement = new ReleaseStatement.RevokeKey(PublicKeys.id(revoked), reason);
       return print(by.tell(fleet, output, statement, keys, rootKey(fleet)));
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
@@ -148,7 +144,7 @@ abstract sealed class KeyStatementsCommand permits KeysCommand {
       @Mixin DirectorOptions directors,
       @Mixin WitnessOptions witnesses) {
     try {
-      List<PublicKeySet> people = root.stream().map(KeyStatementsCommand::publicKey).toList();
+      List<PublicKeySet> people = root.stream().map(PublicKeys::read).toList();
       ReleaseLog log = Statements.log(fleet);
       RootOfTrust now = log.root();
       KeyGroup next = NextGroup.of(THRESHOLD, threshold, now.root().threshold(), people);
@@ -156,8 +152,8 @@ abstract sealed class KeyStatementsCommand permits KeysCommand {
           new RootOfTrust(
               now.version() + 1,
               next,
-              directors.next(now, next, KeyStatementsCommand::publicKey),
-              witnesses.next(now.witnesses(), KeyStatementsCommand::publicKey));
+              directors.next(now, next, PublicKeys::read),
+              witnesses.next(now.witnesses(), PublicKeys::read));
       // Before anybody signs: directors who stay can have been revoked.
       named.keys().forEach(log.trust()::requireNotRevoked);
       StatementDraft draft = Statements.draft(log, new ReleaseStatement.Rotate(named), file);
@@ -169,26 +165,12 @@ abstract sealed class KeyStatementsCommand permits KeysCommand {
     }
   }
 
-  /** The id of a key, given as that or as the file with its public half. */
-  static KeyId id(String text) {
-    return Files.exists(Path.of(text)) ? publicKey(Path.of(text)).id() : new KeyId(text);
-  }
-
-  static PublicKeySet publicKey(Path file) {
-    try {
-      return KeyFiles.readPublic(file);
-    } catch (IOException e) {
-      throw new RefusedException(
-          "key %s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
-    }
-  }
-
   static @Nullable Path rootKey(FleetOptions fleet) {
     return FleetDirectory.open(fleet.data()).map(FleetDirectory::rootKey).orElse(null);
   }
 
   final int print(String text) {
     spec.commandLine().getOut().println(text);
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

@@ -114,7 +114,7 @@ final class KeysCommand extends KeyStatementsCommand implements Runnable {
       }
       boolean secret = KeyFiles.isPrivate(file);
       Optional<KeyId> group = KeyFiles.groupId(file);
-      KeyId id = group.orElseGet(() -> secret ? keys.read(file).id() : publicKey(file).id());
+      KeyId id = group.orElseGet(() -> secret ? keys.read(file).id() : PublicKeys.read(file).id());
       JsonNode shown =
           Json.MAPPER.valueToTree(
               new Resource(

@@ -60,7 +60,7 @@ final class MemoryCommand implements Runnable {
             component == null
                 ? output.report(report, SLOTS)
                 : output.list(figures(report.path("items"), component), FIGURES));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private static ArrayNode figures(JsonNode slots, String component) {
@@ -98,6 +98,6 @@ final class MemoryCommand implements Runnable {
               err.flush();
             });
     spec.commandLine().getOut().println(output.one(answer));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

@@ -44,6 +44,6 @@ final class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     spec.commandLine().getOut().println(fleet.warden().order(VERBS.getOrDefault(order, ""), name));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

@@ -53,6 +53,6 @@ final class NodeVerbsCommand implements Runnable {
             .post(
                 "/v1/nodes/%s/%s".formatted(Names.part(id), verb), "application/json", new byte[0]);
     spec.commandLine().getOut().println(output.one(answer));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

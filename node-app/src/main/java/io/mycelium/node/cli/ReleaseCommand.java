@@ -79,7 +79,7 @@ final class ReleaseCommand extends ReleaseRulesCommand implements Runnable {
         directory(fleet).rootKey(),
         () ->
             new ReleaseStatement.Delegate(
-                new NamePattern(pattern), KeyStatementsCommand.publicKey(publisher), threshold));
+                new NamePattern(pattern), PublicKeys.read(publisher), threshold));
   }
 
   @Command(
@@ -233,6 +233,6 @@ final class ReleaseCommand extends ReleaseRulesCommand implements Runnable {
 
   private int print(String text) {
     spec.commandLine().getOut().println(text);
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

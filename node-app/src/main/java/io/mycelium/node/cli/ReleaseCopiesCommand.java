@@ -166,7 +166,7 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
   /** The exit code of a verb that has gone on after failures, which are said now. */
   private int exitCode(List<String> failures, int done) {
     failures.forEach(copiesSpec.commandLine().getErr()::println);
-    return failures.isEmpty() ? done : RootCommand.FAILED;
+    return failures.isEmpty() ? done : ExitCodes.FAILED;
   }
 
   @Command(
@@ -222,7 +222,7 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
           });
     }
     copiesSpec.commandLine().getOut().println(output.list(preheat.items(), Preheat.COLUMNS));
-    return !waiting.isWanted() || preheat.isDone() ? RootCommand.DONE : RootCommand.FAILED;
+    return !waiting.isWanted() || preheat.isDone() ? ExitCodes.DONE : ExitCodes.FAILED;
   }
 
   private static BundleTarget target(SourceSettings source) {
@@ -281,6 +281,6 @@ abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
             });
     JsonNode answer = Json.MAPPER.valueToTree(new Resource("copies", done));
     copiesSpec.commandLine().getOut().println(output.one(answer));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

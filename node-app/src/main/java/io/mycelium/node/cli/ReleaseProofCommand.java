@@ -80,7 +80,7 @@ final class ReleaseProofCommand implements Callable<Integer> {
     spec.commandLine()
         .getOut()
         .println(output.one(isFile ? proof : Json.MAPPER.valueToTree(checked)));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private Set<String> trusted() {
@@ -95,7 +95,7 @@ final class ReleaseProofCommand implements Callable<Integer> {
     }
     try {
       return witnesses.stream()
-          .map(witness -> KeyStatementsCommand.id(witness).hex())
+          .map(witness -> PublicKeys.id(witness).hex())
           .collect(Collectors.toSet());
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);

@@ -91,7 +91,7 @@ abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand permits R
   public int check(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     JsonNode items = fleet.client().get(Names.path(ResourceKind.UPDATES)).path("items");
     rulesSpec.commandLine().getOut().println(output.list(items, ResourceKind.UPDATES.columns()));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private static String id(FleetOptions fleet, @Nullable String node) {
@@ -112,6 +112,6 @@ abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand permits R
                 "application/json",
                 Json.write(order).getBytes(StandardCharsets.UTF_8));
     rulesSpec.commandLine().getOut().println(output.one(answer));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

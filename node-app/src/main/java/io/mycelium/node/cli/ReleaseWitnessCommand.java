@@ -89,7 +89,7 @@ final class ReleaseWitnessCommand implements Callable<Integer> {
     facts.put("at", now.toString());
     JsonNode signed = Json.MAPPER.valueToTree(new Resource(witness.id().hex(), facts));
     spec.commandLine().getOut().println(output.one(signed));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private WitnessedHead before(KeyId fleetId, SigningKey witness) {

@@ -45,6 +45,6 @@ final class RestoreCommand implements Callable<Integer> {
     JsonNode made =
         Json.MAPPER.valueToTree(new Resource(fleet.data().toString(), Map.of("holds", done)));
     spec.commandLine().getOut().println(output.done(made, "restored " + done));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

@@ -149,6 +149,6 @@ final class RolloutCommand implements Runnable {
 
   private int show(OutputOptions output, JsonNode answer) {
     spec.commandLine().getOut().println(output.one(answer));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

@@ -20,12 +20,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     version = "mycelium 0.1.0")
 public final class RootCommand implements Callable<Integer> {
-  /** Done. */
-  static final int DONE = 0;
-
-  /** Refused or failed. */
-  static final int FAILED = 1;
-
   private static final List<Class<?>> VERBS =
       List.of(
           UpCommand.class,
@@ -90,7 +84,7 @@ public final class RootCommand implements Callable<Integer> {
       throws Exception {
     if (isRefusal(e)) {
       line.getErr().println("mycelium: " + OperatorWords.of(e));
-      return FAILED;
+      return ExitCodes.FAILED;
     }
     throw e;
   }

@@ -35,6 +35,6 @@ final class TaskCancelCommand implements Callable<Integer> {
     }
     spec.commandLine().getOut().println(output.one(answer));
     boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("cancelled");
-    return good ? RootCommand.DONE : RootCommand.FAILED;
+    return good ? ExitCodes.DONE : ExitCodes.FAILED;
   }
 }

@@ -38,7 +38,7 @@ final class TaskLogsCommand implements Callable<Integer> {
     } else {
       client.get(path).path("items").forEach(line -> print(out, line));
     }
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private boolean print(PrintWriter out, JsonNode line) {

@@ -72,7 +72,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
     }
     spec.commandLine().getOut().println(output.one(answer));
     boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("succeeded");
-    return good ? RootCommand.DONE : RootCommand.FAILED;
+    return good ? ExitCodes.DONE : ExitCodes.FAILED;
   }
 
   private TaskSubmission task() {

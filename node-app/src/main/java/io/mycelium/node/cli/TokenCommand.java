@@ -62,7 +62,7 @@ final class TokenCommand implements Runnable {
     spec.commandLine()
         .getOut()
         .println(output.list(Json.MAPPER.valueToTree(items), List.of("name", "role")));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   @Command(
@@ -79,7 +79,7 @@ final class TokenCommand implements Runnable {
 
   private int done(OutputOptions output, Resource resource, String sentence) {
     spec.commandLine().getOut().println(output.done(Json.MAPPER.valueToTree(resource), sentence));
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private static String roleOf(Principal who) {

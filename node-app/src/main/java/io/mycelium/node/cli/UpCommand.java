@@ -3,7 +3,6 @@ package io.mycelium.node.cli;
 import io.mycelium.node.warden.FleetDirectory;
 import io.mycelium.node.warden.HttpPorts;
 import io.mycelium.node.warden.OrphanNodes;
-import io.mycelium.node.warden.Warden;
 import io.mycelium.node.warden.WardenClient;
 import io.mycelium.node.warden.WardenProgram;
 import java.nio.file.Path;
@@ -72,7 +71,7 @@ final class UpCommand implements Callable<Integer> {
             });
     if (root != null) {
       FleetDirectory.requireFoundedUnder(
-          KeyStatementsCommand.publicKey(root), data, InstantSource.system(), new SecureRandom());
+          PublicKeys.read(root), data, InstantSource.system(), new SecureRandom());
     }
     boolean adopting = !OrphanNodes.of(data).nodes().isEmpty();
     FleetReport report = new FleetReport(spec.commandLine().getOut(), spec.commandLine().getErr());
@@ -81,7 +80,7 @@ final class UpCommand implements Callable<Integer> {
     } else {
       runAttached(settings, adopting, report);
     }
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 
   private int count(Path data) {
@@ -92,7 +91,8 @@ final class UpCommand implements Callable<Integer> {
     }
     if (nodes < 1) {
       throw new RefusedException(
-          "%d nodes are not within 1 to %d on one machine".formatted(nodes, Warden.MAX_NODES));
+          "%d nodes are not within 1 to %d on one machine"
+              .formatted(nodes, FleetDirectory.MAX_NODES));
     }
     return nodes;
   }

@@ -71,7 +71,7 @@ final class WaitCommand implements Callable<Integer> {
           seen = Names.fact(item, fact);
           if (seen.equalsIgnoreCase(wanted)) {
             spec.commandLine().getOut().println(output.done(item, has(fact, seen)));
-            return RootCommand.DONE;
+            return ExitCodes.DONE;
           }
         }
       }

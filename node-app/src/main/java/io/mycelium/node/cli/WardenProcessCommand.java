@@ -23,6 +23,6 @@ final class WardenProcessCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     WardenProgram.run(
         new WardenProgram.Settings(data, nodes, new HttpPorts(httpPort)), state -> {});
-    return RootCommand.DONE;
+    return ExitCodes.DONE;
   }
 }

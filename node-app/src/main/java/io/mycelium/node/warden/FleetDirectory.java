@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * directory for each of its nodes.
  */
 public final class FleetDirectory {
+  /** The most nodes of one machine. */
+  public static final int MAX_NODES = 32;
+
   /** The version of the layout that this program writes, and the newest that it reads. */
   public static final int LAYOUT = 1;
 

@@ -17,7 +17,7 @@ public record HttpPorts(int first) {
   public static final HttpPorts CHOSEN_BY_SYSTEM = new HttpPorts(0);
 
   private static final int MAX_PORT = 65_535;
-  private static final int MAX_FIRST = MAX_PORT - Warden.MAX_NODES + 1;
+  private static final int MAX_FIRST = MAX_PORT - FleetDirectory.MAX_NODES + 1;
   private static final Pattern NUMBERED = Pattern.compile("node-([1-9][0-9]{0,4})");
 
   /** Refuses what leaves no room for all nodes. */

@@ -18,7 +18,7 @@ final class LoopbackAddresses {
 
   /** The first that no node has. */
   static String free(Set<String> taken) {
-    for (int last = FIRST; last < FIRST + Warden.MAX_NODES; last++) {
+    for (int last = FIRST; last < FIRST + FleetDirectory.MAX_NODES; last++) {
       String address = NETWORK + last;
       if (!taken.contains(address)) {
         return isHere(address) ? address : FleetDirectory.HOST;

@@ -26,9 +26,6 @@ import org.slf4j.LoggerFactory;
  * processes, their lines and the orders of the command line only report to it.
  */
 public final class Warden implements AutoCloseable {
-  /** The most nodes of one machine. */
-  public static final int MAX_NODES = 32;
-
   /** How many nodes start at the same time: each takes a processor for some seconds. */
   private static final int MAX_STARTING = Math.max(2, Runtime.getRuntime().availableProcessors());
 

@@ -31,9 +31,10 @@ public final class WardenProgram {
   public record Settings(Path root, int nodes, HttpPorts ports) {
     /** Refuses more nodes than one machine may have. */
     public Settings {
-      if (nodes < 0 || nodes > Warden.MAX_NODES) {
+      if (nodes < 0 || nodes > FleetDirectory.MAX_NODES) {
         throw new WardenException(
-            "%d nodes are not within 1 to %d on one machine".formatted(nodes, Warden.MAX_NODES));
+            "%d nodes are not within 1 to %d on one machine"
+                .formatted(nodes, FleetDirectory.MAX_NODES));
       }
       root = root.toAbsolutePath().normalize();
     }

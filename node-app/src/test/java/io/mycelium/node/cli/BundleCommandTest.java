@@ -234,7 +234,7 @@ class BundleCommandTest {
   }
 
   private void refuses(String message, Object... arguments) {
-    assertThat(run(arguments)).isEqualTo(RootCommand.FAILED);
+    assertThat(run(arguments)).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).startsWith("mycelium: ").contains(message);
   }
 

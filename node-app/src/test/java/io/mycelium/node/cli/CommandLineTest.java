@@ -14,7 +14,6 @@ import io.mycelium.node.http.Routes;
 import io.mycelium.node.http.Tokens;
 import io.mycelium.node.warden.FleetDirectory;
 import io.mycelium.node.warden.ProcessMark;
-import io.mycelium.node.warden.Warden;
 import io.mycelium.node.warden.WardenState;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -119,7 +118,7 @@ final class CommandLineTest {
     assertThat(out.toString()).contains("pinned:  true");
     assertThat(runOnFleet("cache", "unpin", "counter-1.0.0")).isZero();
     assertThat(out.toString()).contains("pinned:  false");
-    assertThat(runOnFleet("cache", "remove", "counter-1.0.0")).isEqualTo(RootCommand.FAILED);
+    assertThat(runOnFleet("cache", "remove", "counter-1.0.0")).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("counter-1.0.0 stays: it is pinned (conflict)");
     assertThat(runOnFleet("cache", "remove", "counter-1.0.0", "--force")).isZero();
     assertThat(out.toString()).contains("freed-bytes:");
@@ -144,7 +143,7 @@ final class CommandLineTest {
 
   @Test
   void describe_ofWhatIsNotThere_isRefused() {
-    assertThat(runOnFleet("describe", "node", "ffff")).isEqualTo(RootCommand.FAILED);
+    assertThat(runOnFleet("describe", "node", "ffff")).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("'ffff'").contains("not-found");
   }
 
@@ -167,14 +166,14 @@ final class CommandLineTest {
     assertThat(out.toString()).contains("succeeded");
     assertThat(runOnFleet("wait", "task", "t1", "--for", "state=succeeded")).isZero();
     assertThat(runOnFleet("wait", "task", "t1", "--for", "state=failed", "--timeout", "0"))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(runOnFleet("wait", "task", "t", "--for", "state=succeeded", "--timeout", "0"))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(runOnFleet("task", "logs", "t1", "--wait")).isZero();
     assertThat(out.toString()).contains("hello");
     assertThat(runOnFleet("task", "cancel", "t1", "--wait")).isZero();
     assertThat(out.toString()).contains("cancelled");
-    assertThat(runOnFleet("task", "cancel", "t1")).isEqualTo(RootCommand.FAILED);
+    assertThat(runOnFleet("task", "cancel", "t1")).isEqualTo(ExitCodes.FAILED);
   }
 
   @Test
@@ -184,7 +183,7 @@ final class CommandLineTest {
         "task", "submit", "--id", "t2", "--component", "text-search", "--operation", operation);
 
     assertThat(runOnFleet("task", "cancel", "t2")).isZero();
-    assertThat(runOnFleet("task", "cancel", "t2", "--wait")).isEqualTo(RootCommand.FAILED);
+    assertThat(runOnFleet("task", "cancel", "t2", "--wait")).isEqualTo(ExitCodes.FAILED);
   }
 
   @Test
@@ -193,9 +192,9 @@ final class CommandLineTest {
     String token = out.toString().strip();
     assertThat(whoIs(token)).isEqualTo("{\"name\":\"watcher\",\"role\":\"VIEWER\"}");
     assertThat(runOnFleet("token", "create", "watcher", "--role", "admin"))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(runOnFleet("token", "create", "No Name", "--role", "admin"))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("already").contains("'No Name'").contains("32");
     assertThat(runOnFleet("token", "list")).isZero();
     assertThat(out.toString()).contains("watcher").contains("viewer").contains("operator");
@@ -203,8 +202,8 @@ final class CommandLineTest {
     assertThat(out.toString()).contains("\"role\" : \"viewer\"");
     assertThat(runOnFleet("token", "revoke", "watcher")).isZero();
     assertThat(whoIs(token)).contains("unauthenticated");
-    assertThat(runOnFleet("token", "revoke", "watcher")).isEqualTo(RootCommand.FAILED);
-    assertThat(runOnFleet("token", "revoke", "operator")).isEqualTo(RootCommand.FAILED);
+    assertThat(runOnFleet("token", "revoke", "watcher")).isEqualTo(ExitCodes.FAILED);
+    assertThat(runOnFleet("token", "revoke", "operator")).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("no token 'watcher'").contains("last token");
   }
 
@@ -224,7 +223,7 @@ final class CommandLineTest {
     assertThat(out.toString()).contains("drained:").contains("true").contains("operator");
     assertThat(runOnFleet("node", "resume", FakeFleet.NODE.value())).isZero();
     assertThat(out.toString()).contains("false");
-    assertThat(runOnFleet("node", "drain", "node-7")).isEqualTo(RootCommand.FAILED);
+    assertThat(runOnFleet("node", "drain", "node-7")).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("'node-7'");
   }
 
@@ -312,7 +311,7 @@ final class CommandLineTest {
     Instant then = InstantSource.system().instant().minus(FleetAuthority.NODE_LIFE);
     directory.admit("node-1", InstantSource.fixed(then), random);
 
-    assertThat(runOnFleet("doctor")).isEqualTo(RootCommand.FAILED);
+    assertThat(runOnFleet("doctor")).isEqualTo(ExitCodes.FAILED);
     assertThat(out.toString())
         .containsPattern("BAD +certificates")
         .contains("a start renews those of nodes", "that of the authority at");
@@ -422,12 +421,14 @@ final class CommandLineTest {
   @Test
   void verbs_withoutAFleet_saySo() {
     assertThat(run("get", "nodes", "--data", temp.resolve("none").toString()))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("no fleet runs in");
-    String tooMany = Integer.toString(Warden.MAX_NODES + 1);
+    String tooMany = Integer.toString(FleetDirectory.MAX_NODES + 1);
     assertThat(run("up", "--nodes", tooMany, "--data", temp.resolve("none").toString()))
-        .isEqualTo(RootCommand.FAILED);
-    assertThat(err.toString()).contains(tooMany).contains(Integer.toString(Warden.MAX_NODES));
+        .isEqualTo(ExitCodes.FAILED);
+    assertThat(err.toString())
+        .contains(tooMany)
+        .contains(Integer.toString(FleetDirectory.MAX_NODES));
   }
 
   @Test
@@ -435,7 +436,7 @@ final class CommandLineTest {
     String name = temp.resolve("publisher").toString();
     assertThat(run("keys", "generate", name)).isZero();
     assertThat(temp.resolve("publisher.key")).exists();
-    assertThat(run("keys", "generate", name)).isEqualTo(RootCommand.FAILED);
+    assertThat(run("keys", "generate", name)).isEqualTo(ExitCodes.FAILED);
     assertThat(runOnFleet("release", "delegate", "*", name + ".pub")).as(err.toString()).isZero();
     assertThat(out.toString()).contains("index:");
   }
@@ -449,7 +450,7 @@ final class CommandLineTest {
     assertThat(runOnFleet(yank)).as(err.toString()).isZero();
 
     environment.clear();
-    assertThat(runOnFleet(yank)).isEqualTo(RootCommand.FAILED);
+    assertThat(runOnFleet(yank)).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("MYCELIUM_PASSPHRASE");
   }
 
@@ -459,7 +460,7 @@ final class CommandLineTest {
     String name = temp.resolve("publisher").toString();
     assertThat(run("keys", "generate", name)).isZero();
     assertThat(run("bundle", "verify", file.toString(), "--key", name + ".pub"))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).startsWith("mycelium: ");
   }
 }

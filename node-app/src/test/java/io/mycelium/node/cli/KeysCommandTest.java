@@ -37,7 +37,7 @@ final class KeysCommandTest {
     List<Object> arguments = new ArrayList<>(List.of("keys", "generate", temp.resolve("edge")));
     arguments.add("--group");
     arguments.addAll(List.of(options));
-    assertThat(run(arguments.toArray())).isEqualTo(RootCommand.FAILED);
+    assertThat(run(arguments.toArray())).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString())
         .contains("leave out --encrypt and --token, and unset MYCELIUM_PASSPHRASE");
     assertThat(temp).isEmptyDirectory();

@@ -171,7 +171,7 @@ final class ReleaseCopiesTest {
                 : Outcome.done("1", Map.of("index", 1)));
 
     assertThat(run(other, directory, "release", "import", carried.toString()))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
 
     assertThat(err.toString()).contains("statement 2 is refused: VERSION_TAKEN: by another");
     List<byte[]> rest = new ArrayList<>(fleet.said());
@@ -200,7 +200,7 @@ final class ReleaseCopiesTest {
                 : appended(log, statement));
 
     assertThat(run(other, directory, "release", "import", carried.toString()))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
 
     assertThat(log.get().entriesFrom(1))
         .extracting(LogEntry::statement)
@@ -232,7 +232,7 @@ final class ReleaseCopiesTest {
     FakeFleet other = new FakeFleet();
     FleetDirectory elsewhere = found("elsewhere");
     assertThat(run(other, elsewhere, "release", "import", carried.toString()))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("is not of this fleet", "release delegate");
     assertThat(other.said()).isEmpty();
     assertThat(files(elsewhere.source())).isEmpty();
@@ -243,7 +243,7 @@ final class ReleaseCopiesTest {
     Files.write(bundle, changed);
     FakeFleet rebuilt = new FakeFleet();
     assertThat(run(rebuilt, directory, "release", "import", carried.toString()))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("chunk 0 of", "signed is", "without that bundle's file");
     assertThat(rebuilt.said()).isEmpty();
 
@@ -261,8 +261,8 @@ final class ReleaseCopiesTest {
     Path carried = temp.resolve("carried");
     Path mirror = temp.resolve("mirror");
 
-    assertThat(release("export", carried.toString())).isEqualTo(RootCommand.FAILED);
-    assertThat(release("mirror", "--to", mirror.toUri().toString())).isEqualTo(RootCommand.FAILED);
+    assertThat(release("export", carried.toString())).isEqualTo(ExitCodes.FAILED);
+    assertThat(release("mirror", "--to", mirror.toUri().toString())).isEqualTo(ExitCodes.FAILED);
 
     assertThat(files(carried)).containsExactly("acme.late-1.0.0.bundle", "releases.log");
     assertThat(files(mirror)).containsExactly("acme.late-1.0.0.bundle");
@@ -293,7 +293,7 @@ final class ReleaseCopiesTest {
       assertThat(new String(chunk.array(), StandardCharsets.UTF_8)).isEqualTo("acme.hello");
     }
     assertThat(release("mirror", "--to", address.toString().replaceAll("#.*", "")))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("names no group");
   }
 
@@ -327,7 +327,7 @@ final class ReleaseCopiesTest {
     try (Software.Server nginx = Nginx.over(files, work, "", guarded)) {
       String address = "http://127.0.0.1:%d/".formatted(nginx.port());
       String to = "maven+" + address + "#com.acme";
-      assertThat(release("mirror", "--to", to)).isEqualTo(RootCommand.FAILED);
+      assertThat(release("mirror", "--to", to)).isEqualTo(ExitCodes.FAILED);
       assertThat(err.toString()).contains("401");
       assertThat(release("mirror", "--to", to, "--login", login.toString()))
           .as(err.toString())
@@ -362,7 +362,7 @@ final class ReleaseCopiesTest {
       assertMirrored(to, 0);
 
       Files.writeString(bundle, "another");
-      assertThat(release("mirror", "--to", to)).isEqualTo(RootCommand.FAILED);
+      assertThat(release("mirror", "--to", to)).isEqualTo(ExitCodes.FAILED);
       assertThat(err.toString()).contains("com.acme:acme.hello:bundle:1.0.0", "other content");
     }
   }
@@ -414,11 +414,11 @@ final class ReleaseCopiesTest {
     assertThat(mirror.resolve("acme.hello-1.0.0.bundle"))
         .hasSameBinaryContentAs(temp.resolve("acme.hello.bundle"));
 
-    assertThat(release("mirror", "--to", "http://127.0.0.1:1/")).isEqualTo(RootCommand.FAILED);
+    assertThat(release("mirror", "--to", "http://127.0.0.1:1/")).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString())
         .contains("nothing can be put into 'http://127.0.0.1:1/'", "maven+https:");
     assertThat(release("mirror", "--to", mirror.toUri().toString(), "acme.none"))
-        .isEqualTo(RootCommand.FAILED);
+        .isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("there is no release of 'acme.none'");
   }
 }

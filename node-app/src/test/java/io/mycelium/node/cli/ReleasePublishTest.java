@@ -131,7 +131,7 @@ final class ReleasePublishTest {
         });
     write(HELLO, Map.of("hello.jar", jar("bad.jar", exits())));
 
-    assertThat(publish()).isEqualTo(RootCommand.FAILED);
+    assertThat(publish()).isEqualTo(ExitCodes.FAILED);
 
     assertThat(err.toString())
         .contains(
@@ -215,7 +215,7 @@ final class ReleasePublishTest {
   void bundle_thatIsRefused_leavesNothingInTheSource() throws IOException {
     fleet.releases(() -> TAKEN);
 
-    assertThat(publish()).isEqualTo(RootCommand.FAILED);
+    assertThat(publish()).isEqualTo(ExitCodes.FAILED);
 
     assertThat(err.toString()).contains("published before").contains("conflict");
     assertThat(inSource()).isEmpty();
@@ -226,7 +226,7 @@ final class ReleasePublishTest {
     assertThat(publish()).isZero();
     fleet.releases(() -> TAKEN);
 
-    assertThat(publish()).isEqualTo(RootCommand.FAILED);
+    assertThat(publish()).isEqualTo(ExitCodes.FAILED);
 
     assertThat(inSource()).containsExactly(target);
     assertThat(target).hasSameBinaryContentAs(bundle);
@@ -246,7 +246,7 @@ final class ReleasePublishTest {
   void bundle_ofWhichNobodyKnows_staysAndTheErrorSaysSo() throws IOException {
     fleet.releases(() -> new Outcome.Refused(Outcome.Reason.UNAVAILABLE, "no answer in 5 s"));
 
-    assertThat(publish()).isEqualTo(RootCommand.FAILED);
+    assertThat(publish()).isEqualTo(ExitCodes.FAILED);
 
     assertThat(err.toString()).contains("no answer in 5 s").contains(target + " stays");
     assertThat(inSource()).containsExactly(target);
@@ -278,7 +278,7 @@ final class ReleasePublishTest {
       closed = free.getLocalPort();
     }
 
-    assertThat(publish(bundle, "http://127.0.0.1:" + closed)).isEqualTo(RootCommand.FAILED);
+    assertThat(publish(bundle, "http://127.0.0.1:" + closed)).isEqualTo(ExitCodes.FAILED);
 
     assertThat(err.toString()).contains("does not answer");
     assertThat(inSource()).isEmpty();
@@ -294,7 +294,7 @@ final class ReleasePublishTest {
           throw new IllegalStateException("nothing is sent");
         });
 
-    assertThat(publish(large, api.address().toString())).isEqualTo(RootCommand.FAILED);
+    assertThat(publish(large, api.address().toString())).isEqualTo(ExitCodes.FAILED);
 
     assertThat(err.toString()).contains("envelope of 180225 bytes; allowed are 1 to 180224");
     assertThat(inSource()).isEmpty();

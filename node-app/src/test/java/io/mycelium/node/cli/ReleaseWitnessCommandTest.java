@@ -93,7 +93,7 @@ final class ReleaseWitnessCommandTest {
           exchange.close();
         });
 
-    assertThat(witness()).isEqualTo(RootCommand.FAILED);
+    assertThat(witness()).isEqualTo(ExitCodes.FAILED);
 
     assertThat(err.toString()).contains("statement 2 of the log repeats statement 1");
     assertThat(sent).hasValue(2);
@@ -112,7 +112,7 @@ final class ReleaseWitnessCommandTest {
           }
         });
 
-    assertThat(witness()).isEqualTo(RootCommand.FAILED);
+    assertThat(witness()).isEqualTo(ExitCodes.FAILED);
 
     assertThat(err.toString()).contains("more than %d bytes".formatted(ApiClient.MAX_ANSWER_BYTES));
     assertThat(sent).hasValueLessThan(MANY);

@@ -91,7 +91,7 @@ class TokenKeysTest {
   }
 
   private void refuses(String message, Path folder) {
-    assertThat(run("bundle", "create", folder, "--key", key)).isEqualTo(RootCommand.FAILED);
+    assertThat(run("bundle", "create", folder, "--key", key)).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains(message).contains("mycelium: ");
   }
 }

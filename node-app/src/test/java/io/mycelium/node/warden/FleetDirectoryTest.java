@@ -138,11 +138,11 @@ final class FleetDirectoryTest {
   @Test
   void admit_givesEachNodeAnAddressOfItsOwn() {
     FleetDirectory fleet = found("a");
-    for (int i = 1; i <= Warden.MAX_NODES; i++) {
+    for (int i = 1; i <= FleetDirectory.MAX_NODES; i++) {
       fleet.admit("node-" + i, CLOCK, RANDOM);
     }
     assertThat(fleet.nodeNames().stream().map(name -> fleet.identity(name).host()))
-        .hasSize(Warden.MAX_NODES)
+        .hasSize(FleetDirectory.MAX_NODES)
         .doesNotHaveDuplicates()
         .doesNotContain(FleetDirectory.HOST);
     String first = fleet.identity("node-1").host();

@@ -1,0 +1,28 @@
+package io.mycelium.node.cli;
+
+import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.distribution.trust.PublicKeySet;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Public keys as arguments of commands. */
+final class PublicKeys {
+  private PublicKeys() {}
+
+  /** The id of a key, given as the id itself or as the file of the public key. */
+  static KeyId id(String text) {
+    return Files.exists(Path.of(text)) ? read(Path.of(text)).id() : new KeyId(text);
+  }
+
+  /** Reads the file of a public key. */
+  static PublicKeySet read(Path file) {
+    try {
+      return KeyFiles.readPublic(file);
+    } catch (IOException e) {
+      throw new RefusedException(
+          "key %s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+  }
+}
