@@ -24,8 +24,8 @@
     <module>components/template</module>
     <module>components/text-search</module>
     <module>node-app</module>
-    <module>multi-jvm-tests</module>
     <module>benchmarks</module>
+    <module>multi-jvm-tests</module>
   </modules>
 
   <properties>

@@ -12,7 +12,7 @@
 
   <artifactId>benchmarks</artifactId>
   <name>Mycelium :: benchmarks</name>
-  <description>The rivals of the benches, which are not part of the installation.</description>
+  <description>Benchmarks, their baselines and the simulators; not part of the installation.</description>
 
   <dependencies>
     <!-- On the class path already when a bench runs. -->
@@ -38,7 +38,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>rivals</id>
+            <id>baselines</id>
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>

@@ -1,7 +1,10 @@
 /**
- * What others do, beside which the benches measure us: Felix, PF4J and Caffeine. Each is a service
- * that the benches find when this module's folder of jars is on their class path. Nothing here is
- * part of the installation.
+ * The benchmarks of {@code ./mycelium bench}; they are not part of the installed program.
+ *
+ * <p>A bench runs on fleets of its own, in directories of its own, and prints rows: {@code bench,
+ * metric, unit, value, baseline, ratio, limit, holds}. Values are medians of several rounds; rows
+ * without a limit are for information and always hold. What is compared is measured in the same
+ * run, its rounds interleaved, so that a busy machine hits both sides alike.
  */
 @NullMarked
 package io.mycelium.benchmarks;

@@ -3,7 +3,7 @@ package io.mycelium.runtime;
 import org.jspecify.annotations.Nullable;
 
 /** Renders an exception of a component to text at once, trusting none of its methods. */
-final class FailureText {
+public final class FailureText {
   static final int MAX_LENGTH = 4000;
 
   private static final int MAX_FRAMES = 12;
@@ -12,7 +12,7 @@ final class FailureText {
   private FailureText() {}
 
   /** One line for people: what and why. */
-  static String headline(Throwable failure) {
+  public static String headline(Throwable failure) {
     String message = message(failure);
     if (failure instanceof PlainException && message != null) {
       return cut(message);
@@ -22,7 +22,7 @@ final class FailureText {
   }
 
   /** The headline, the first frames and the causes. */
-  static String full(Throwable failure) {
+  public static String full(Throwable failure) {
     StringBuilder text = new StringBuilder();
     @Nullable Throwable at = failure;
     for (int i = 0; i < MAX_CAUSES && at != null; i++) {
@@ -61,12 +61,12 @@ final class FailureText {
   }
 
   /** Cuts a text at the limit. */
-  static String cut(String text) {
+  public static String cut(String text) {
     return cut(text, MAX_LENGTH);
   }
 
   /** Cuts a text and replaces its control characters, line ends of a stack trace apart. */
-  static String cut(String text, int maxLength) {
+  public static String cut(String text, int maxLength) {
     String kept = text.length() <= maxLength ? text : text.substring(0, maxLength);
     return kept.replaceAll("[\\p{Cntrl}&&[^\n\t]]", " ");
   }

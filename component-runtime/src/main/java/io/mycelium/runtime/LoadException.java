@@ -70,7 +70,7 @@ public final class LoadException extends RuntimeException {
     return Optional.ofNullable(left);
   }
 
-  LoadException leaves(LoadedSlot component) {
+  public LoadException leaves(LoadedSlot component) {
     left = new Left(component, component.memoryBytes());
     return this;
   }

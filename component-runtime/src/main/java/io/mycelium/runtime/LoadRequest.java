@@ -4,7 +4,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.runtime.services.Contract;
-import io.mycelium.runtime.services.ServiceDoor;
+import io.mycelium.runtime.services.ServiceEndpoint;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -80,7 +80,7 @@ public record LoadRequest(
    *
    * @throws LoadException when nobody offers one of them
    */
-  public void checkServices(ServiceDoor services) {
+  public void checkServices(ServiceEndpoint services) {
     List<Contract> missing = services.missing(requires);
     if (!missing.isEmpty()) {
       throw new LoadException(

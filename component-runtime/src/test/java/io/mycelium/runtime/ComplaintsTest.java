@@ -3,6 +3,7 @@ package io.mycelium.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.runtime.UnloadOutcome.Unloaded;
+import io.mycelium.runtime.layer.LoadedComponent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.mycelium.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.Version;
+import io.mycelium.runtime.layer.LoadedComponent;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

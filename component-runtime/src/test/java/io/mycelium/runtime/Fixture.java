@@ -5,9 +5,11 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.layer.ComponentRuntime;
+import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.leak.HeapDumps;
 import io.mycelium.runtime.leak.LeakLimits;
-import io.mycelium.runtime.process.Programs;
+import io.mycelium.runtime.program.Programs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,8 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** A runtime with short limits, jars made on the fly, and what the node heard. */
-final class Fixture implements AutoCloseable {
-  static final Duration DEADLINE = Duration.ofSeconds(20);
+public final class Fixture implements AutoCloseable {
+  public static final Duration DEADLINE = Duration.ofSeconds(20);
   static final RuntimeLimits LIMITS =
       new RuntimeLimits(
           Duration.ofSeconds(5),
@@ -32,16 +34,16 @@ final class Fixture implements AutoCloseable {
   static final NodeId NODE = new NodeId("ab".repeat(32));
 
   final Path directory;
-  final ComponentJars jars;
+  public final ComponentJars jars;
   final ComponentRuntime runtime;
   final HeapDumps dumps;
-  final List<String> log = new CopyOnWriteArrayList<>();
+  public final List<String> log = new CopyOnWriteArrayList<>();
   final List<String> reports = new CopyOnWriteArrayList<>();
   private final AtomicLong generation;
   private @Nullable KeyValueStore keyValue;
   private @Nullable Programs programs;
 
-  Fixture(Path directory) {
+  public Fixture(Path directory) {
     this(directory, new AtomicLong());
   }
 
@@ -68,7 +70,7 @@ final class Fixture implements AutoCloseable {
     runtime = ComponentRuntime.create(LIMITS, dumps);
   }
 
-  void lend(Programs beside) {
+  public void lend(Programs beside) {
     programs = beside;
   }
 
@@ -76,7 +78,7 @@ final class Fixture implements AutoCloseable {
     keyValue = store;
   }
 
-  LoadedComponent load(Path... files) throws InterruptedException {
+  public LoadedComponent load(Path... files) throws InterruptedException {
     return load("demo.Main", files);
   }
 
@@ -84,7 +86,7 @@ final class Fixture implements AutoCloseable {
     return load(runtime, mainClass, files);
   }
 
-  LoadedComponent load(ComponentRuntime into, Path file) throws InterruptedException {
+  public LoadedComponent load(ComponentRuntime into, Path file) throws InterruptedException {
     return load(into, "demo.Main", file);
   }
 
@@ -124,7 +126,7 @@ final class Fixture implements AutoCloseable {
             List.of()));
   }
 
-  RunningTask start(LoadedComponent component, String operation) {
+  public RunningTask start(LoadedComponent component, String operation) {
     return component.run(
         new TaskInvocation(
             new TaskId("t"),
@@ -152,7 +154,7 @@ final class Fixture implements AutoCloseable {
     return await(component.unload(DEADLINE));
   }
 
-  static <T> T await(CompletableFuture<T> future) throws Exception {
+  public static <T> T await(CompletableFuture<T> future) throws Exception {
     return future.get(60, TimeUnit.SECONDS);
   }
 

@@ -2,6 +2,7 @@ package io.mycelium.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.leak.FullHeap;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package io.mycelium.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.runtime.layer.LoadedComponent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.runtime.UnloadOutcome.Leaked;
+import io.mycelium.runtime.layer.ComponentRuntime;
+import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.leak.HeapDumps;
 import io.mycelium.runtime.leak.LeakLimits;
 import io.mycelium.runtime.leak.LeakPaths;
 import io.mycelium.runtime.leak.RetainedHeap;
+import io.mycelium.runtime.loader.SlotLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.runtime.LoadException.Reason;
+import io.mycelium.runtime.layer.LoadedComponent;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
@@ -142,7 +143,7 @@ class LoadTest {
                 "spy",
                 "public void start(ComponentContext c) {}"
                     + " public byte[] run(TaskContext t) throws Exception {"
-                    + " Class.forName(\"io.mycelium.runtime.ComponentRuntime\");"
+                    + " Class.forName(\"io.mycelium.runtime.layer.ComponentRuntime\");"
                     + " return new byte[0]; }"));
 
     assertThat(text(fixture.run(component, "x"))).contains("ClassNotFoundException");

@@ -1,5 +1,6 @@
 package io.mycelium.runtime;
 
+import io.mycelium.runtime.layer.LoadedComponent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.runtime.UnloadOutcome.Leaked;
 import io.mycelium.runtime.UnloadOutcome.Unloaded;
+import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.pins.PinLint;
 import java.nio.file.Path;
 import java.time.Duration;

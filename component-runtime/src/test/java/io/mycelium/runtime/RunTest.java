@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.runtime.layer.LoadedComponent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

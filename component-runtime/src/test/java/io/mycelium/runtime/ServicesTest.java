@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.runtime.layer.ComponentRuntime;
+import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.leak.LeakPaths;
 import io.mycelium.runtime.services.Contract;
 import io.mycelium.runtime.services.ServiceLimits;

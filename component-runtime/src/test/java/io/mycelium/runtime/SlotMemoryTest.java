@@ -3,6 +3,7 @@ package io.mycelium.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.leak.RetainedHeap;
 import io.mycelium.runtime.memory.MemoryFigure;
 import io.mycelium.runtime.memory.MemoryFigure.Kind;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mycelium.runtime.UnloadOutcome.Leaked;
 import io.mycelium.runtime.UnloadOutcome.Unloaded;
+import io.mycelium.runtime.layer.LoadedComponent;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 /**
- * Bundles in, verified bytes out. This package holds what all parts of distribution share: the
- * digest, and the Merkle tree that names a list by one digest.
+ * The primitives that all of distribution shares: digests, Merkle trees, sets of chunks and durable
+ * files.
  */
 @NullMarked
 package io.mycelium.distribution;

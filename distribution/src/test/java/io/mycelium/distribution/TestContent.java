@@ -1,5 +1,6 @@
 package io.mycelium.distribution;
 
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.ChunkVerdict;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.cache.Partial;

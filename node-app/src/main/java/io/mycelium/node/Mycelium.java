@@ -1,16 +1,16 @@
 package io.mycelium.node;
 
-import io.mycelium.node.bench.StartupCacheCommand;
 import io.mycelium.node.boot.BootstrapAgent;
 import io.mycelium.node.cli.CommandProvider;
 import io.mycelium.node.cli.MissingBenchCommand;
 import io.mycelium.node.cli.RootCommand;
 import io.mycelium.node.demo.DemoCommand;
+import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.WardenException;
+import io.mycelium.node.startup.StartupCacheCommand;
 import io.mycelium.node.warden.NodeChannel;
 import io.mycelium.node.warden.NodeLog;
-import io.mycelium.node.warden.OperatorWords;
 import io.mycelium.node.warden.OwnProgram;
-import io.mycelium.node.warden.WardenException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

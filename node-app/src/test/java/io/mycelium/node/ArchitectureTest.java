@@ -47,7 +47,7 @@ class ArchitectureTest {
   private static final Pattern DECISIONS =
       Pattern.compile(
           "io\\.mycelium\\.actors\\..*\\.(\\w*(State|Event|Decisions|Placement|Fold)"
-              + "|Loading|Leasing|Escalating|Reconciling|CatchUp|NetworkTask|Work)"
+              + "|Reconciling|CatchUp|NetworkTask|Work)"
               + "|io\\.mycelium\\.distribution\\.(swarm|release)\\.\\w+"
               + "|io\\.mycelium\\.distribution\\.(MerkleTree|PersistentMap)");
 
@@ -165,9 +165,9 @@ class ArchitectureTest {
         .anyMatch(wrong -> wrong.contains("org.apache.pekko"));
     assertThat(shell(type("actors", "actors.event.AuditedEntity")))
         .anyMatch(wrong -> wrong.contains("java.time.InstantSource"));
-    assertThat(shell(type("component-runtime", "runtime.SlotThreads")))
+    assertThat(shell(type("component-runtime", "runtime.context.SlotThreads")))
         .anyMatch(wrong -> wrong.contains("java.lang.System.nanoTime"));
-    assertThat(shell(type("node-app", "node.warden.PrivateFiles")))
+    assertThat(shell(type("node-app", "node.identity.PrivateFiles")))
         .anyMatch(wrong -> wrong.contains("java.nio.file"));
   }
 

@@ -3,8 +3,8 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.node.warden.WardenState;
-import io.mycelium.persistence.JournalReader;
-import io.mycelium.persistence.server.JournalServer;
+import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.cluster.FleetAuthority;
-import io.mycelium.node.warden.FleetDirectory;
+import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.warden.WardenState;
-import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.h2.JournalReader;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

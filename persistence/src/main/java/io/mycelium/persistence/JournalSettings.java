@@ -8,7 +8,7 @@ import org.apache.pekko.actor.ActorSystem;
 /**
  * How a node uses the journal.
  *
- * @param connectionFile written by the server, see {@link JournalEndpoint}
+ * @param connectionFile written by the server, see {@code JournalEndpoint}
  * @param timeout for one read or write, waiting included
  * @param readers threads that read, each with a connection
  * @param maxWaiting reads that may wait, and writes that may wait
@@ -38,7 +38,7 @@ public record JournalSettings(
         config.getInt("max-batch"));
   }
 
-  static JournalSettings of(ActorSystem system) {
+  public static JournalSettings of(ActorSystem system) {
     return from(system.settings().config().getConfig("mycelium.journal"));
   }
 

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param envelope what the row is made of; null for events that are not Mycelium's own
  */
 public record NewEvent(StoredRow row, @Nullable Envelope envelope) {
-  static NewEvent sealed(Envelope envelope, String manifest) {
+  public static NewEvent sealed(Envelope envelope, String manifest) {
     return new NewEvent(StoredRow.of(envelope, manifest), envelope);
   }
 
-  static NewEvent foreign(
+  public static NewEvent foreign(
       String persistenceId, long sequenceNr, int serializer, String manifest, byte[] bytes) {
     return new NewEvent(
         StoredRow.foreign(persistenceId, sequenceNr, serializer, manifest, bytes), null);

@@ -1,11 +1,26 @@
 package io.mycelium.actors.agent;
 
-import io.mycelium.actors.instance.HandsCommand;
-import io.mycelium.actors.instance.HandsReport;
-import io.mycelium.actors.instance.HandsReport.Stage;
+import io.mycelium.actors.agent.fetch.Bundles;
+import io.mycelium.actors.agent.fetch.FetchReports;
+import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;
+import io.mycelium.actors.agent.fetch.Preheats;
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.agent.memory.LoadGate;
+import io.mycelium.actors.agent.memory.MemoryKeeper;
+import io.mycelium.actors.agent.memory.MemoryPorts;
+import io.mycelium.actors.agent.runner.TaskRunner;
+import io.mycelium.actors.agent.slot.DeferQuestion;
+import io.mycelium.actors.agent.slot.FailureEvidence;
+import io.mycelium.actors.agent.slot.HeldSlot;
+import io.mycelium.actors.agent.slot.SlotException;
+import io.mycelium.actors.agent.slot.SlotTable;
+import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.AgentReport.Stage;
 import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.release.Witness;
-import io.mycelium.actors.task.runner.RunnerCommand;
+import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.memory.SlotKey;
@@ -55,7 +70,7 @@ public final class DynamicComponentManager {
       LongSupplier incarnation,
       Duration renewInterval,
       Consumer<? super Lease> renew,
-      Consumer<? super Witness.Seen> witness,
+      Consumer<? super ObservationSigner.Seen> witness,
       MemoryPorts memory,
       LastEnd lastEnd,
       Consumer<? super ComponentId> stocked) {}
@@ -64,13 +79,13 @@ public final class DynamicComponentManager {
   public sealed interface Message {}
 
   /** An order of an instance. */
-  public record Order(HandsCommand command) implements Message {}
+  public record Order(AgentCommand command) implements Message {}
 
-  private record Report(SlotKey key, HandsReport report) implements Message {}
+  private record Report(SlotKey key, AgentReport report) implements Message {}
 
   private record Fetched(SlotKey key) implements Message {}
 
-  private record Failed(SlotKey key, HandsReport report) implements Message {}
+  private record Failed(SlotKey key, AgentReport report) implements Message {}
 
   private record NotLoaded(SlotKey key, SlotException failure) implements Message {}
 
@@ -92,26 +107,26 @@ public final class DynamicComponentManager {
 
   private record Removing(Removals.Step step) implements Message {}
 
-  private record Inventoried(HandsCommand.Inventory order, Present present) implements Message {}
+  private record Inventoried(AgentCommand.Inventory order, Present present) implements Message {}
 
   /** What the disk knows of a component. */
   private record Present(
-      List<HandsReport.Holding> holdings,
+      List<AgentReport.Holding> holdings,
       Set<Digest> roots,
-      Optional<HandsReport.EndedNode> ended) {}
+      Optional<AgentReport.EndedNode> ended) {}
 
-  private record InventoryFailed(HandsCommand.Inventory order, String reason) implements Message {}
+  private record InventoryFailed(AgentCommand.Inventory order, String reason) implements Message {}
 
   private final ActorContext<Message> context;
   private final Removals<Message> removals;
   private final Preheats preheats;
   private final TimerScheduler<Message> timers;
-  private final RollCall rollCall;
+  private final StartupReconciler rollCall;
   private final Settings settings;
   private final LongSupplier nanos;
-  private final InTurn inTurn;
+  private final KeyedSerialExecutor inTurn;
   private final SlotTable slots;
-  private final Testimony testimony;
+  private final FailureEvidence testimony;
   private final MemoryKeeper memory;
   private final LoadGate gate;
   private final Map<ComponentId, Long> writers = new TreeMap<>();
@@ -124,9 +139,9 @@ public final class DynamicComponentManager {
     this.context = context;
     this.timers = timers;
     this.settings = settings;
-    this.inTurn = new InTurn(settings.blocking());
+    this.inTurn = new KeyedSerialExecutor(settings.blocking());
     this.slots = new SlotTable(settings.bundles().uses());
-    this.testimony = new Testimony(settings.incarnation(), slots, settings.witness());
+    this.testimony = new FailureEvidence(settings.incarnation(), slots, settings.witness());
     this.preheats = new Preheats(settings.bundles(), inTurn);
     this.removals =
         new Removals<>(
@@ -137,9 +152,9 @@ public final class DynamicComponentManager {
         new LoadGate(
             settings.memory(), memory, slots, settings.slots()::demand, nanos, new Gated());
     this.rollCall =
-        new RollCall(() -> inTurn.run(settings.bundles()::components), settings.stocked());
+        new StartupReconciler(() -> inTurn.run(settings.bundles()::components), settings.stocked());
     timers.startTimerWithFixedDelay(new MemoryDue(), settings.memory().settings().every());
-    timers.startSingleTimer(new RollCallDue(), RollCall.EVERY);
+    timers.startSingleTimer(new RollCallDue(), StartupReconciler.EVERY);
   }
 
   /**
@@ -159,15 +174,15 @@ public final class DynamicComponentManager {
     return Behaviors.receiveMessage(
         message -> {
           switch (message) {
-            case Order(HandsCommand command) -> onOrder(command);
-            case Report(SlotKey key, HandsReport report) -> report(key, report);
+            case Order(AgentCommand command) -> onOrder(command);
+            case Report(SlotKey key, AgentReport report) -> report(key, report);
             case Fetched(SlotKey key) -> onFetched(key);
-            case Failed(SlotKey key, HandsReport report) -> onFailed(key, report);
+            case Failed(SlotKey key, AgentReport report) -> onFailed(key, report);
             case NotLoaded notLoaded -> onNotLoaded(notLoaded);
             case Loaded loaded -> onLoaded(loaded);
             case MemoryDue() -> gate.look();
             case RollCallDue due -> {
-              timers.startSingleTimer(due, RollCall.EVERY);
+              timers.startSingleTimer(due, StartupReconciler.EVERY);
               if (rollCall.call(writers.keySet())) {
                 timers.cancel(due);
               }
@@ -182,24 +197,24 @@ public final class DynamicComponentManager {
               gate.tryWaiting();
             }
             case Removing(Removals.Step step) -> removals.on(step);
-            case Inventoried(HandsCommand.Inventory order, Present present) -> {
+            case Inventoried(AgentCommand.Inventory order, Present present) -> {
               present.ended().ifPresent(order.replyTo()::tell);
               slots.reportMayDefer(order.component(), order.replyTo());
               order
                   .replyTo()
                   .tell(
-                      new HandsReport.InventoryIs(
+                      new AgentReport.InventoryIs(
                           slots.working(order.component()), present.holdings(), present.roots()));
             }
             // What is not known is not reported as absent; the instance asks again.
-            case InventoryFailed(HandsCommand.Inventory order, String reason) ->
+            case InventoryFailed(AgentCommand.Inventory order, String reason) ->
                 context.getLog().warn("what {} has is not known: {}", order.component(), reason);
           }
           return Behaviors.same();
         });
   }
 
-  private void onOrder(HandsCommand command) {
+  private void onOrder(AgentCommand command) {
     long known = writers.merge(command.component(), command.writer(), Math::max);
     if (command.writer() < known) {
       context
@@ -208,16 +223,16 @@ public final class DynamicComponentManager {
       return;
     }
     switch (command) {
-      case HandsCommand.Ensure ensure -> onEnsure(ensure);
-      case HandsCommand.Fetch fetch -> {
+      case AgentCommand.Ensure ensure -> onEnsure(ensure);
+      case AgentCommand.Fetch fetch -> {
         removals.callOff(fetch.component(), fetch.version(), fetch.root());
         preheats.order(fetch);
       }
-      case HandsCommand.Unload unload -> onUnload(unload);
-      case HandsCommand.Hold hold -> onHold(hold);
-      case HandsCommand.Remove remove -> removals.order(remove);
-      case HandsCommand.AskDefer ask -> DeferQuestion.ask(ask, slots, inTurn);
-      case HandsCommand.Inventory inventory ->
+      case AgentCommand.Unload unload -> onUnload(unload);
+      case AgentCommand.Hold hold -> onHold(hold);
+      case AgentCommand.Remove remove -> removals.order(remove);
+      case AgentCommand.AskDefer ask -> DeferQuestion.ask(ask, slots, inTurn);
+      case AgentCommand.Inventory inventory ->
           pipe(
               inTurn.run(
                   () ->
@@ -230,7 +245,7 @@ public final class DynamicComponentManager {
     }
   }
 
-  private void onEnsure(HandsCommand.Ensure order) {
+  private void onEnsure(AgentCommand.Ensure order) {
     removals.callOff(order.component(), order.version(), order.root());
     SlotKey key = new SlotKey(order.component(), order.generation());
     HeldSlot known = slots.get(key);
@@ -291,7 +306,7 @@ public final class DynamicComponentManager {
 
     @Override
     public void refuse(SlotKey key, String reason) {
-      onFailed(key, new HandsReport.LoadFailed(key.generation(), Stage.MEMORY, reason, false));
+      onFailed(key, new AgentReport.LoadFailed(key.generation(), Stage.MEMORY, reason, false));
     }
 
     @Override
@@ -318,7 +333,7 @@ public final class DynamicComponentManager {
     return Duration.ofNanos(nanos.getAsLong() - begunNanos).toMillis();
   }
 
-  private void onFailed(SlotKey key, HandsReport report) {
+  private void onFailed(SlotKey key, AgentReport report) {
     HeldSlot slot = slots.remove(key);
     memory.gone(key);
     if (slot != null) {
@@ -331,9 +346,9 @@ public final class DynamicComponentManager {
     SlotException failure = message.failure();
     String reason = FetchReports.text(failure);
     if (failure.stalled()) {
-      report(key, new HandsReport.Stalled(key.generation(), reason));
+      report(key, new AgentReport.Stalled(key.generation(), reason));
     }
-    var report = new HandsReport.LoadFailed(key.generation(), failure.stage(), reason, false);
+    var report = new AgentReport.LoadFailed(key.generation(), failure.stage(), reason, false);
     HeldSlot slot = slots.get(key);
     Slots.Left left = failure.left();
     if (slot == null || left == null) {
@@ -361,12 +376,12 @@ public final class DynamicComponentManager {
       slot.runnerActor.tell(new TaskRunner.Finish());
     }
     if (slot.runner == null) {
-      onFailed(key, new HandsReport.LoadFailed(key.generation(), Stage.LOAD, reason, true));
+      onFailed(key, new AgentReport.LoadFailed(key.generation(), Stage.LOAD, reason, true));
       return;
     }
     slots.remove(key);
     memory.gone(key);
-    slot.replyTo.tell(new HandsReport.Died(key.generation(), reason));
+    slot.replyTo.tell(new AgentReport.Died(key.generation(), reason));
   }
 
   private void onLoaded(Loaded message) {
@@ -405,11 +420,11 @@ public final class DynamicComponentManager {
     }
   }
 
-  private void onUnload(HandsCommand.Unload order) {
+  private void onUnload(AgentCommand.Unload order) {
     SlotKey key = new SlotKey(order.component(), order.generation());
     HeldSlot slot = slots.get(key);
     if (slot == null) {
-      order.replyTo().tell(new HandsReport.Unloaded(order.generation(), 0, 0, 0));
+      order.replyTo().tell(new AgentReport.Unloaded(order.generation(), 0, 0, 0));
       return;
     }
     slot.replyTo = order.replyTo();
@@ -424,7 +439,7 @@ public final class DynamicComponentManager {
     }
   }
 
-  private void onHold(HandsCommand.Hold order) {
+  private void onHold(AgentCommand.Hold order) {
     SlotKey key = new SlotKey(order.component(), order.generation());
     HeldSlot slot = slots.get(key);
     if (slot != null) {
@@ -432,7 +447,7 @@ public final class DynamicComponentManager {
     }
   }
 
-  private void unload(SlotKey key, HeldSlot slot, HandsCommand.Unload order) {
+  private void unload(SlotKey key, HeldSlot slot, AgentCommand.Unload order) {
     Slots.Loaded loaded = Objects.requireNonNull(slot.loaded);
     slot.heldBytes = loaded.ownBytes();
     slot.unloading = true;
@@ -464,7 +479,7 @@ public final class DynamicComponentManager {
     gate.tryWaiting();
   }
 
-  private void report(SlotKey key, HandsReport report) {
+  private void report(SlotKey key, AgentReport report) {
     HeldSlot slot = slots.get(key);
     if (slot != null) {
       slot.replyTo.tell(report);
@@ -477,6 +492,8 @@ public final class DynamicComponentManager {
     context.pipeToSelf(
         work,
         (result, failure) ->
-            failure == null ? done.apply(result) : failed.apply(InTurn.cause(failure)));
+            failure == null
+                ? done.apply(result)
+                : failed.apply(KeyedSerialExecutor.cause(failure)));
   }
 }

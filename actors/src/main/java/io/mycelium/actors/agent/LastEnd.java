@@ -1,6 +1,6 @@
 package io.mycelium.actors.agent;
 
-import io.mycelium.actors.instance.HandsReport;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import java.util.Optional;
 
@@ -11,5 +11,5 @@ public interface LastEnd {
   LastEnd NONE = component -> Optional.empty();
 
   /** What is known, if it was this component; told once. Blocks. */
-  Optional<HandsReport.EndedNode> take(ComponentId component);
+  Optional<AgentReport.EndedNode> take(ComponentId component);
 }

@@ -1,7 +1,8 @@
 package io.mycelium.actors.agent;
 
-import io.mycelium.actors.instance.Hands;
-import io.mycelium.actors.instance.HandsCommand;
+import io.mycelium.actors.agent.resource.ResourceMonitor;
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.registry.ReleaseReader;
 import io.mycelium.actors.spore.BasicSporeClient;
 import io.mycelium.actors.spore.CardCapacity;
@@ -31,7 +32,7 @@ public final class NodeAgent {
   /** What the agent is told. */
   public sealed interface Command {
     /** An order of an instance of this node. */
-    record Order(HandsCommand order) implements Command {}
+    record Order(AgentCommand order) implements Command {}
 
     /** The node has started under this incarnation. */
     record Incarnated(long incarnation) implements Command {}
@@ -111,8 +112,8 @@ public final class NodeAgent {
   }
 
   /** The hands of the node as its instances see them. */
-  public static Hands hands(NodeId node, AtomicLong incarnation, ActorRef<Command> agent) {
-    return new Hands() {
+  public static AgentPort hands(NodeId node, AtomicLong incarnation, ActorRef<Command> agent) {
+    return new AgentPort() {
       @Override
       public NodeId node() {
         return node;
@@ -129,7 +130,7 @@ public final class NodeAgent {
       }
 
       @Override
-      public void tell(HandsCommand order) {
+      public void tell(AgentCommand order) {
         agent.tell(new Command.Order(order));
       }
     };

@@ -1,7 +1,11 @@
 package io.mycelium.actors.agent;
 
-import io.mycelium.actors.instance.HandsCommand;
-import io.mycelium.actors.instance.HandsReport;
+import io.mycelium.actors.agent.fetch.Bundles;
+import io.mycelium.actors.agent.fetch.FetchReports;
+import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;
+import io.mycelium.actors.agent.slot.SlotTable;
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
@@ -56,13 +60,13 @@ final class Removals<M> {
   private record Release(ComponentId component, Version version) {}
 
   /** Who hears of each bundle. */
-  private final Map<Digest, Map<Release, ActorRef<HandsReport>>> orders = new HashMap<>();
+  private final Map<Digest, Map<Release, ActorRef<AgentReport>>> orders = new HashMap<>();
 
   private final ActorContext<M> context;
   private final TimerScheduler<M> timers;
   private final Function<Step, M> message;
   private final Bundles bundles;
-  private final InTurn inTurn;
+  private final KeyedSerialExecutor inTurn;
   private final SlotTable slots;
 
   Removals(
@@ -82,18 +86,18 @@ final class Removals<M> {
    * @param inTurn orders the work on them
    * @param slots who uses them
    */
-  record Disk(Bundles bundles, InTurn inTurn, SlotTable slots) {}
+  record Disk(Bundles bundles, KeyedSerialExecutor inTurn, SlotTable slots) {}
 
   /** A release wants its bundle again; others that have it too may still want it to go. */
   void callOff(ComponentId component, Version version, Digest root) {
-    Map<Release, ActorRef<HandsReport>> waiting = orders.getOrDefault(root, new HashMap<>());
+    Map<Release, ActorRef<AgentReport>> waiting = orders.getOrDefault(root, new HashMap<>());
     waiting.remove(new Release(component, version));
     if (waiting.isEmpty()) {
       orders.remove(root);
     }
   }
 
-  void order(HandsCommand.Remove order) {
+  void order(AgentCommand.Remove order) {
     orders
         .computeIfAbsent(order.root(), none -> new HashMap<>())
         .put(new Release(order.component(), order.version()), order.replyTo());
@@ -114,7 +118,7 @@ final class Removals<M> {
         if (mayGo(root)) {
           tell(
               root,
-              version -> new HandsReport.Kept(version, root, RETENTION_IS_OVER + ", but " + why));
+              version -> new AgentReport.Kept(version, root, RETENTION_IS_OVER + ", but " + why));
         }
       }
       case Step.Failed(var root, var reason) -> {
@@ -122,7 +126,7 @@ final class Removals<M> {
         later(root, RETRY);
       }
       case Step.Done(var root, long freed) -> {
-        tell(root, version -> new HandsReport.Removed(version, root, freed, RETENTION_IS_OVER));
+        tell(root, version -> new AgentReport.Removed(version, root, freed, RETENTION_IS_OVER));
         orders.remove(root);
       }
     }
@@ -144,7 +148,8 @@ final class Removals<M> {
             message.apply(
                 failure == null
                     ? done
-                    : new Step.Failed(root, FetchReports.text(InTurn.cause(failure)))));
+                    : new Step.Failed(
+                        root, FetchReports.text(KeyedSerialExecutor.cause(failure)))));
   }
 
   private Step free(Digest root) {
@@ -163,7 +168,7 @@ final class Removals<M> {
     }
   }
 
-  private void tell(Digest root, Function<Version, HandsReport> report) {
+  private void tell(Digest root, Function<Version, AgentReport> report) {
     orders
         .getOrDefault(root, Map.of())
         .forEach((release, replyTo) -> replyTo.tell(report.apply(release.version())));

@@ -1,9 +1,9 @@
 /**
- * The hands of a node: one tree of local actors for each JVM, without a journal. They fetch,
- * verify, load, run, unload and delete, and report what they did; what shall be done is decided by
- * the actors that remember.
+ * The node agent: one tree of local actors in each JVM, without a journal. The entities decide; the
+ * agent carries out their commands (fetch, verify, load, run, unload, delete) and reports each
+ * step. {@code NodeAgent} is the root and {@code DynamicComponentManager} takes the commands.
  *
- * <p>No class, object or exception of a component crosses into a message: text and bytes only.
+ * <p>No class, object or exception of a component enters a message: text and bytes only.
  */
 @NullMarked
 package io.mycelium.actors.agent;

@@ -2,6 +2,7 @@ package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.node.NodeDescription;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 import org.apache.pekko.actor.typed.ActorRef;
 

@@ -2,6 +2,7 @@ package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.fleet.FleetState.Node;
 import io.mycelium.actors.fleet.FleetState.Standing;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.List;

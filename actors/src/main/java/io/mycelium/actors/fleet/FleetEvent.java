@@ -1,6 +1,7 @@
 package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 
 /** What happens to the fleet as a whole. */

@@ -1,6 +1,7 @@
 package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 import java.util.List;
 

@@ -2,6 +2,7 @@ package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Folding;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 import java.util.HashMap;
 import java.util.Map;

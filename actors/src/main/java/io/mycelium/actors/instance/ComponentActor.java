@@ -22,8 +22,8 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
  * The brain of one instance: grants leases, orders loads and unloads of the hands, and remembers.
- * What it decides is in {@link Leasing}, {@link Loading} and {@link Reconciling}; what follows once
- * it is stored is in {@link Aftermath}.
+ * What it decides is in {@link LeaseDecisions}, {@link LoadDecisions} and {@link Reconciling}; what
+ * follows once it is stored is in {@link InstanceEffects}.
  */
 public final class ComponentActor
     extends AuditedEntity<ComponentCommand, ComponentEvent, ComponentState> {
@@ -46,10 +46,10 @@ public final class ComponentActor
   private final ComponentPorts ports;
   private final ActorRef<ComponentCommand> self;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
-  private final Leasing leasing;
-  private final Aftermath aftermath;
+  private final LeaseDecisions leasing;
+  private final InstanceEffects aftermath;
   private final boolean atHome;
-  private final Reporting reporting;
+  private final ReportDecisions reporting;
   private final EarlyRequests early;
   private boolean reconciled;
   private long busyAtNanos;
@@ -68,11 +68,12 @@ public final class ComponentActor
     this.shard = shard;
     Deferring deferring = new Deferring(ports.clock()::millis, ports.nanos());
     this.leasing =
-        new Leasing(id, ports.releases(), deferring, () -> ports.drains().holds(id.node()));
+        new LeaseDecisions(id, ports.releases(), deferring, () -> ports.drains().holds(id.node()));
     this.early = new EarlyRequests(id.component());
     this.aftermath =
-        new Aftermath(id, settings, ports, context.getSelf().narrow(), this::writer, deferring);
-    this.reporting = new Reporting(settings, ports, leasing, aftermath, deferring);
+        new InstanceEffects(
+            id, settings, ports, context.getSelf().narrow(), this::writer, deferring);
+    this.reporting = new ReportDecisions(settings, ports, leasing, aftermath, deferring);
     this.atHome = ports.hands().node().equals(id.node());
     this.busyAtNanos = ports.nanos().getAsLong();
   }
@@ -119,7 +120,7 @@ public final class ComponentActor
       case ComponentCommand.Release release -> release.cause().withTask(release.lease().task());
       case ComponentCommand.Preheat preheat -> preheat.cause();
       case ComponentCommand.Request other -> byNode(other);
-      case HandsReport report -> byNode(report);
+      case AgentReport report -> byNode(report);
     };
   }
 
@@ -141,11 +142,11 @@ public final class ComponentActor
   @Override
   protected Decision<ComponentEvent, ComponentState> decide(
       ComponentState state, ComponentCommand command) {
-    Draft draft = new Draft(state);
+    PendingEvents draft = new PendingEvents(state);
     return switch (command) {
       case ComponentCommand.Acquire acquire -> acquire(draft, acquire);
       case ComponentCommand.Release(var lease, var cause) -> {
-        Leasing.release(draft, lease);
+        LeaseDecisions.release(draft, lease);
         yield persist(draft);
       }
       case ComponentCommand.Renew renew -> renew(draft, renew);
@@ -159,11 +160,11 @@ public final class ComponentActor
       case ComponentCommand.Incarnated(long incarnation) -> incarnated(draft, incarnation);
       case ComponentCommand.Lost(long incarnation) -> lost(draft, incarnation);
       case ComponentCommand.Yanked(var version, long logIndex) -> {
-        Loading.yanked(draft, version, logIndex);
+        LoadDecisions.yanked(draft, version, logIndex);
         yield persist(draft);
       }
       case ComponentCommand.Evict(long generation, var reason) -> {
-        Loading.unloadIdle(draft, generation, reason);
+        LoadDecisions.unloadIdle(draft, generation, reason);
         yield persist(draft);
       }
       case ComponentCommand.Preheat preheat -> preheat(draft, preheat);
@@ -180,22 +181,22 @@ public final class ComponentActor
                   atHome ? ports.hands().settings(id.component()) : Map.of()));
       case ComponentCommand.Sweep() -> sweep(draft);
       case ComponentCommand.Stop() -> stop();
-      case HandsReport.InventoryIs inventory -> inventory(draft, inventory);
-      case HandsReport report -> {
+      case AgentReport.InventoryIs inventory -> inventory(draft, inventory);
+      case AgentReport report -> {
         Consumer<ComponentState> then = reporting.heard(draft, report);
         yield persist(draft).thenRun(then);
       }
     };
   }
 
-  private Decision.Proceed<ComponentEvent, ComponentState> persist(Draft draft) {
+  private Decision.Proceed<ComponentEvent, ComponentState> persist(PendingEvents draft) {
     List<ComponentEvent> events = draft.events();
     return Decision.<ComponentEvent, ComponentState>persistAll(events)
         .thenRun(after -> aftermath.carryOut(events, after));
   }
 
   private Decision<ComponentEvent, ComponentState> acquire(
-      Draft draft, ComponentCommand.Acquire acquire) {
+      PendingEvents draft, ComponentCommand.Acquire acquire) {
     LeaseReply.Asked asked = new LeaseReply.Asked(id.component(), acquire.holder());
     if (!atHome) {
       return away(draft.state(), acquire, asked);
@@ -223,7 +224,7 @@ public final class ComponentActor
   }
 
   private Decision<ComponentEvent, ComponentState> preheat(
-      Draft draft, ComponentCommand.Preheat preheat) {
+      PendingEvents draft, ComponentCommand.Preheat preheat) {
     if (atHome && draft.state().registered() && reconciled) {
       PreheatReply reply =
           Preheating.order(draft, id.component(), preheat.version(), ports.releases());
@@ -295,13 +296,13 @@ public final class ComponentActor
 
   private void askForInventory() {
     if (atHome) {
-      ports.hands().tell(new HandsCommand.Inventory(id.component(), writer(), self.narrow()));
+      ports.hands().tell(new AgentCommand.Inventory(id.component(), writer(), self.narrow()));
     }
   }
 
   private Decision<ComponentEvent, ComponentState> renew(
-      Draft draft, ComponentCommand.Renew renew) {
-    boolean held = Leasing.renew(draft, renew.lease());
+      PendingEvents draft, ComponentCommand.Renew renew) {
+    boolean held = LeaseDecisions.renew(draft, renew.lease());
     return persist(draft)
         .thenRun(
             after -> {
@@ -313,7 +314,8 @@ public final class ComponentActor
             });
   }
 
-  private Decision<ComponentEvent, ComponentState> registered(Draft draft, long incarnation) {
+  private Decision<ComponentEvent, ComponentState> registered(
+      PendingEvents draft, long incarnation) {
     if (draft.state().registered()) {
       return incarnated(draft, incarnation);
     }
@@ -321,7 +323,7 @@ public final class ComponentActor
     return persist(draft).thenRun(after -> askForInventory());
   }
 
-  private Decision<ComponentEvent, ComponentState> stillHere(Draft draft) {
+  private Decision<ComponentEvent, ComponentState> stillHere(PendingEvents draft) {
     if (draft.state().present() || early.size() > 0) {
       return Decision.<ComponentEvent, ComponentState>none().thenRun(same -> register());
     }
@@ -342,7 +344,8 @@ public final class ComponentActor
     return Decision.none();
   }
 
-  private Decision<ComponentEvent, ComponentState> incarnated(Draft draft, long incarnation) {
+  private Decision<ComponentEvent, ComponentState> incarnated(
+      PendingEvents draft, long incarnation) {
     if (!draft.state().registered() || incarnation == draft.state().incarnation()) {
       return Decision.none();
     }
@@ -361,7 +364,7 @@ public final class ComponentActor
             });
   }
 
-  private Decision<ComponentEvent, ComponentState> lost(Draft draft, long incarnation) {
+  private Decision<ComponentEvent, ComponentState> lost(PendingEvents draft, long incarnation) {
     if (!draft.state().registered()) {
       return Decision.none();
     }
@@ -373,7 +376,7 @@ public final class ComponentActor
   }
 
   private Decision<ComponentEvent, ComponentState> inventory(
-      Draft draft, HandsReport.InventoryIs inventory) {
+      PendingEvents draft, AgentReport.InventoryIs inventory) {
     long present = ports.hands().incarnation();
     if (reconciled || !draft.state().registered() || present < 1) {
       return Decision.none();
@@ -383,7 +386,7 @@ public final class ComponentActor
     }
     Set<Long> loaded =
         inventory.loaded().stream()
-            .map(HandsReport.LoadedSlot::generation)
+            .map(AgentReport.LoadedSlot::generation)
             .collect(Collectors.toSet());
     Reconciling.inventory(draft, loaded, inventory);
     return persist(draft)
@@ -396,13 +399,13 @@ public final class ComponentActor
             });
   }
 
-  private Decision<ComponentEvent, ComponentState> sweep(Draft draft) {
+  private Decision<ComponentEvent, ComponentState> sweep(PendingEvents draft) {
     aftermath.expireSilent(draft);
     if (atHome && reconciled) {
       aftermath.replace(draft, release -> leasing.prepare(draft, release, ports.clock().millis()));
       aftermath.prove(draft);
       aftermath.unloadIdle(draft);
-      Loading.withdraw(draft, id.component(), ports.releases());
+      LoadDecisions.withdraw(draft, id.component(), ports.releases());
     }
     reconciled &= ports.hands().incarnation() <= draft.state().incarnation();
     if (draft.state().registered() && !reconciled) {

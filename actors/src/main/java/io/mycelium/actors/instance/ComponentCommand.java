@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What {@code ComponentActor} understands; the reports of the hands belong to it. */
 public sealed interface ComponentCommand extends WireMessage
-    permits ComponentCommand.Request, HandsReport {
+    permits ComponentCommand.Request, AgentReport {
 
   /** What others than the hands may say. */
   sealed interface Request extends ComponentCommand {}

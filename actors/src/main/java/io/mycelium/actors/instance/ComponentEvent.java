@@ -45,7 +45,7 @@ public sealed interface ComponentEvent {
 
   /** It is on disk, genuine and allowed. */
   @EventType(name = "component.bundle-cached", version = 2)
-  record BundleCached(Version version, HandsReport.BundleEvidence evidence)
+  record BundleCached(Version version, AgentReport.BundleEvidence evidence)
       implements ComponentEvent {}
 
   /** It was on disk before this instance knew of it. */
@@ -108,7 +108,7 @@ public sealed interface ComponentEvent {
   record LoadFailed(
       Version version,
       long generation,
-      HandsReport.Stage stage,
+      AgentReport.Stage stage,
       String reason,
       boolean retryable,
       long retryAtEpochMs)

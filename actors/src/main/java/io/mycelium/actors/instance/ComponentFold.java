@@ -23,7 +23,7 @@ final class ComponentFold {
   private Attempts attempts;
   private final List<Lease> voided;
   private final List<StaleRefused> refused;
-  private final List<Conduct> conducts;
+  private final List<FailureHistory> conducts;
   private final List<Deferral> deferrals;
 
   private ComponentFold(ComponentState state) {
@@ -115,11 +115,11 @@ final class ComponentFold {
       case ComponentEvent.SlotIsolated(long of, var isolation, var why) ->
           slot(of, is -> is.isolated(isolation, why));
       case ComponentEvent.SlotStalled(var version, long of, var evidence) ->
-          conduct(version, Conduct::struck);
+          conduct(version, FailureHistory::struck);
       case ComponentEvent.SlotEndedNode(var version, long of, var evidence) ->
-          conduct(version, Conduct::struck);
+          conduct(version, FailureHistory::struck);
       case ComponentEvent.SlotProven(var version, long of, long workedMs) ->
-          conduct(version, Conduct::proven);
+          conduct(version, FailureHistory::proven);
       case ComponentEvent.SlotDied died -> die(died);
       case ComponentEvent.IsolationRaised(var version, var from, var to, var evidence) ->
           conduct(version, is -> is.raised(to, evidence));
@@ -237,7 +237,7 @@ final class ComponentFold {
   private void unloaded(long of, int collections) {
     versionOf(of)
         .filter(version -> conducts.stream().anyMatch(is -> is.version().equals(version)))
-        .ifPresent(version -> conduct(version, Conduct::proven));
+        .ifPresent(version -> conduct(version, FailureHistory::proven));
     String proof =
         isInProcess(of)
             ? "proven by the end of its processes"
@@ -261,12 +261,12 @@ final class ComponentFold {
     slots.stream()
         .filter(slot -> slot.generation() == of && slot.isolation() == Isolation.LAYER)
         .findFirst()
-        .ifPresent(slot -> conduct(slot.version(), Conduct::struck));
+        .ifPresent(slot -> conduct(slot.version(), FailureHistory::struck));
     end(of, Slot.Phase.LEAKED, path);
   }
 
   private void die(ComponentEvent.SlotDied died) {
-    conduct(died.version(), Conduct::died);
+    conduct(died.version(), FailureHistory::died);
     end(died.generation(), Slot.Phase.UNLOADED, died.reason());
     bundle(
         died.version(), is -> is.failed(is.phase(), died.reason(), died.retryAtEpochMs(), false));
@@ -276,10 +276,10 @@ final class ComponentFold {
     return slots.stream().filter(slot -> slot.generation() == of).findFirst().map(Slot::version);
   }
 
-  private void conduct(Version version, UnaryOperator<Conduct> change) {
+  private void conduct(Version version, UnaryOperator<FailureHistory> change) {
     if (conducts.stream().noneMatch(is -> is.version().equals(version))) {
       trim(conducts, ComponentState.MAX_BUNDLES - 1, any -> true);
-      conducts.add(Conduct.unknown(version));
+      conducts.add(FailureHistory.unknown(version));
     }
     conducts.replaceAll(is -> is.version().equals(version) ? change.apply(is) : is);
   }
@@ -292,7 +292,7 @@ final class ComponentFold {
   private void fail(ComponentEvent.LoadFailed failed) {
     end(failed.generation(), Slot.Phase.UNLOADED, failed.reason());
     if (isInProcess(failed.generation())) {
-      if (failed.stage() == HandsReport.Stage.LOAD && !failed.retryable()) {
+      if (failed.stage() == AgentReport.Stage.LOAD && !failed.retryable()) {
         // Only some attempt wanted it there: for all others the release is as good as before.
         bundle(failed.version(), Bundle::used);
         return;
@@ -310,7 +310,7 @@ final class ComponentFold {
                 },
                 failed.reason(),
                 failed.retryAtEpochMs(),
-                failed.stage() == HandsReport.Stage.UNENTITLED));
+                failed.stage() == AgentReport.Stage.UNENTITLED));
   }
 
   private void end(long of, Slot.Phase phase, String detail) {

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  *     event log can't be reached, for a holder that has to recover can't speak then
  */
 public record ComponentPorts(
-    Hands hands,
+    AgentPort hands,
     Releases releases,
     Entities entities,
     Holders holders,

@@ -39,7 +39,7 @@ public record ComponentState(
     Attempts attempts,
     List<Lease> voided,
     List<StaleRefused> refused,
-    List<Conduct> conducts,
+    List<FailureHistory> conducts,
     List<Deferral> deferrals)
     implements Folding<ComponentEvent, ComponentState> {
   /** The most live leases of one instance. */
@@ -109,11 +109,11 @@ public record ComponentState(
   }
 
   /** How a release has behaved here. */
-  public Conduct conduct(Version version) {
+  public FailureHistory conduct(Version version) {
     return conducts.stream()
         .filter(conduct -> conduct.version().equals(version))
         .findFirst()
-        .orElseGet(() -> Conduct.unknown(version));
+        .orElseGet(() -> FailureHistory.unknown(version));
   }
 
   /** The slot of a generation. */

@@ -131,7 +131,7 @@ final class Deferring {
   }
 
   /** A slot has answered; drafts that it puts its replacement off, if it does and still may. */
-  void answered(Draft draft, HandsReport.DeferAnswered answer) {
+  void answered(PendingEvents draft, AgentReport.DeferAnswered answer) {
     Replacement replacement = new Replacement(answer.generation(), answer.next());
     ComponentState state = draft.state();
     mayDefer.retainAll(state.slots().stream().map(Slot::generation).toList());

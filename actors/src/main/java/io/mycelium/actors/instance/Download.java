@@ -1,7 +1,7 @@
 package io.mycelium.actors.instance;
 
 import io.mycelium.api.Version;
-import io.mycelium.distribution.DownloadReport;
+import io.mycelium.distribution.download.DownloadReport;
 import java.util.List;
 
 /**
@@ -35,7 +35,7 @@ public record Download(
   }
 
   /** One that has ended well. */
-  static Download ended(Version version, HandsReport.BundleEvidence evidence) {
+  static Download ended(Version version, AgentReport.BundleEvidence evidence) {
     return new Download(
         version,
         evidence.contentBytes(),

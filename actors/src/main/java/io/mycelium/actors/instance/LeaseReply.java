@@ -1,7 +1,6 @@
 package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.WireMessage;
-import io.mycelium.actors.task.runner.RunnerCommand;
 import io.mycelium.api.ComponentId;
 import org.apache.pekko.actor.typed.ActorRef;
 

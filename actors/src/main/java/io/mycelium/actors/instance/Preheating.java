@@ -13,7 +13,7 @@ final class Preheating {
 
   /** Decides whether the bundle of a release is fetched. */
   static PreheatReply order(
-      Draft draft, ComponentId component, Version version, Releases releases) {
+      PendingEvents draft, ComponentId component, Version version, Releases releases) {
     Optional<Releases.Release> release = releases.exactly(component, version);
     if (release.isEmpty()) {
       return new PreheatReply.Refused(
@@ -46,17 +46,17 @@ final class Preheating {
   }
 
   /** Bytes arrive; only the first of these reports changes anything. */
-  static void fetching(Draft draft, Download download) {
+  static void fetching(PendingEvents draft, Download download) {
     draft
         .state()
         .bundle(download.version())
         .filter(bundle -> bundle.phase() == Bundle.Phase.DISCOVERING)
-        .ifPresent(bundle -> draft.add(Loading.started(download)));
+        .ifPresent(bundle -> draft.add(LoadDecisions.started(download)));
   }
 
   /** The bundle is on disk; from now on it is kept for as long as any that nobody uses. */
-  static void fetched(Draft draft, HandsReport.Fetched report) {
-    HandsReport.Holding holding = report.holding();
+  static void fetched(PendingEvents draft, AgentReport.Fetched report) {
+    AgentReport.Holding holding = report.holding();
     draft
         .state()
         .bundle(holding.version())
@@ -70,12 +70,12 @@ final class Preheating {
                 draft.add(
                     new BundleFound(bundle.version(), holding.root(), holding.contentBytes()));
               }
-              Loading.scheduleRemoval(draft, bundle.version());
+              LoadDecisions.scheduleRemoval(draft, bundle.version());
             });
   }
 
   /** The bundle could not be had. */
-  static void failed(Draft draft, HandsReport.FetchFailed report) {
+  static void failed(PendingEvents draft, AgentReport.FetchFailed report) {
     draft
         .state()
         .bundle(report.version())

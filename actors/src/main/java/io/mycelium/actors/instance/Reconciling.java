@@ -15,7 +15,7 @@ final class Reconciling {
   private Reconciling() {}
 
   /** The node started anew. */
-  static void incarnated(Draft draft, long incarnation) {
+  static void incarnated(PendingEvents draft, long incarnation) {
     long known = draft.state().incarnation();
     if (incarnation < known) {
       draft.refuse("incarnated", "incarnation", incarnation, known, null);
@@ -26,7 +26,7 @@ final class Reconciling {
   }
 
   /** The node is lost; told twice it changes nothing. */
-  static void lost(Draft draft, long incarnation) {
+  static void lost(PendingEvents draft, long incarnation) {
     long known = draft.state().incarnation();
     if (incarnation < known) {
       draft.refuse("lost", "incarnation", incarnation, known, null);
@@ -36,12 +36,12 @@ final class Reconciling {
     }
   }
 
-  private static void abandon(Draft draft, String reason) {
+  private static void abandon(PendingEvents draft, String reason) {
     draft.state().leases().forEach(lease -> draft.add(new LeaseVoided(lease, reason)));
     draft.state().liveSlots().forEach(slot -> lose(draft, slot, reason));
   }
 
-  private static void lose(Draft draft, Slot slot, String reason) {
+  private static void lose(PendingEvents draft, Slot slot, String reason) {
     if (slot.phase() == Slot.Phase.LOADING) {
       boolean cached =
           draft
@@ -53,7 +53,7 @@ final class Reconciling {
           new ComponentEvent.LoadFailed(
               slot.version(),
               slot.generation(),
-              cached ? HandsReport.Stage.LOAD : HandsReport.Stage.FETCH,
+              cached ? AgentReport.Stage.LOAD : AgentReport.Stage.FETCH,
               reason,
               true,
               0));
@@ -66,7 +66,7 @@ final class Reconciling {
    * Compares what should be on the node with what is. Slots being loaded or unloaded are ordered
    * again and need no comparison.
    */
-  static void inventory(Draft draft, Set<Long> loaded, HandsReport.InventoryIs inventory) {
+  static void inventory(PendingEvents draft, Set<Long> loaded, AgentReport.InventoryIs inventory) {
     for (Slot slot : draft.state().liveSlots()) {
       if (slot.works() && !loaded.contains(slot.generation())) {
         String reason = "generation %d is not on the node".formatted(slot.generation());
@@ -86,10 +86,10 @@ final class Reconciling {
                 draft.add(
                     new BundleRemoved(
                         bundle.version(), bundle.root(), 0, "it is not on the disk any more")));
-    Loading.unloadDrained(draft);
+    LoadDecisions.unloadDrained(draft);
   }
 
-  private static void found(Draft draft, HandsReport.Holding holding) {
+  private static void found(PendingEvents draft, AgentReport.Holding holding) {
     Optional<Bundle> bundle = draft.state().bundle(holding.version());
     boolean known =
         bundle

@@ -24,7 +24,7 @@ final class Replacing {
   private final Releases releases;
   private final Deferring deferring;
   private final Map<Lease, VersionRange> asked = new HashMap<>();
-  private final Since<Long> draining = new Since<>();
+  private final Timestamps<Long> draining = new Timestamps<>();
 
   Replacing(ComponentId component, Releases releases, Deferring deferring) {
     this.component = component;
@@ -46,7 +46,7 @@ final class Replacing {
    * @param ask hears who is to be asked first
    */
   void drainReplaced(
-      Draft draft, Consumer<Releases.Release> load, Consumer<Deferring.Verdict.Ask> ask) {
+      PendingEvents draft, Consumer<Releases.Release> load, Consumer<Deferring.Verdict.Ask> ask) {
     asked.keySet().retainAll(new HashSet<>(draft.state().leases()));
     Set<Version> working =
         draft.state().slots().stream()
@@ -70,10 +70,13 @@ final class Replacing {
   }
 
   private void replace(
-      Draft draft, Slot slot, Releases.Choice.Take take, Consumer<Deferring.Verdict.Ask> ask) {
+      PendingEvents draft,
+      Slot slot,
+      Releases.Choice.Take take,
+      Consumer<Deferring.Verdict.Ask> ask) {
     switch (deferring.ofSlot(draft.state(), slot, take)) {
       case Deferring.Verdict.Go(String because) ->
-          Loading.drain(
+          LoadDecisions.drain(
               draft,
               slot.generation(),
               "replaced by %s: %s%s"
@@ -93,7 +96,7 @@ final class Replacing {
     if (!asked.keySet().containsAll(holders)) {
       return List.of();
     }
-    Set<Version> held = Leasing.held(state);
+    Set<Version> held = LeaseDecisions.held(state);
     List<Releases.Choice.Take> takes = new ArrayList<>();
     for (VersionRange range : holders.stream().map(asked::get).collect(Collectors.toSet())) {
       if (!(releases.choose(component, range, held) instanceof Releases.Choice.Take take)
@@ -123,7 +126,7 @@ final class Replacing {
             .filter(slot -> slot.phase() == Slot.Phase.ACTIVE)
             .allMatch(slot -> slot.version().equals(lease.version()));
     if (isAlone
-        || !(releases.choose(component, VersionRange.ANY, Leasing.held(state))
+        || !(releases.choose(component, VersionRange.ANY, LeaseDecisions.held(state))
             instanceof Releases.Choice.Take take)
         || take.release().version().equals(lease.version())) {
       return false;
@@ -139,7 +142,7 @@ final class Replacing {
   }
 
   /** Ends the leases of slots that have drained for too long. */
-  void endOverdue(Draft draft, long nowNanos, long deadlineNanos) {
+  void endOverdue(PendingEvents draft, long nowNanos, long deadlineNanos) {
     List<Slot> slots =
         draft.state().slots().stream().filter(slot -> slot.phase() == Slot.Phase.DRAINING).toList();
     draining.retain(slots.stream().map(Slot::generation).toList(), nowNanos);
@@ -160,6 +163,6 @@ final class Replacing {
             .forEach(lease -> draft.add(new LeaseVoided(lease, reason)));
       }
     }
-    Loading.unloadDrained(draft);
+    LoadDecisions.unloadDrained(draft);
   }
 }

@@ -2,9 +2,9 @@
  * One component on one node: its bundles, its slots and its leases.
  *
  * <p>{@code ComponentActor} is the brain: it decides and remembers, and assumes nothing that was
- * not reported. {@link io.mycelium.actors.instance.Hands} act on the node: they fetch, verify, load
- * and unload, and report with evidence. The brain lives on its node while the node is a member; on
- * another node, while its own is down, it only ends leases and tells their holders.
+ * not reported. {@link io.mycelium.actors.instance.AgentPort} act on the node: they fetch, verify,
+ * load and unload, and report with evidence. The brain lives on its node while the node is a
+ * member; on another node, while its own is down, it only ends leases and tells their holders.
  *
  * <p>A task attempt sends {@code Acquire} and hears {@code Preparing} any number of times, then
  * {@code Granted} or {@code Refused}. It sends {@code Renew} while it lives and {@code Release}

@@ -2,7 +2,6 @@ package io.mycelium.actors.node;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
-import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.api.ComponentId;
 import org.apache.pekko.actor.typed.ActorRef;
 

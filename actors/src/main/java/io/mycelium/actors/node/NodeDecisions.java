@@ -1,6 +1,5 @@
 package io.mycelium.actors.node;
 
-import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.api.ComponentId;
 import java.util.List;
 import java.util.Optional;

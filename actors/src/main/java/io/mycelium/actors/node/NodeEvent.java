@@ -1,7 +1,6 @@
 package io.mycelium.actors.node;
 
 import io.mycelium.actors.event.EventType;
-import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.api.ComponentId;
 
 /** What happened to a node. */

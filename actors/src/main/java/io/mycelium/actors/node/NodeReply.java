@@ -1,7 +1,6 @@
 package io.mycelium.actors.node;
 
 import io.mycelium.actors.event.WireMessage;
-import io.mycelium.actors.fleet.NodeKind;
 
 /** What a node answers. */
 public sealed interface NodeReply extends WireMessage {

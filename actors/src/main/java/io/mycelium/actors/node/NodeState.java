@@ -2,7 +2,6 @@ package io.mycelium.actors.node;
 
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Folding;
-import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.actors.node.NodeEvent.StaleRefused;
 import io.mycelium.api.ComponentId;
 import java.util.ArrayList;

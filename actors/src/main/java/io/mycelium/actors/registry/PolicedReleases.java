@@ -2,8 +2,8 @@ package io.mycelium.actors.registry;
 
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.Releases;
+import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
-import io.mycelium.actors.release.Witness;
 import io.mycelium.actors.version.CompatibilityMatrix;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.UpdateRules;
@@ -22,7 +22,7 @@ public final class PolicedReleases implements Releases {
   private final NodeId node;
   private final ComponentRegistry registry;
   private final PolicyCache policies;
-  private final Consumer<? super Witness.Seen> witness;
+  private final Consumer<? super ObservationSigner.Seen> witness;
 
   /**
    * The releases for the instances of a node.
@@ -33,7 +33,7 @@ public final class PolicedReleases implements Releases {
       NodeId node,
       ComponentRegistry registry,
       PolicyCache policies,
-      Consumer<? super Witness.Seen> witness) {
+      Consumer<? super ObservationSigner.Seen> witness) {
     this.node = node;
     this.registry = registry;
     this.policies = policies;
@@ -67,8 +67,8 @@ public final class PolicedReleases implements Releases {
       boolean passed,
       @Nullable LeaseHolder holder,
       String detail) {
-    Witness.Seen seen =
-        new Witness.Seen(
+    ObservationSigner.Seen seen =
+        new ObservationSigner.Seen(
             component,
             version,
             null,
@@ -82,7 +82,7 @@ public final class PolicedReleases implements Releases {
     }
   }
 
-  private void tell(Witness.Seen seen) {
+  private void tell(ObservationSigner.Seen seen) {
     if (policies.rules(seen.component()).rules().watches(seen.version())) {
       witness.accept(seen);
     }

@@ -2,8 +2,8 @@ package io.mycelium.actors.release;
 
 import io.mycelium.actors.version.FleetKeys;
 import io.mycelium.actors.version.Rollout;
-import io.mycelium.actors.version.Sighting;
 import io.mycelium.actors.version.SightingCodec;
+import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
@@ -44,7 +44,7 @@ public final class EvidenceCheck {
   /** What becomes of evidence. */
   sealed interface Verdict {
     /** It counts. */
-    record Believed(Sighting sighting) implements Verdict {}
+    record Believed(VersionObservation sighting) implements Verdict {}
 
     /** It says nothing about the rollout, true or not. */
     record NotHeard() implements Verdict {}
@@ -69,7 +69,7 @@ public final class EvidenceCheck {
     } catch (IllegalArgumentException e) {
       return new Verdict.Refused(Reason.MALFORMED, String.valueOf(e.getMessage()));
     }
-    Sighting sighting = read.sighting();
+    VersionObservation sighting = read.sighting();
     if (!sighting.evidence().component().equals(component)) {
       return new Verdict.Refused(
           Reason.OTHER_COMPONENT, "it is about " + sighting.evidence().component());
@@ -101,7 +101,7 @@ public final class EvidenceCheck {
   }
 
   private static Optional<Verdict.Refused> forged(SightingCodec.Signed read, FleetKeys keys) {
-    Sighting sighting = read.sighting();
+    VersionObservation sighting = read.sighting();
     if (!sighting.fleet().equals(keys.fleet())) {
       return refused(
           Reason.OTHER_FLEET,
@@ -124,7 +124,7 @@ public final class EvidenceCheck {
     };
   }
 
-  private Optional<Verdict.Refused> stranger(Sighting sighting) {
+  private Optional<Verdict.Refused> stranger(VersionObservation sighting) {
     return keys.isMember(sighting.node())
         ? Optional.empty()
         : refused(
@@ -132,7 +132,7 @@ public final class EvidenceCheck {
   }
 
   private static Optional<Verdict.Refused> untimely(
-      Sighting sighting, Rollout rollout, Instant now) {
+      VersionObservation sighting, Rollout rollout, Instant now) {
     Instant at = Instant.ofEpochMilli(sighting.moment().atEpochMs());
     Instant begun = Instant.ofEpochMilli(rollout.startedEpochMs());
     return at.isBefore(begun.minus(MAX_SKEW)) || at.isAfter(now.plus(MAX_SKEW))
@@ -143,8 +143,9 @@ public final class EvidenceCheck {
         : Optional.empty();
   }
 
-  private static Optional<Verdict.Refused> repeated(Sighting sighting, ReleaseState state) {
-    Sighting.Moment moment = sighting.moment();
+  private static Optional<Verdict.Refused> repeated(
+      VersionObservation sighting, ReleaseState state) {
+    VersionObservation.Moment moment = sighting.moment();
     return state
         .lastOf(sighting.node())
         .filter(last -> moment.compareTo(last) <= 0)

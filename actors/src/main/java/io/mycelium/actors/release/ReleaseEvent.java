@@ -5,8 +5,8 @@ import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.version.MaintenanceWindow;
 import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.RolloutPlan;
-import io.mycelium.actors.version.Sighting;
 import io.mycelium.actors.version.UpdatePolicy;
+import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import java.util.List;
@@ -61,7 +61,7 @@ public sealed interface ReleaseEvent {
    *     was stored before nodes signed; nobody writes to it
    */
   @EventType(name = "release.evidence-seen", version = 2)
-  record EvidenceSeen(Sighting sighting, byte[] signed) implements ReleaseEvent {
+  record EvidenceSeen(VersionObservation sighting, byte[] signed) implements ReleaseEvent {
     /** Whether the node that saw it has signed it. */
     public boolean isSigned() {
       return signed.length > 0;

@@ -3,11 +3,11 @@ package io.mycelium.actors.release;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Folding;
-import io.mycelium.actors.version.HeardOf;
+import io.mycelium.actors.version.ReplayGuard;
 import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.SeenEvidence;
-import io.mycelium.actors.version.Sighting;
 import io.mycelium.actors.version.UpdateRules;
+import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ public record ReleaseState(
     UpdateRules rules,
     @Nullable Rollout rollout,
     List<SeenEvidence> evidence,
-    List<HeardOf> witnesses)
+    List<ReplayGuard> witnesses)
     implements Folding<ReleaseEvent, ReleaseState> {
   /** The most evidence that is kept. */
   static final int MAX_EVIDENCE = 256;
@@ -97,11 +97,11 @@ public record ReleaseState(
   }
 
   /** The last that was heard of a node. */
-  Optional<Sighting.Moment> lastOf(NodeId node) {
+  Optional<VersionObservation.Moment> lastOf(NodeId node) {
     return witnesses.stream()
         .filter(witness -> witness.node().equals(node))
         .findFirst()
-        .map(HeardOf::last);
+        .map(ReplayGuard::last);
   }
 
   private ReleaseState moved(Rollout.Stage stage, long at, String reason) {
@@ -119,14 +119,14 @@ public record ReleaseState(
   }
 
   private ReleaseState seen(ReleaseEvent.EvidenceSeen event) {
-    Sighting sighting = event.sighting();
+    VersionObservation sighting = event.sighting();
     List<SeenEvidence> more = new ArrayList<>(evidence);
     more.add(
         new SeenEvidence(sighting.evidence(), event.isSigned(), sighting.moment().atEpochMs()));
-    List<HeardOf> heard = new ArrayList<>(witnesses);
+    List<ReplayGuard> heard = new ArrayList<>(witnesses);
     if (event.isSigned()) {
       heard.removeIf(witness -> witness.node().equals(sighting.node()));
-      heard.add(new HeardOf(sighting.node(), sighting.moment()));
+      heard.add(new ReplayGuard(sighting.node(), sighting.moment()));
     }
     ReleaseState after =
         new ReleaseState(rules, rollout, last(more, MAX_EVIDENCE), last(heard, MAX_WITNESSES));

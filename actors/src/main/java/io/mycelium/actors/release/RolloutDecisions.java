@@ -4,8 +4,8 @@ import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.PublishedVersion;
 import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.RolloutPlan;
-import io.mycelium.actors.version.Sighting;
 import io.mycelium.actors.version.UpdateRules;
+import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -78,7 +78,8 @@ final class RolloutDecisions {
   }
 
   /** What follows from something that was seen and is believed. */
-  static List<ReleaseEvent> observed(ReleaseState state, Sighting sighting, byte[] signed) {
+  static List<ReleaseEvent> observed(
+      ReleaseState state, VersionObservation sighting, byte[] signed) {
     Rollout rollout = state.rollout();
     return rollout != null && rollout.concerns(sighting.evidence())
         ? List.of(new ReleaseEvent.EvidenceSeen(sighting, signed))

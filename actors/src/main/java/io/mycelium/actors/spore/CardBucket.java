@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@value #MAX_CARDS} that were written last: nodes that are gone make room, because living ones
  * write again and again.
  */
-final class CardBucket extends AbstractReplicatedData<CardBucket> implements SporeData {
+public final class CardBucket extends AbstractReplicatedData<CardBucket> implements SporeData {
   /** The most cards of one bucket, so that its value fits a frame many times. */
   static final int MAX_CARDS = 10;
 
@@ -39,7 +39,7 @@ final class CardBucket extends AbstractReplicatedData<CardBucket> implements Spo
     this.cards = cards;
   }
 
-  static CardBucket of(Collection<NodeCard> cards) {
+  public static CardBucket of(Collection<NodeCard> cards) {
     CardBucket bucket = EMPTY;
     for (NodeCard card : cards) {
       bucket = bucket.with(card);
@@ -53,7 +53,7 @@ final class CardBucket extends AbstractReplicatedData<CardBucket> implements Spo
   }
 
   /** Where the card of a node is kept. */
-  static Key<CardBucket> keyOf(NodeId node) {
+  public static Key<CardBucket> keyOf(NodeId node) {
     return KEYS.get(Integer.parseInt(node.value(), 0, 2, 16) % BUCKETS);
   }
 
@@ -63,7 +63,7 @@ final class CardBucket extends AbstractReplicatedData<CardBucket> implements Spo
     return new CardBucket(all).trimmed();
   }
 
-  Collection<NodeCard> cards() {
+  public Collection<NodeCard> cards() {
     return cards.values();
   }
 

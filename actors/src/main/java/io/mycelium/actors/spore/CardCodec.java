@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
-import io.mycelium.actors.fleet.NodeKind;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.trust.Ed25519;

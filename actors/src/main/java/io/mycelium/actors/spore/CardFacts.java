@@ -1,6 +1,6 @@
 package io.mycelium.actors.spore;
 
-import io.mycelium.actors.fleet.NodeKind;
+import io.mycelium.actors.node.NodeKind;
 
 /**
  * What a node says of itself.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The highest head of the release log that anybody has announced, as nodes of earlier builds gossip
  * it. It is passed on and not used: nobody signs it, and one that is too high hides all others.
  */
-final class HeadRegister extends AbstractReplicatedData<HeadRegister> implements SporeData {
+public final class HeadRegister extends AbstractReplicatedData<HeadRegister> implements SporeData {
   static final HeadRegister EMPTY = new HeadRegister(null);
 
   private static final long serialVersionUID = 1L;
@@ -19,11 +19,11 @@ final class HeadRegister extends AbstractReplicatedData<HeadRegister> implements
     this.head = head;
   }
 
-  static HeadRegister of(LogHead head) {
+  public static HeadRegister of(LogHead head) {
     return new HeadRegister(head);
   }
 
-  Optional<LogHead> head() {
+  public Optional<LogHead> head() {
     return Optional.ofNullable(head);
   }
 

@@ -27,7 +27,7 @@ public record PublishPace(Duration shortest, Duration witness, Duration longest)
   }
 
   /** Whether to write now. */
-  boolean isDue(Duration sinceLast, boolean changed, boolean isWitness) {
+  public boolean isDue(Duration sinceLast, boolean changed, boolean isWitness) {
     Duration wait = changed ? shortest : isWitness ? witness : longest;
     return sinceLast.compareTo(wait) >= 0;
   }

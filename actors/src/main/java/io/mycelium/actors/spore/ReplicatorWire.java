@@ -29,7 +29,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * encoded by its own serializers. The headers are those of Artery, for senders and receivers that
  * it knows by number.
  */
-final class ReplicatorWire implements AutoCloseable {
+public final class ReplicatorWire implements AutoCloseable {
   private static final int HEADER_BYTES = 32;
   private static final int DIGEST_BYTES = 20;
 
@@ -55,7 +55,7 @@ final class ReplicatorWire implements AutoCloseable {
   private final Serialization serialization = SerializationExtension.get(system);
 
   /** What one node has of these keys, as digests. */
-  int status(Collection<String> keys) {
+  public int status(Collection<String> keys) {
     Map<String, ByteString> digests =
         keys.stream()
             .collect(
@@ -64,7 +64,7 @@ final class ReplicatorWire implements AutoCloseable {
   }
 
   /** Values, compressed. */
-  int gossip(Map<String, ? extends ReplicatedData> values, boolean sendBack) {
+  public int gossip(Map<String, ? extends ReplicatedData> values, boolean sendBack) {
     Map<String, Replicator$Internal$DataEnvelope> envelopes =
         values.entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, each -> envelope(each.getValue())));
@@ -73,12 +73,12 @@ final class ReplicatorWire implements AutoCloseable {
   }
 
   /** One value for a node that is to answer. */
-  int write(String key, ReplicatedData value) {
+  public int write(String key, ReplicatedData value) {
     return toReplicator(new Replicator$Internal$Write(key, envelope(value), Option.apply(NODE)));
   }
 
   /** The answer. */
-  int written() {
+  public int written() {
     return ANSWER_BYTES;
   }
 

@@ -1,6 +1,6 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.fleet.NodeKind;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.actors.task.NetworkTask.Need;

@@ -8,9 +8,9 @@ import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskReply.Accepted;
 import io.mycelium.actors.task.TaskReply.Refused;
-import io.mycelium.actors.task.runner.RunnerReport;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -54,8 +54,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final TaskPorts ports;
   private final ActorContext<TaskCommand> context;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
-  private final LeaseTalk leases;
-  private final RunnerTalk runner;
+  private final LeaseClient leases;
+  private final RunnerClient runner;
   private final TaskAlarms alarms;
   private final Deque<ActorRef<TaskReply>> awaiting = new ArrayDeque<>();
 
@@ -63,7 +63,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final Set<Long> refused = new HashSet<>();
 
   private Cause origin;
-  private AttemptMemory memory;
+  private AttemptProgress memory;
 
   private TaskActor(
       TaskId task,
@@ -78,16 +78,16 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     this.context = context;
     this.shard = shard;
     this.leases =
-        new LeaseTalk(
+        new LeaseClient(
             task,
             ports.entities(),
             context.messageAdapter(LeaseReply.class, TaskCommand.FromInstance::new));
     this.runner =
-        new RunnerTalk(
+        new RunnerClient(
             task, context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new));
     this.alarms = new TaskAlarms(context, timers, ports);
     this.origin = Cause.of("core:task", "drive").withTask(task);
-    this.memory = new AttemptMemory(0, ports.nanos().getAsLong());
+    this.memory = new AttemptProgress(0, ports.nanos().getAsLong());
   }
 
   /** From version 1, when no component needed another. */
@@ -458,7 +458,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskState.Attempting current -> {
         origin = current.order().cause();
         if (memory.attempt() != current.attempt()) {
-          memory = new AttemptMemory(current.attempt(), ports.nanos().getAsLong());
+          memory = new AttemptProgress(current.attempt(), ports.nanos().getAsLong());
         }
         leases.acquire(current, memory, origin);
         alarms.attempting();

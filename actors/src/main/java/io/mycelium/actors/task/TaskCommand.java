@@ -4,7 +4,7 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
-import io.mycelium.actors.task.runner.RunnerReport;
+import io.mycelium.actors.instance.RunnerReport;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a task is told. */

@@ -2,7 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.Lease;
-import io.mycelium.actors.task.runner.RunnerReport;
+import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import java.time.Duration;

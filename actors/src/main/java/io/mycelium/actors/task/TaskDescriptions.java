@@ -12,7 +12,7 @@ final class TaskDescriptions {
 
   private TaskDescriptions() {}
 
-  static TaskReply describe(TaskId task, TaskState state, AttemptMemory memory, FleetView view) {
+  static TaskReply describe(TaskId task, TaskState state, AttemptProgress memory, FleetView view) {
     return switch (state) {
       case TaskState.Absent ignored -> new TaskReply.Unknown(task);
       case TaskState.Waiting waiting -> waiting(waiting, view);
@@ -45,7 +45,7 @@ final class TaskDescriptions {
     };
   }
 
-  static Phase phase(TaskState state, AttemptMemory memory) {
+  static Phase phase(TaskState state, AttemptProgress memory) {
     return switch (state) {
       case TaskState.Absent ignored -> Phase.SUBMITTED;
       case TaskState.Waiting ignored -> Phase.SUBMITTED;

@@ -6,7 +6,7 @@ import io.mycelium.api.Version;
 
 /**
  * That a version was seen to work, or not to work, beside another. It orders choices and allows
- * nothing. Who says so, and that it was the node itself, is in {@link Sighting}.
+ * nothing. Who says so, and that it was the node itself, is in {@link VersionObservation}.
  *
  * @param component whose version it is
  * @param version the version that was tried

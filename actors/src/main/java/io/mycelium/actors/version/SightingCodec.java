@@ -39,7 +39,8 @@ public final class SightingCodec {
   private SightingCodec() {}
 
   /** A sighting as it was received; what it says is not to be believed yet. */
-  public record Signed(Sighting sighting, byte[] payload, byte[] signature, byte[] certificate) {
+  public record Signed(
+      VersionObservation sighting, byte[] payload, byte[] signature, byte[] certificate) {
     /** Whether the owner of the key has signed this content. */
     public boolean isSignedBy(PublicKey key) {
       try {
@@ -54,7 +55,7 @@ public final class SightingCodec {
   }
 
   /** Signs with the key of a node; refuses more than {@link #MAX_BYTES}. */
-  public static byte[] sign(CardSigner signer, byte[] certificate, Sighting sighting) {
+  public static byte[] sign(CardSigner signer, byte[] certificate, VersionObservation sighting) {
     byte[] payload = payload(sighting);
     byte[] signed = envelope(payload, signer.sign(message(payload)), certificate);
     if (signed.length > MAX_BYTES) {
@@ -80,7 +81,7 @@ public final class SightingCodec {
       byte[] signature = bytes(in);
       byte[] certificate = bytes(in);
       expect(in, JsonToken.END_ARRAY);
-      Sighting sighting = sighting(payload);
+      VersionObservation sighting = sighting(payload);
       if (!Arrays.equals(payload, payload(sighting))
           || !Arrays.equals(signed, envelope(payload, signature, certificate))) {
         throw new IllegalArgumentException("evidence is not in its one form");
@@ -108,7 +109,7 @@ public final class SightingCodec {
         });
   }
 
-  private static byte[] payload(Sighting sighting) {
+  private static byte[] payload(VersionObservation sighting) {
     Evidence evidence = sighting.evidence();
     return write(
         out -> {
@@ -132,7 +133,7 @@ public final class SightingCodec {
         });
   }
 
-  private static Sighting sighting(byte[] payload) throws IOException {
+  private static VersionObservation sighting(byte[] payload) throws IOException {
     try (JsonParser in = CBOR.createParser(payload)) {
       expect(in, JsonToken.START_ARRAY);
       long format = number(in);
@@ -148,10 +149,11 @@ public final class SightingCodec {
       Version api = Version.parse(string(in));
       boolean passed = number(in) == 1;
       NodeId node = new NodeId(string(in));
-      Sighting.Moment moment = new Sighting.Moment(number(in), number(in), number(in));
+      VersionObservation.Moment moment =
+          new VersionObservation.Moment(number(in), number(in), number(in));
       String task = string(in);
-      Sighting sighting =
-          new Sighting(
+      VersionObservation sighting =
+          new VersionObservation(
               fleet,
               new Evidence(component, version, with, withVersion, passed, node),
               api,

@@ -2,8 +2,15 @@ package io.mycelium.actors.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.HandsCommand;
-import io.mycelium.actors.instance.HandsReport;
+import io.mycelium.actors.agent.fetch.BundleException;
+import io.mycelium.actors.agent.memory.MemoryPorts;
+import io.mycelium.actors.agent.memory.MemoryReading;
+import io.mycelium.actors.agent.memory.MemorySettings;
+import io.mycelium.actors.agent.slot.IsolationPolicy;
+import io.mycelium.actors.agent.slot.SlotException;
+import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
@@ -28,12 +35,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class DynamicComponentManagerTest {
+public class DynamicComponentManagerTest {
   private static final ActorTestKit KIT = ActorTestKit.create(ManualTime.config());
   private static final ManualTime TIME = ManualTime.get(KIT.system());
   private static final ComponentId COUNTER = new ComponentId("counter");
-  static final Version ONE = Version.parse("1.0.0");
-  static final Digest ROOT = Digest.ofHex("ab".repeat(32));
+  public static final Version ONE = Version.parse("1.0.0");
+  public static final Digest ROOT = Digest.ofHex("ab".repeat(32));
   static final Duration RETENTION = Duration.ofMinutes(10);
   private static final Duration LOOK = Duration.ofMinutes(10);
 
@@ -45,7 +52,7 @@ class DynamicComponentManagerTest {
   private final Queue<String> evicted = new ConcurrentLinkedQueue<>();
   private final AtomicReference<@Nullable MemoryReading> reading = new AtomicReference<>();
   private final AtomicLong nanos = new AtomicLong();
-  private final TestProbe<HandsReport> brain = KIT.createTestProbe(HandsReport.class);
+  private final TestProbe<AgentReport> brain = KIT.createTestProbe(AgentReport.class);
   private final List<ActorRef<DynamicComponentManager.Message>> managers = new ArrayList<>();
   private final ActorRef<DynamicComponentManager.Message> manager = manager(Runnable::run);
 
@@ -87,27 +94,27 @@ class DynamicComponentManagerTest {
   @Test
   void ensure_ofWhatIsNowhere_fetchesAndLoadsWithEvidence() {
     ensure(1, 1);
-    brain.expectMessage(new HandsReport.Downloading(1, bundles.download()));
-    brain.expectMessage(new HandsReport.Verifying(1));
-    assertThat(brain.expectMessageClass(HandsReport.Cached.class).evidence())
+    brain.expectMessage(new AgentReport.Downloading(1, bundles.download()));
+    brain.expectMessage(new AgentReport.Verifying(1));
+    assertThat(brain.expectMessageClass(AgentReport.Cached.class).evidence())
         .isEqualTo(bundles.evidence());
-    assertThat(brain.expectMessageClass(HandsReport.Loaded.class).memoryBytes()).isEqualTo(77);
+    assertThat(brain.expectMessageClass(AgentReport.Loaded.class).memoryBytes()).isEqualTo(77);
   }
 
   @Test
   void ensure_ofWhatIsCached_fetchesNothing() {
     bundles.cached = true;
     ensure(1, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
   }
 
   @Test
   void ensure_repeated_loadsOnceAndReportsAgain() {
     bundles.cached = true;
     ensure(1, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     ensure(1, 2);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     assertThat(slots.loads).hasValue(1);
   }
 
@@ -115,7 +122,7 @@ class DynamicComponentManagerTest {
   void order_underAnOlderWriter_doesNothing() {
     bundles.cached = true;
     ensure(1, 5);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     ensure(2, 4);
     brain.expectNoMessage();
     assertThat(slots.loads).hasValue(1);
@@ -125,7 +132,7 @@ class DynamicComponentManagerTest {
   void bundle_thatIsForged_isQuarantined() {
     bundles.failure = new BundleException(BundleException.Kind.FORGED, "chunk 3 is not");
     ensure(1, 1);
-    brain.expectMessage(new HandsReport.Quarantined(1, "chunk 3 is not"));
+    brain.expectMessage(new AgentReport.Quarantined(1, "chunk 3 is not"));
     assertThat(slots.loads).hasValue(0);
   }
 
@@ -133,11 +140,11 @@ class DynamicComponentManagerTest {
   void bundle_thatNobodyHas_mayBeTriedAgain() {
     bundles.failure = new BundleException(BundleException.Kind.UNAVAILABLE, "no source");
     ensure(1, 1);
-    brain.expectMessage(new HandsReport.LoadFailed(1, HandsReport.Stage.FETCH, "no source", true));
+    brain.expectMessage(new AgentReport.LoadFailed(1, AgentReport.Stage.FETCH, "no source", true));
     bundles.failure = null;
     bundles.cached = true;
     ensure(1, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
   }
 
   @Test
@@ -145,14 +152,14 @@ class DynamicComponentManagerTest {
     bundles.cached = true;
     slots.isolation = new IsolationPolicy.Choice(Isolation.PROCESS, "its manifest asks for it");
     ensure(1, 1);
-    brain.expectMessage(new HandsReport.Isolated(1, Isolation.PROCESS, "its manifest asks for it"));
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessage(new AgentReport.Isolated(1, Isolation.PROCESS, "its manifest asks for it"));
+    brain.expectMessageClass(AgentReport.Loaded.class);
 
     slots.died.complete("its process ended with 137");
 
-    brain.expectMessage(new HandsReport.Died(1, "its process ended with 137"));
+    brain.expectMessage(new AgentReport.Died(1, "its process ended with 137"));
     unload(1);
-    brain.expectMessage(new HandsReport.Unloaded(1, 0, 0, 0));
+    brain.expectMessage(new AgentReport.Unloaded(1, 0, 0, 0));
   }
 
   @Test
@@ -160,8 +167,8 @@ class DynamicComponentManagerTest {
     bundles.cached = true;
     slots.failure = new SlotException("START_TIMED_OUT: ignores interrupts", true, null);
     ensure(1, 1);
-    brain.expectMessage(new HandsReport.Stalled(1, "START_TIMED_OUT: ignores interrupts"));
-    brain.expectMessageClass(HandsReport.LoadFailed.class);
+    brain.expectMessage(new AgentReport.Stalled(1, "START_TIMED_OUT: ignores interrupts"));
+    brain.expectMessageClass(AgentReport.LoadFailed.class);
   }
 
   @Test
@@ -170,36 +177,36 @@ class DynamicComponentManagerTest {
     slots.failure = new SlotException("start threw: no port");
     ensure(1, 1);
     brain.expectMessage(
-        new HandsReport.LoadFailed(1, HandsReport.Stage.LOAD, "start threw: no port", false));
+        new AgentReport.LoadFailed(1, AgentReport.Stage.LOAD, "start threw: no port", false));
   }
 
   @Test
   void unload_endsWithTheProof_andTheNextGenerationLoadsMeanwhile() {
     bundles.cached = true;
     ensure(1, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     unload(1);
     ensure(2, 1);
-    assertThat(brain.expectMessageClass(HandsReport.Loaded.class).generation()).isEqualTo(2);
+    assertThat(brain.expectMessageClass(AgentReport.Loaded.class).generation()).isEqualTo(2);
     slots.proof(1).complete(new Slots.Proof.Unloaded(12, 34, 1));
-    brain.expectMessage(new HandsReport.Unloaded(1, 12, 34, 1));
+    brain.expectMessage(new AgentReport.Unloaded(1, 12, 34, 1));
   }
 
   @Test
   void bundle_isUsedFromTheOrder_untilTheLastOfItsSlotsIsGone() {
     bundles.cached = true;
     ensure(1, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     assertThat(bundles.uses.holds(ROOT)).isTrue();
     ensure(2, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     unload(1);
     slots.proof(1).complete(new Slots.Proof.Unloaded(1, 1, 1));
-    brain.expectMessageClass(HandsReport.Unloaded.class);
+    brain.expectMessageClass(AgentReport.Unloaded.class);
     assertThat(bundles.uses.holds(ROOT)).isTrue();
     unload(2);
     slots.proof(2).complete(new Slots.Proof.Leaked("thread x"));
-    brain.expectMessageClass(HandsReport.Leaked.class);
+    brain.expectMessageClass(AgentReport.Leaked.class);
     assertThat(bundles.uses.holds(ROOT)).isFalse();
   }
 
@@ -207,10 +214,10 @@ class DynamicComponentManagerTest {
   void unload_thatLeaks_namesThePath() {
     bundles.cached = true;
     ensure(1, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     unload(1);
     slots.proof(1).complete(new Slots.Proof.Leaked("thread x"));
-    brain.expectMessage(new HandsReport.Leaked(1, "thread x"));
+    brain.expectMessage(new AgentReport.Leaked(1, "thread x"));
   }
 
   @Test
@@ -218,7 +225,7 @@ class DynamicComponentManagerTest {
     loadTwo();
     unload(1);
     slots.proof(1).complete(new Slots.Proof.Leaked("thread x"));
-    brain.expectMessageClass(HandsReport.Leaked.class);
+    brain.expectMessageClass(AgentReport.Leaked.class);
     TIME.timePasses(LOOK);
     Awaitility.await().until(() -> held().leakedBytes() == 77);
     assertThat(held().usedBytes()).isEqualTo(154);
@@ -238,14 +245,14 @@ class DynamicComponentManagerTest {
   @Test
   void unload_ofWhatIsNotThere_isUnloaded() {
     unload(9);
-    brain.expectMessage(new HandsReport.Unloaded(9, 0, 0, 0));
+    brain.expectMessage(new AgentReport.Unloaded(9, 0, 0, 0));
   }
 
   private void loadTwo() {
     bundles.cached = true;
     for (long generation = 1; generation <= 2; generation++) {
       ensure(generation, 1);
-      brain.expectMessageClass(HandsReport.Loaded.class);
+      brain.expectMessageClass(AgentReport.Loaded.class);
     }
   }
 
@@ -259,7 +266,7 @@ class DynamicComponentManagerTest {
   private void hold(long generation, int leases) {
     manager.tell(
         new DynamicComponentManager.Order(
-            new HandsCommand.Hold(COUNTER, generation, leases, 1, brain.ref())));
+            new AgentCommand.Hold(COUNTER, generation, leases, 1, brain.ref())));
   }
 
   @Test
@@ -301,8 +308,8 @@ class DynamicComponentManagerTest {
     unload(1);
     slots.proof(1).complete(new Slots.Proof.Unloaded(1, 77, 1));
 
-    brain.expectMessageClass(HandsReport.Unloaded.class);
-    assertThat(brain.expectMessageClass(HandsReport.Loaded.class).generation()).isEqualTo(3);
+    brain.expectMessageClass(AgentReport.Unloaded.class);
+    assertThat(brain.expectMessageClass(AgentReport.Loaded.class).generation()).isEqualTo(3);
   }
 
   @Test
@@ -314,8 +321,8 @@ class DynamicComponentManagerTest {
     nanos.set(Duration.ofSeconds(61).toNanos());
     TIME.timePasses(LOOK);
 
-    HandsReport.LoadFailed failed = brain.expectMessageClass(HandsReport.LoadFailed.class);
-    assertThat(failed.stage()).isEqualTo(HandsReport.Stage.MEMORY);
+    AgentReport.LoadFailed failed = brain.expectMessageClass(AgentReport.LoadFailed.class);
+    assertThat(failed.stage()).isEqualTo(AgentReport.Stage.MEMORY);
     assertThat(failed.reason()).contains("no memory became free within PT1M");
   }
 
@@ -326,8 +333,8 @@ class DynamicComponentManagerTest {
     slots.demand = 100;
     ensure(3, 1);
 
-    HandsReport.LoadFailed failed = brain.expectMessageClass(HandsReport.LoadFailed.class);
-    assertThat(failed.stage()).isEqualTo(HandsReport.Stage.MEMORY);
+    AgentReport.LoadFailed failed = brain.expectMessageClass(AgentReport.LoadFailed.class);
+    assertThat(failed.stage()).isEqualTo(AgentReport.Stage.MEMORY);
     assertThat(failed.reason())
         .isEqualTo(
             "counter 1.0.0 takes 100 bytes of memory: 100 bytes more do not fit: 154 used, of which"
@@ -340,18 +347,18 @@ class DynamicComponentManagerTest {
     bundles.cached = true;
     slots.programs = 150;
     ensure(1, 1);
-    assertThat(brain.expectMessageClass(HandsReport.Loaded.class).memoryBytes()).isEqualTo(227);
+    assertThat(brain.expectMessageClass(AgentReport.Loaded.class).memoryBytes()).isEqualTo(227);
     unload(1);
     slots.proof(1).complete(new Slots.Proof.Unloaded(1, 77, 1));
-    brain.expectMessageClass(HandsReport.Unloaded.class);
+    brain.expectMessageClass(AgentReport.Unloaded.class);
 
     slots.programs = 120;
     ensure(2, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     slots.demand = 90;
     ensure(3, 1);
 
-    assertThat(brain.expectMessageClass(HandsReport.LoadFailed.class).reason())
+    assertThat(brain.expectMessageClass(AgentReport.LoadFailed.class).reason())
         .contains("90 bytes more do not fit: 197 used, of which 77 idle, hard limit 200");
     assertThat(evicted).isEmpty();
   }
@@ -361,16 +368,16 @@ class DynamicComponentManagerTest {
     slots.publisher = "p";
     bundles.cached = true;
     ensure(1, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     leaseEverything();
     ensure(2, 1);
-    assertThat(brain.expectMessageClass(HandsReport.LoadFailed.class).reason())
+    assertThat(brain.expectMessageClass(AgentReport.LoadFailed.class).reason())
         .contains("77 bytes more do not fit")
         .contains("hard limit 100 of publisher p");
 
     slots.publisher = "q";
     ensure(3, 1);
-    assertThat(brain.expectMessageClass(HandsReport.Loaded.class).generation()).isEqualTo(3);
+    assertThat(brain.expectMessageClass(AgentReport.Loaded.class).generation()).isEqualTo(3);
   }
 
   @Test
@@ -382,13 +389,13 @@ class DynamicComponentManagerTest {
     assertThat(reading.get()).extracting(MemoryReading::evictions).isEqualTo(0L);
     unload(1);
     slots.proof(1).complete(new Slots.Proof.Unloaded(1, 77, 1));
-    brain.expectMessageClass(HandsReport.Unloaded.class);
+    brain.expectMessageClass(AgentReport.Unloaded.class);
 
     ensure(3, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     unload(2);
     slots.proof(2).complete(new Slots.Proof.Unloaded(1, 77, 1));
-    brain.expectMessageClass(HandsReport.Unloaded.class);
+    brain.expectMessageClass(AgentReport.Unloaded.class);
     TIME.timePasses(LOOK);
 
     Awaitility.await()
@@ -404,7 +411,7 @@ class DynamicComponentManagerTest {
     TIME.timePasses(RETENTION.minusSeconds(1));
     brain.expectNoMessage();
     TIME.timePasses(Duration.ofSeconds(1));
-    brain.expectMessage(new HandsReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
+    brain.expectMessage(new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
   }
 
   @Test
@@ -418,7 +425,7 @@ class DynamicComponentManagerTest {
     TIME.timePasses(Duration.ofDays(1));
     brain.expectNoMessage();
     TIME.timePasses(Duration.ofHours(1));
-    brain.expectMessage(new HandsReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
+    brain.expectMessage(new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
   }
 
   @Test
@@ -432,7 +439,7 @@ class DynamicComponentManagerTest {
     bundles.failure = null;
     TIME.timePasses(Duration.ofSeconds(30));
     TIME.timePasses(RETENTION);
-    brain.expectMessage(new HandsReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
+    brain.expectMessage(new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
   }
 
   @Test
@@ -443,7 +450,7 @@ class DynamicComponentManagerTest {
     slow.tell(new DynamicComponentManager.Order(removal()));
     slow.tell(
         new DynamicComponentManager.Order(
-            new HandsCommand.Ensure(COUNTER, ONE, ROOT, 1, Isolation.LAYER, 1, brain.ref())));
+            new AgentCommand.Ensure(COUNTER, ONE, ROOT, 1, Isolation.LAYER, 1, brain.ref())));
 
     brain.awaitAssert(
         () -> {
@@ -451,7 +458,7 @@ class DynamicComponentManagerTest {
           if (next != null) {
             next.run();
           }
-          return brain.expectMessageClass(HandsReport.Loaded.class, Duration.ofMillis(50));
+          return brain.expectMessageClass(AgentReport.Loaded.class, Duration.ofMillis(50));
         });
     TIME.timePasses(RETENTION.multipliedBy(2));
     brain.expectNoMessage();
@@ -464,7 +471,7 @@ class DynamicComponentManagerTest {
     bundles.cached = true;
     remove();
     ensure(1, 1);
-    brain.expectMessageClass(HandsReport.Loaded.class);
+    brain.expectMessageClass(AgentReport.Loaded.class);
     TIME.timePasses(RETENTION.multipliedBy(2));
     brain.expectNoMessage();
     assertThat(bundles.cached).isTrue();
@@ -473,27 +480,27 @@ class DynamicComponentManagerTest {
   private void ensure(long generation, long writer) {
     manager.tell(
         new DynamicComponentManager.Order(
-            new HandsCommand.Ensure(
+            new AgentCommand.Ensure(
                 COUNTER, ONE, ROOT, generation, Isolation.LAYER, writer, brain.ref())));
   }
 
   private void unload(long generation) {
     manager.tell(
         new DynamicComponentManager.Order(
-            new HandsCommand.Unload(COUNTER, generation, Duration.ofSeconds(1), 1, brain.ref())));
+            new AgentCommand.Unload(COUNTER, generation, Duration.ofSeconds(1), 1, brain.ref())));
   }
 
   private void remove() {
     manager.tell(new DynamicComponentManager.Order(removal()));
     // The second answer comes after the timer is set: time may pass then.
     for (int i = 0; i < 2; i++) {
-      HandsCommand question = new HandsCommand.AskDefer(COUNTER, 9, ONE, 1, brain.ref());
+      AgentCommand question = new AgentCommand.AskDefer(COUNTER, 9, ONE, 1, brain.ref());
       manager.tell(new DynamicComponentManager.Order(question));
-      brain.expectMessageClass(HandsReport.DeferAnswered.class);
+      brain.expectMessageClass(AgentReport.DeferAnswered.class);
     }
   }
 
-  private HandsCommand.Remove removal() {
-    return new HandsCommand.Remove(COUNTER, ONE, ROOT, 1, brain.ref());
+  private AgentCommand.Remove removal() {
+    return new AgentCommand.Remove(COUNTER, ONE, ROOT, 1, brain.ref());
   }
 }

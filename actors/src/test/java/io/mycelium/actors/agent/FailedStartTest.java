@@ -2,8 +2,10 @@ package io.mycelium.actors.agent;
 
 import static org.awaitility.Awaitility.await;
 
-import io.mycelium.actors.instance.HandsCommand;
-import io.mycelium.actors.instance.HandsReport;
+import io.mycelium.actors.agent.slot.SlotException;
+import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.Isolation;
 import java.time.Duration;
@@ -22,7 +24,7 @@ class FailedStartTest {
   private final PlainManager plain = new PlainManager();
   private final FakeSlots slots = plain.slots;
   private final AtomicLong leakedBytes = new AtomicLong();
-  private final TestProbe<HandsReport> brain = kit.createTestProbe(HandsReport.class);
+  private final TestProbe<AgentReport> brain = kit.createTestProbe(AgentReport.class);
   private final ActorRef<DynamicComponentManager.Message> manager = manager();
 
   private ActorRef<DynamicComponentManager.Message> manager() {
@@ -45,7 +47,7 @@ class FailedStartTest {
   private void ordered() {
     manager.tell(
         new DynamicComponentManager.Order(
-            new HandsCommand.Ensure(
+            new AgentCommand.Ensure(
                 new ComponentId("counter"),
                 DynamicComponentManagerTest.ONE,
                 DynamicComponentManagerTest.ROOT,
@@ -62,10 +64,10 @@ class FailedStartTest {
   @Test
   void start_thatFails_isToldAtOnce_andItsLeakWhenThatIsProven() {
     starts(false);
-    brain.expectMessage(new HandsReport.LoadFailed(1, HandsReport.Stage.LOAD, "no disk", false));
+    brain.expectMessage(new AgentReport.LoadFailed(1, AgentReport.Stage.LOAD, "no disk", false));
     slots.proof(1).complete(new Slots.Proof.Leaked("thread 'x'"));
 
-    brain.expectMessage(new HandsReport.Leaked(1, "thread 'x'"));
+    brain.expectMessage(new AgentReport.Leaked(1, "thread 'x'"));
     awaitLeaked(55);
     slots.gone.complete(null);
     awaitLeaked(0);
@@ -74,8 +76,8 @@ class FailedStartTest {
   @Test
   void start_thatStalls_isHeldAgainstItOnce_andItsMemoryCounts() {
     starts(true);
-    brain.expectMessageClass(HandsReport.Stalled.class);
-    brain.expectMessageClass(HandsReport.LoadFailed.class);
+    brain.expectMessageClass(AgentReport.Stalled.class);
+    brain.expectMessageClass(AgentReport.LoadFailed.class);
     slots.proof(1).complete(new Slots.Proof.Leaked("thread 'x'"));
 
     awaitLeaked(55);
@@ -89,6 +91,6 @@ class FailedStartTest {
     ordered();
 
     brain.expectMessage(
-        new HandsReport.LoadFailed(1, HandsReport.Stage.UNENTITLED, "it is encrypted", false));
+        new AgentReport.LoadFailed(1, AgentReport.Stage.UNENTITLED, "it is encrypted", false));
   }
 }

@@ -4,8 +4,12 @@ import static io.mycelium.actors.agent.DynamicComponentManagerTest.ONE;
 import static io.mycelium.actors.agent.DynamicComponentManagerTest.RETENTION;
 import static io.mycelium.actors.agent.DynamicComponentManagerTest.ROOT;
 
+import io.mycelium.actors.agent.fetch.BundleException;
+import io.mycelium.actors.agent.fetch.BundleUses;
+import io.mycelium.actors.agent.fetch.Bundles;
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.Download;
-import io.mycelium.actors.instance.HandsReport;
 import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
@@ -19,16 +23,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** A disk that holds one bundle or none. */
-final class FakeBundles implements Bundles {
+public final class FakeBundles implements Bundles {
   final List<String> asked = new CopyOnWriteArrayList<>();
   final BundleUses uses = new BundleUses();
-  volatile boolean cached;
+  public volatile boolean cached;
   volatile Duration left = RETENTION;
   volatile Optional<String> kept = Optional.empty();
-  volatile @Nullable BundleException failure;
+  public volatile @Nullable BundleException failure;
 
-  HandsReport.BundleEvidence evidence() {
-    return new HandsReport.BundleEvidence(
+  public AgentReport.BundleEvidence evidence() {
+    return new AgentReport.BundleEvidence(
         ROOT,
         ROOT,
         new KeyId("cd".repeat(32)),
@@ -40,12 +44,12 @@ final class FakeBundles implements Bundles {
         0);
   }
 
-  Download download() {
+  public Download download() {
     return new Download(ONE, 5, 10, 2, 1, 0, evidence().sources());
   }
 
   @Override
-  public Optional<HandsReport.BundleEvidence> fetch(Wanted wanted, Progress progress) {
+  public Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Progress progress) {
     asked.add("fetch");
     failIfWanted();
     if (cached) {
@@ -69,9 +73,9 @@ final class FakeBundles implements Bundles {
   }
 
   @Override
-  public List<HandsReport.Holding> holdings(ComponentId component) {
+  public List<AgentReport.Holding> holdings(ComponentId component) {
     failIfWanted();
-    return cached ? List.of(new HandsReport.Holding(ONE, ROOT, 10)) : List.of();
+    return cached ? List.of(new AgentReport.Holding(ONE, ROOT, 10)) : List.of();
   }
 
   @Override

@@ -1,5 +1,10 @@
 package io.mycelium.actors.agent;
 
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.agent.slot.IsolationPolicy;
+import io.mycelium.actors.agent.slot.SlotException;
+import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.api.Version;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.time.Duration;
@@ -13,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A memory whose unloads end when the test says so. */
-final class FakeSlots implements Slots {
+public final class FakeSlots implements Slots {
   final AtomicInteger loads = new AtomicInteger();
   final Map<Long, CompletableFuture<Proof>> proofs = new ConcurrentHashMap<>();
   final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -22,7 +27,7 @@ final class FakeSlots implements Slots {
   volatile String refusal = "";
   volatile long demand;
   volatile long programs;
-  volatile @Nullable Duration defers;
+  public volatile @Nullable Duration defers;
   volatile String publisher = "";
   volatile IsolationPolicy.Choice isolation = IsolationPolicy.Choice.LAYER;
 

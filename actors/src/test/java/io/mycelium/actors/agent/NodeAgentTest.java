@@ -2,9 +2,9 @@ package io.mycelium.actors.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.Hands;
-import io.mycelium.actors.instance.HandsCommand;
-import io.mycelium.actors.instance.HandsReport;
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.AgentPort;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.registry.ReleaseReader;
 import io.mycelium.actors.spore.BasicSporeClient;
 import io.mycelium.actors.spore.CardCapacity;
@@ -67,10 +67,10 @@ final class NodeAgentTest {
 
   @Test
   void hands_order_reachesTheManager() {
-    TestProbe<HandsReport> reports = actors.createTestProbe();
-    Hands hands = NodeAgent.hands(Cards.newNode().node(), incarnation, agent);
-    HandsCommand order =
-        new HandsCommand.Inventory(new ComponentId("acme.hello"), 1, reports.ref());
+    TestProbe<AgentReport> reports = actors.createTestProbe();
+    AgentPort hands = NodeAgent.hands(Cards.newNode().node(), incarnation, agent);
+    AgentCommand order =
+        new AgentCommand.Inventory(new ComponentId("acme.hello"), 1, reports.ref());
 
     hands.tell(order);
 

@@ -1,5 +1,8 @@
 package io.mycelium.actors.agent;
 
+import io.mycelium.actors.agent.memory.MemoryPorts;
+import io.mycelium.actors.agent.memory.MemoryReading;
+import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.api.ComponentId;
 import io.mycelium.runtime.memory.MemoryLimits;
 import java.time.Duration;
@@ -8,11 +11,11 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 
 /** A component manager over a disk and slots of a test, which says what else it listens to. */
-final class PlainManager {
+public final class PlainManager {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  final FakeBundles bundles = new FakeBundles();
-  final FakeSlots slots = new FakeSlots();
+  public final FakeBundles bundles = new FakeBundles();
+  public final FakeSlots slots = new FakeSlots();
 
   /** How often it looks at its memory. */
   Duration every = MINUTE;
@@ -21,7 +24,7 @@ final class PlainManager {
   LastEnd lastEnd = LastEnd.NONE;
   Consumer<ComponentId> stocked = any -> {};
 
-  Behavior<DynamicComponentManager.Message> behavior() {
+  public Behavior<DynamicComponentManager.Message> behavior() {
     return DynamicComponentManager.create(
         new DynamicComponentManager.Settings(
             bundles,

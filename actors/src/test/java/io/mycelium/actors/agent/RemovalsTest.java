@@ -5,8 +5,12 @@ import static io.mycelium.actors.agent.DynamicComponentManagerTest.RETENTION;
 import static io.mycelium.actors.agent.DynamicComponentManagerTest.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.HandsCommand;
-import io.mycelium.actors.instance.HandsReport;
+import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.agent.slot.HeldSlot;
+import io.mycelium.actors.agent.slot.SlotTable;
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import io.mycelium.runtime.memory.SlotKey;
 import java.time.Duration;
@@ -30,8 +34,8 @@ class RemovalsTest {
   private final FakeBundles bundles = new FakeBundles();
   private final SlotTable slots = new SlotTable(bundles.uses());
   private final TestProbe<Object> told = KIT.createTestProbe(Object.class);
-  private final TestProbe<HandsReport> brain = KIT.createTestProbe(HandsReport.class);
-  private final TestProbe<HandsReport> other = KIT.createTestProbe(HandsReport.class);
+  private final TestProbe<AgentReport> brain = KIT.createTestProbe(AgentReport.class);
+  private final TestProbe<AgentReport> other = KIT.createTestProbe(AgentReport.class);
 
   @AfterAll
   static void stop() {
@@ -48,12 +52,13 @@ class RemovalsTest {
                           context,
                           timers,
                           step -> step,
-                          new Removals.Disk(bundles, new InTurn(Runnable::run), slots));
+                          new Removals.Disk(
+                              bundles, new KeyedSerialExecutor(Runnable::run), slots));
                   return Behaviors.receiveMessage(
                       message -> {
                         switch (message) {
-                          case HandsCommand.Remove order -> removals.order(order);
-                          case HandsCommand.Fetch order ->
+                          case AgentCommand.Remove order -> removals.order(order);
+                          case AgentCommand.Fetch order ->
                               removals.callOff(order.component(), order.version(), order.root());
                           case Removals.Step step -> removals.on(step);
                           default -> throw new IllegalArgumentException(message.toString());
@@ -64,9 +69,9 @@ class RemovalsTest {
                 }));
   }
 
-  private void order(ActorRef<Object> removals, String component, TestProbe<HandsReport> instance) {
+  private void order(ActorRef<Object> removals, String component, TestProbe<AgentReport> instance) {
     removals.tell(
-        new HandsCommand.Remove(new ComponentId(component), ONE, ROOT, 1, instance.ref()));
+        new AgentCommand.Remove(new ComponentId(component), ONE, ROOT, 1, instance.ref()));
   }
 
   /** Time may pass when a timer is set. */
@@ -85,8 +90,8 @@ class RemovalsTest {
     bundles.left = Duration.ZERO;
     bundles.kept = Optional.of(LAST);
     order(KIT.spawn(removals()), "counter", brain);
-    HandsReport stays =
-        new HandsReport.Kept(ONE, ROOT, Removals.RETENTION_IS_OVER + ", but " + LAST);
+    AgentReport stays =
+        new AgentReport.Kept(ONE, ROOT, Removals.RETENTION_IS_OVER + ", but " + LAST);
 
     brain.expectMessage(stays);
     TIME.timePasses(Removals.KEPT.minusSeconds(1));
@@ -97,7 +102,7 @@ class RemovalsTest {
 
     bundles.kept = Optional.empty();
     TIME.timePasses(Removals.KEPT);
-    brain.expectMessage(new HandsReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
+    brain.expectMessage(new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
   }
 
   @Test
@@ -111,7 +116,7 @@ class RemovalsTest {
     awaitTimer();
     TIME.timePasses(RETENTION);
 
-    HandsReport gone = new HandsReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER);
+    AgentReport gone = new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER);
     brain.expectMessage(gone);
     other.expectMessage(gone);
   }
@@ -122,7 +127,7 @@ class RemovalsTest {
     SlotKey key = new SlotKey(new ComponentId("echo"), 1);
     slots.put(key, new HeldSlot(new Wanted(new ComponentId("echo"), ONE, ROOT, 1), other.ref(), 0));
     order(KIT.spawn(removals()), "counter", brain);
-    told.expectMessageClass(HandsCommand.Remove.class);
+    told.expectMessageClass(AgentCommand.Remove.class);
     TIME.timePasses(Removals.KEPT);
     told.expectMessageClass(Removals.Step.Due.class);
     assertThat(bundles.asked).as("its retention begins when nobody uses it").isEmpty();
@@ -132,7 +137,7 @@ class RemovalsTest {
     awaitTimer();
     assertThat(bundles.cached).isTrue();
     TIME.timePasses(RETENTION);
-    brain.expectMessage(new HandsReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
+    brain.expectMessage(new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
   }
 
   @Test
@@ -142,13 +147,13 @@ class RemovalsTest {
     order(removals, "counter", brain);
     awaitTimer();
     bundles.left = RETENTION;
-    removals.tell(new HandsCommand.Fetch(new ComponentId("echo"), ONE, ROOT, 1, other.ref()));
-    told.expectMessageClass(HandsCommand.Fetch.class);
+    removals.tell(new AgentCommand.Fetch(new ComponentId("echo"), ONE, ROOT, 1, other.ref()));
+    told.expectMessageClass(AgentCommand.Fetch.class);
     TIME.timePasses(RETENTION);
     awaitTimer();
     brain.expectNoMessage();
 
     TIME.timePasses(RETENTION);
-    brain.expectMessage(new HandsReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
+    brain.expectMessage(new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
   }
 }

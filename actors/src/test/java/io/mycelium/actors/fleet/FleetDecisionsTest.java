@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.fleet.FleetState.Standing;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.api.NodeId;
 import java.time.Duration;

@@ -11,7 +11,6 @@ import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.node.Drains;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
-import io.mycelium.actors.task.runner.RunnerCommand;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -48,7 +47,7 @@ class ComponentActorTest {
   private static final Duration DRAIN = Duration.ofDays(3);
   private static final Duration GRACE = Duration.ofSeconds(30);
 
-  private final RecordingHands hands = new RecordingHands(NODE);
+  private final RecordingAgent hands = new RecordingAgent(NODE);
   private final RecordingEntities entities = new RecordingEntities();
   private final FakeReleases releases = new FakeReleases();
   private final AtomicLong nanos = new AtomicLong();
@@ -108,8 +107,8 @@ class ComponentActorTest {
             replies.getRef()));
   }
 
-  private void inventory(HandsReport.LoadedSlot... loaded) {
-    tell(new HandsReport.InventoryIs(List.of(loaded), List.of()));
+  private void inventory(AgentReport.LoadedSlot... loaded) {
+    tell(new AgentReport.InventoryIs(List.of(loaded), List.of()));
   }
 
   private void known() {
@@ -119,9 +118,9 @@ class ComponentActorTest {
 
   private void cached(long generation) {
     tell(
-        new HandsReport.Cached(
+        new AgentReport.Cached(
             generation,
-            new HandsReport.BundleEvidence(
+            new AgentReport.BundleEvidence(
                 ROOT,
                 ROOT,
                 new KeyId("e".repeat(64)),
@@ -135,7 +134,7 @@ class ComponentActorTest {
 
   private void load(long generation) {
     cached(generation);
-    tell(new HandsReport.Loaded(generation, runner.getRef(), 7, 1_000));
+    tell(new AgentReport.Loaded(generation, runner.getRef(), 7, 1_000));
   }
 
   private Lease granted() {
@@ -183,8 +182,8 @@ class ComponentActorTest {
     known();
     entity.runCommand(new ComponentCommand.Sweep());
 
-    assertThat(hands.orders(HandsCommand.Ensure.class)).hasSize(1);
-    assertThat(hands.orders(HandsCommand.Ensure.class).getFirst().root()).isEqualTo(ROOT);
+    assertThat(hands.orders(AgentCommand.Ensure.class)).hasSize(1);
+    assertThat(hands.orders(AgentCommand.Ensure.class).getFirst().root()).isEqualTo(ROOT);
   }
 
   @Test
@@ -194,7 +193,7 @@ class ComponentActorTest {
     acquire("t2", 1);
     load(1);
 
-    assertThat(hands.orders(HandsCommand.Ensure.class)).hasSize(1);
+    assertThat(hands.orders(AgentCommand.Ensure.class)).hasSize(1);
     assertThat(List.of(granted().task().value(), granted().task().value()))
         .containsExactly("t1", "t2");
     assertThat(state().refCount(1)).isEqualTo(2);
@@ -231,12 +230,12 @@ class ComponentActorTest {
     hands.clear();
     assertThat(entity.restart().state().state().leases()).containsExactly(lease);
     acquire("t", 1);
-    inventory(new HandsReport.LoadedSlot(1, ONE, runner.getRef(), 1_000));
+    inventory(new AgentReport.LoadedSlot(1, ONE, runner.getRef(), 1_000));
     entity.runCommand(new ComponentCommand.Sweep());
 
     assertThat(granted()).isEqualTo(lease);
     assertThat(hands.holds()).containsExactly(1);
-    assertThat(hands.orders(HandsCommand.Ensure.class)).isEmpty();
+    assertThat(hands.orders(AgentCommand.Ensure.class)).isEmpty();
   }
 
   @Test
@@ -247,8 +246,8 @@ class ComponentActorTest {
     entity.restart();
     inventory();
 
-    assertThat(hands.orders(HandsCommand.Ensure.class))
-        .extracting(HandsCommand.Ensure::generation, HandsCommand.Ensure::writer)
+    assertThat(hands.orders(AgentCommand.Ensure.class))
+        .extracting(AgentCommand.Ensure::generation, AgentCommand.Ensure::writer)
         .containsExactly(tuple(1L, 2L));
   }
 
@@ -266,10 +265,10 @@ class ComponentActorTest {
   @Test
   void inventory_withASlotThatNobodyAnswersFor_unloadsIt() {
     tell(new ComponentCommand.Registered(1));
-    inventory(new HandsReport.LoadedSlot(9, ONE, runner.getRef(), 1));
+    inventory(new AgentReport.LoadedSlot(9, ONE, runner.getRef(), 1));
 
-    assertThat(hands.orders(HandsCommand.Unload.class))
-        .extracting(HandsCommand.Unload::generation)
+    assertThat(hands.orders(AgentCommand.Unload.class))
+        .extracting(AgentCommand.Unload::generation)
         .containsExactly(9L);
   }
 
@@ -279,14 +278,14 @@ class ComponentActorTest {
     tell(new ComponentCommand.Release(lease, CAUSE));
     assertThat(hands.holds()).containsExactly(1, 0);
     entity.runCommand(new ComponentCommand.Sweep());
-    assertThat(hands.orders(HandsCommand.Unload.class)).isEmpty();
+    assertThat(hands.orders(AgentCommand.Unload.class)).isEmpty();
 
     nanos.addAndGet(GRACE.toNanos());
     entity.runCommand(new ComponentCommand.Sweep());
-    assertThat(hands.orders(HandsCommand.Unload.class)).hasSize(1);
-    tell(new HandsReport.Unloaded(1, 3, 1_000, 2));
-    assertThat(hands.orders(HandsCommand.Remove.class)).hasSize(1);
-    tell(new HandsReport.Removed(ONE, ROOT, 10, "its time is over"));
+    assertThat(hands.orders(AgentCommand.Unload.class)).hasSize(1);
+    tell(new AgentReport.Unloaded(1, 3, 1_000, 2));
+    assertThat(hands.orders(AgentCommand.Remove.class)).hasSize(1);
+    tell(new AgentReport.Removed(ONE, ROOT, 10, "its time is over"));
 
     assertThat(state().bundle(ONE).orElseThrow().phase()).isEqualTo(Bundle.Phase.REMOVED);
     assertThat(state().busy()).isFalse();
@@ -295,15 +294,15 @@ class ComponentActorTest {
   @Test
   void bundle_unusedAtARecovery_isOrderedAwayAgain() {
     unloaded();
-    assertThat(hands.orders(HandsCommand.Remove.class)).hasSize(1);
+    assertThat(hands.orders(AgentCommand.Remove.class)).hasSize(1);
     hands.clear();
 
     entity.restart();
-    assertThat(hands.orders(HandsCommand.Remove.class)).as("before it is known").isEmpty();
-    tell(new HandsReport.InventoryIs(List.of(), List.of(holding())));
+    assertThat(hands.orders(AgentCommand.Remove.class)).as("before it is known").isEmpty();
+    tell(new AgentReport.InventoryIs(List.of(), List.of(holding())));
 
-    assertThat(hands.orders(HandsCommand.Remove.class))
-        .extracting(HandsCommand.Remove::root, HandsCommand.Remove::writer)
+    assertThat(hands.orders(AgentCommand.Remove.class))
+        .extracting(AgentCommand.Remove::root, AgentCommand.Remove::writer)
         .containsExactly(tuple(ROOT, 2L));
     assertThat(state().bundle(ONE).orElseThrow().phase()).isEqualTo(Bundle.Phase.CACHED);
   }
@@ -314,10 +313,10 @@ class ComponentActorTest {
     hands.clear();
     hands.startAnew();
     tell(new ComponentCommand.Incarnated(2));
-    tell(new HandsReport.InventoryIs(List.of(), List.of(holding())));
+    tell(new AgentReport.InventoryIs(List.of(), List.of(holding())));
 
-    assertThat(hands.orders(HandsCommand.Remove.class)).hasSize(1);
-    tell(new HandsReport.Removed(ONE, ROOT, 10, "its time is over"));
+    assertThat(hands.orders(AgentCommand.Remove.class)).hasSize(1);
+    tell(new AgentReport.Removed(ONE, ROOT, 10, "its time is over"));
     assertThat(state().bundle(ONE).orElseThrow().phase()).isEqualTo(Bundle.Phase.REMOVED);
   }
 
@@ -326,11 +325,11 @@ class ComponentActorTest {
     warm();
     entity.restart();
     tell(
-        new HandsReport.InventoryIs(
-            List.of(new HandsReport.LoadedSlot(1, ONE, runner.getRef(), 1_000)),
+        new AgentReport.InventoryIs(
+            List.of(new AgentReport.LoadedSlot(1, ONE, runner.getRef(), 1_000)),
             List.of(holding())));
 
-    assertThat(hands.orders(HandsCommand.Remove.class)).isEmpty();
+    assertThat(hands.orders(AgentCommand.Remove.class)).isEmpty();
   }
 
   private void unloaded() {
@@ -338,11 +337,11 @@ class ComponentActorTest {
     tell(new ComponentCommand.Release(lease, CAUSE));
     nanos.addAndGet(GRACE.toNanos());
     entity.runCommand(new ComponentCommand.Sweep());
-    tell(new HandsReport.Unloaded(1, 3, 1_000, 2));
+    tell(new AgentReport.Unloaded(1, 3, 1_000, 2));
   }
 
-  private static HandsReport.Holding holding() {
-    return new HandsReport.Holding(ONE, ROOT, 10);
+  private static AgentReport.Holding holding() {
+    return new AgentReport.Holding(ONE, ROOT, 10);
   }
 
   @Test
@@ -370,7 +369,7 @@ class ComponentActorTest {
     assertThat(refused().reason()).contains("yanked");
     assertThat(state().slot(1).orElseThrow().phase()).isEqualTo(Slot.Phase.DRAINING);
     tell(new ComponentCommand.Release(lease, CAUSE));
-    assertThat(hands.orders(HandsCommand.Unload.class)).hasSize(1);
+    assertThat(hands.orders(AgentCommand.Unload.class)).hasSize(1);
   }
 
   @Test
@@ -382,9 +381,9 @@ class ComponentActorTest {
     inventory();
 
     assertThat(acquire("t", 2)).isPositive();
-    assertThat(tell(new HandsReport.Loaded(1, runner.getRef(), 1, 1))).isEqualTo(1);
+    assertThat(tell(new AgentReport.Loaded(1, runner.getRef(), 1, 1))).isEqualTo(1);
     assertThat(state().refused().getLast().number()).isEqualTo("generation");
-    assertThat(hands.orders(HandsCommand.Unload.class)).isNotEmpty();
+    assertThat(hands.orders(AgentCommand.Unload.class)).isNotEmpty();
   }
 
   @Test
@@ -435,7 +434,7 @@ class ComponentActorTest {
   void load_thatFails_isRefusedWithItsReasonAndLeftAlone() {
     known();
     acquire("t", 1);
-    tell(new HandsReport.LoadFailed(1, HandsReport.Stage.FETCH, "no source has it", true));
+    tell(new AgentReport.LoadFailed(1, AgentReport.Stage.FETCH, "no source has it", true));
     assertRefused("no source has it", true);
 
     acquire("t", 1);
@@ -447,15 +446,15 @@ class ComponentActorTest {
     known();
     acquire("a", 1);
     cached(1);
-    tell(new HandsReport.Isolated(1, Isolation.PROCESS, "its manifest asks for it"));
-    tell(new HandsReport.Loaded(1, runner.getRef(), 7, 1_000));
+    tell(new AgentReport.Isolated(1, Isolation.PROCESS, "its manifest asks for it"));
+    tell(new AgentReport.Loaded(1, runner.getRef(), 7, 1_000));
     granted();
 
-    assertThat(tell(new HandsReport.Died(1, "its process ended with 137"))).isEqualTo(2);
+    assertThat(tell(new AgentReport.Died(1, "its process ended with 137"))).isEqualTo(2);
 
     assertThat(lost).contains("a/1");
     entity.restart();
-    tell(new HandsReport.InventoryIs(List.of(), List.of(new HandsReport.Holding(ONE, ROOT, 10))));
+    tell(new AgentReport.InventoryIs(List.of(), List.of(new AgentReport.Holding(ONE, ROOT, 10))));
     acquire("a", 2);
     assertThat(refused().reason()).contains("its process ended with 137").contains("tried again");
   }
@@ -468,13 +467,13 @@ class ComponentActorTest {
       load(i);
       tell(new ComponentCommand.Release(granted(), CAUSE));
       tell(new ComponentCommand.Evict(i, "memory"));
-      tell(new HandsReport.Leaked(i, "thread 'x'"));
+      tell(new AgentReport.Leaked(i, "thread 'x'"));
     }
 
     acquire("t3", 1);
 
-    assertThat(hands.orders(HandsCommand.Ensure.class))
-        .extracting(HandsCommand.Ensure::isolation)
+    assertThat(hands.orders(AgentCommand.Ensure.class))
+        .extracting(AgentCommand.Ensure::isolation)
         .containsExactly(Isolation.LAYER, Isolation.LAYER, Isolation.PROCESS);
   }
 
@@ -482,7 +481,7 @@ class ComponentActorTest {
   void bundle_thatIsNotGenuine_isQuarantinedForGood() {
     known();
     acquire("t", 1);
-    tell(new HandsReport.Quarantined(1, "signed by a stranger"));
+    tell(new AgentReport.Quarantined(1, "signed by a stranger"));
 
     assertRefused("signed by a stranger", false);
     acquire("t", 1);

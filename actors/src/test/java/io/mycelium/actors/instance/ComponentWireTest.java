@@ -4,7 +4,6 @@ import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RoundTrips;
-import io.mycelium.actors.task.runner.RunnerCommand;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -29,8 +28,8 @@ class ComponentWireTest {
   private static final LeaseHolder HOLDER = new LeaseHolder(new TaskId("t"), 2);
   private static final Lease LEASE = new Lease(HOLDER.task(), 2, NODE, SEARCH, ONE, 3, 4, 5);
   private static final Cause CAUSE = Cause.of("ada", "submit");
-  private static final HandsReport.BundleEvidence EVIDENCE =
-      new HandsReport.BundleEvidence(
+  private static final AgentReport.BundleEvidence EVIDENCE =
+      new AgentReport.BundleEvidence(
           ROOT,
           ROOT,
           new KeyId("e".repeat(64)),
@@ -61,7 +60,7 @@ class ComponentWireTest {
           new ComponentEvent.LoadStarted(ONE, 3, ROOT, 5),
           new ComponentEvent.SlotActivated(3, 7, 1_000),
           new ComponentEvent.UpdateDeferred(ONE, 3, TWO, 1_000, 61_000),
-          new ComponentEvent.LoadFailed(ONE, 3, HandsReport.Stage.FETCH, "no", true, 9),
+          new ComponentEvent.LoadFailed(ONE, 3, AgentReport.Stage.FETCH, "no", true, 9),
           new ComponentEvent.DrainStarted(3, "idle"),
           new ComponentEvent.UnloadStarted(3, "idle"),
           new ComponentEvent.SlotUnloaded(3, 8, 1_000, 2),
@@ -130,30 +129,30 @@ class ComponentWireTest {
             new ComponentCommand.Stop()));
     RoundTrips.verify(
         actors.system(),
-        HandsReport.class,
+        AgentReport.class,
         List.of(
-            new HandsReport.Downloading(3, DOWNLOAD),
-            new HandsReport.Fetching(DOWNLOAD),
-            new HandsReport.Fetched(new HandsReport.Holding(ONE, ROOT, 10), EVIDENCE),
-            new HandsReport.FetchFailed(ONE, "no", false),
-            new HandsReport.Verifying(3),
-            new HandsReport.Cached(3, EVIDENCE),
-            new HandsReport.Isolated(3, Isolation.PROCESS, "its manifest asks for it"),
-            new HandsReport.Stalled(3, "ignores interrupts"),
-            new HandsReport.EndedNode(ONE, 3, "Runtime.exit(3)"),
-            new HandsReport.Died(3, "its process ended with 137"),
-            new HandsReport.MayDefer(3),
-            new HandsReport.DeferAnswered(3, TWO, 60_000),
-            new HandsReport.Loaded(3, runner.getRef(), 7, 1_000),
-            new HandsReport.LoadFailed(3, HandsReport.Stage.LOAD, "no", false),
-            new HandsReport.Quarantined(3, "one bit"),
-            new HandsReport.Unloaded(3, 8, 1_000, 2),
-            new HandsReport.Leaked(3, "thread"),
-            new HandsReport.Kept(ONE, ROOT, "the last copies"),
-            new HandsReport.Removed(ONE, ROOT, 10, "room for another"),
-            new HandsReport.InventoryIs(
-                List.of(new HandsReport.LoadedSlot(3, ONE, runner.getRef(), 1_000)),
-                List.of(new HandsReport.Holding(ONE, ROOT, 10)))));
+            new AgentReport.Downloading(3, DOWNLOAD),
+            new AgentReport.Fetching(DOWNLOAD),
+            new AgentReport.Fetched(new AgentReport.Holding(ONE, ROOT, 10), EVIDENCE),
+            new AgentReport.FetchFailed(ONE, "no", false),
+            new AgentReport.Verifying(3),
+            new AgentReport.Cached(3, EVIDENCE),
+            new AgentReport.Isolated(3, Isolation.PROCESS, "its manifest asks for it"),
+            new AgentReport.Stalled(3, "ignores interrupts"),
+            new AgentReport.EndedNode(ONE, 3, "Runtime.exit(3)"),
+            new AgentReport.Died(3, "its process ended with 137"),
+            new AgentReport.MayDefer(3),
+            new AgentReport.DeferAnswered(3, TWO, 60_000),
+            new AgentReport.Loaded(3, runner.getRef(), 7, 1_000),
+            new AgentReport.LoadFailed(3, AgentReport.Stage.LOAD, "no", false),
+            new AgentReport.Quarantined(3, "one bit"),
+            new AgentReport.Unloaded(3, 8, 1_000, 2),
+            new AgentReport.Leaked(3, "thread"),
+            new AgentReport.Kept(ONE, ROOT, "the last copies"),
+            new AgentReport.Removed(ONE, ROOT, 10, "room for another"),
+            new AgentReport.InventoryIs(
+                List.of(new AgentReport.LoadedSlot(3, ONE, runner.getRef(), 1_000)),
+                List.of(new AgentReport.Holding(ONE, ROOT, 10)))));
     RoundTrips.verify(
         actors.system(),
         LeaseReply.class,

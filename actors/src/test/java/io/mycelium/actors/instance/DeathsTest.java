@@ -25,7 +25,7 @@ class DeathsTest {
     instance.works();
     instance.granted();
     instance.sweepAfter(work);
-    instance.tell(new HandsReport.Died(instance.last().generation(), "137"));
+    instance.tell(new AgentReport.Died(instance.last().generation(), "137"));
     int deaths = instance.state().conduct(Version.parse("1.0.0")).deaths();
     instance.sweepAfter(LiveInstance.RETRY_MAX);
     return deaths;

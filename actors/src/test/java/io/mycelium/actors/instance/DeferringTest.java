@@ -10,7 +10,6 @@ import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.Deferring.Heard;
 import io.mycelium.actors.instance.Deferring.Verdict;
 import io.mycelium.actors.node.Drains;
-import io.mycelium.actors.task.runner.RunnerCommand;
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -49,7 +48,7 @@ class DeferringTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicLong millis = new AtomicLong(1_000);
-  private final RecordingHands hands = new RecordingHands(ID.node());
+  private final RecordingAgent hands = new RecordingAgent(ID.node());
   private final FakeReleases releases = new FakeReleases();
   private final TestProbe<LeaseReply> replies = ACTORS.createTestProbe();
   private final TestProbe<RunnerCommand> runner = ACTORS.createTestProbe();
@@ -158,16 +157,16 @@ class DeferringTest {
     return entity.getState().state();
   }
 
-  private List<HandsCommand.AskDefer> asked() {
-    return hands.orders(HandsCommand.AskDefer.class);
+  private List<AgentCommand.AskDefer> asked() {
+    return hands.orders(AgentCommand.AskDefer.class);
   }
 
   private void answer(Version next, long deferMs) {
-    tell(new HandsReport.DeferAnswered(1, next, deferMs));
+    tell(new AgentReport.DeferAnswered(1, next, deferMs));
   }
 
   private void loaded(long generation) {
-    tell(new HandsReport.Loaded(generation, runner.getRef(), 7, 1_000));
+    tell(new AgentReport.Loaded(generation, runner.getRef(), 7, 1_000));
     replies.receiveMessage();
   }
 
@@ -182,10 +181,10 @@ class DeferringTest {
     entity.clear();
     releases.publish(ID.component(), ONE);
     tell(new ComponentCommand.Registered(1));
-    tell(new HandsReport.InventoryIs(List.of(), List.of()));
+    tell(new AgentReport.InventoryIs(List.of(), List.of()));
     acquire("old", "*");
     replies.receiveMessage();
-    tell(new HandsReport.MayDefer(1));
+    tell(new AgentReport.MayDefer(1));
     loaded(1);
     releases.publish(ID.component(), TWO);
   }
@@ -277,8 +276,8 @@ class DeferringTest {
     entity.restart();
     assertThat(state().deferral(1).orElseThrow().to()).isEqualTo(TWO);
     tell(
-        new HandsReport.InventoryIs(
-            List.of(new HandsReport.LoadedSlot(1, ONE, runner.getRef(), 1)), List.of()));
+        new AgentReport.InventoryIs(
+            List.of(new AgentReport.LoadedSlot(1, ONE, runner.getRef(), 1)), List.of()));
 
     assertThat(gets("new", "*")).contains(ONE);
     passes(Duration.ofSeconds(30));
@@ -289,10 +288,10 @@ class DeferringTest {
   @Test
   void recoveredInstance_asksAgain_onceItKnowsWhoWantsToBeAsked() {
     entity.restart();
-    tell(new HandsReport.MayDefer(1));
+    tell(new AgentReport.MayDefer(1));
     tell(
-        new HandsReport.InventoryIs(
-            List.of(new HandsReport.LoadedSlot(1, ONE, runner.getRef(), 1)), List.of()));
+        new AgentReport.InventoryIs(
+            List.of(new AgentReport.LoadedSlot(1, ONE, runner.getRef(), 1)), List.of()));
 
     assertThat(gets("new", "*")).isEmpty();
     assertThat(asked()).hasSize(1);

@@ -14,9 +14,9 @@ class DrainedTest {
 
   private final AtomicBoolean drained = new AtomicBoolean();
   private final FakeReleases releases = new FakeReleases();
-  private final Leasing leasing =
-      new Leasing(Histories.ID, releases, new Deferring(() -> 0, () -> 0), drained::get);
-  private final Draft draft = new Draft(active());
+  private final LeaseDecisions leasing =
+      new LeaseDecisions(Histories.ID, releases, new Deferring(() -> 0, () -> 0), drained::get);
+  private final PendingEvents draft = new PendingEvents(active());
 
   DrainedTest() {
     releases.publish(Histories.ID.component(), ONE);

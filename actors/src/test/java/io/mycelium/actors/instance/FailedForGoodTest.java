@@ -27,7 +27,7 @@ class FailedForGoodTest {
 
   @Test
   void nextTask_afterAFailureThatLasts_isSentElsewhereAtOnce() {
-    instance.fails(HandsReport.Stage.UNENTITLED, "no key of its group");
+    instance.fails(AgentReport.Stage.UNENTITLED, "no key of its group");
     assertThat(instance.refused().retryable()).isFalse();
 
     instance.acquire("second", 1);
@@ -39,7 +39,7 @@ class FailedForGoodTest {
 
   @Test
   void nextTask_whereAStartHasFailed_waitsForTheNextTry() {
-    instance.fails(HandsReport.Stage.LOAD, "the database is away");
+    instance.fails(AgentReport.Stage.LOAD, "the database is away");
     assertThat(instance.refused().retryable()).isFalse();
 
     instance.acquire("second", 1);
@@ -48,7 +48,7 @@ class FailedForGoodTest {
 
   @Test
   void nextTask_whereMemoryWasShort_waitsForIt() {
-    instance.fails(HandsReport.Stage.MEMORY, "all is in use");
+    instance.fails(AgentReport.Stage.MEMORY, "all is in use");
     assertThat(instance.refused().retryable()).isFalse();
 
     instance.acquire("second", 1);

@@ -37,8 +37,8 @@ final class Histories {
 
   private final RandomGenerator random;
   private final FakeReleases releases = new FakeReleases();
-  private final Leasing leasing =
-      new Leasing(ID, releases, new Deferring(() -> this.nowMs, () -> 0), () -> false);
+  private final LeaseDecisions leasing =
+      new LeaseDecisions(ID, releases, new Deferring(() -> this.nowMs, () -> 0), () -> false);
   private final List<ComponentEvent> log = new ArrayList<>();
   private final Set<Lease> holders = new HashSet<>();
   private final Map<TaskId, Long> attempts = new HashMap<>();
@@ -64,12 +64,14 @@ final class Histories {
     switch (random.nextInt(KINDS_OF_STEPS)) {
       case 0, 1, 2 -> acquire();
       case 3, 4 -> commit(draft -> loaded(draft, anyGeneration()));
-      case 5 -> anyLease(Leasing::release);
-      case 6 -> anyLease((draft, lease) -> Leasing.expire(draft, lease, nowMs));
-      case 7 -> commit(draft -> Loading.unloadIdle(draft, anyGeneration(), "idle"));
+      case 5 -> anyLease(LeaseDecisions::release);
+      case 6 -> anyLease((draft, lease) -> LeaseDecisions.expire(draft, lease, nowMs));
+      case 7 -> commit(draft -> LoadDecisions.unloadIdle(draft, anyGeneration(), "idle"));
       case 8 ->
           commit(
-              draft -> Loading.unloaded(draft, new HandsReport.Unloaded(anyGeneration(), 1, 1, 1)));
+              draft ->
+                  LoadDecisions.unloaded(
+                      draft, new AgentReport.Unloaded(anyGeneration(), 1, 1, 1)));
       case 9 -> failOrQuarantine();
       case 10 -> nodeChanges();
       case 11, 12 -> preheat();
@@ -101,13 +103,13 @@ final class Histories {
         });
   }
 
-  private void loaded(Draft draft, long generation) {
-    Loading.downloading(
+  private void loaded(PendingEvents draft, long generation) {
+    LoadDecisions.downloading(
         draft,
-        new HandsReport.Downloading(
+        new AgentReport.Downloading(
             generation, Download.begun(versionOf(generation), 1, List.of())));
-    Loading.verifying(draft, generation);
-    Loading.loaded(draft, generation, 1, 1);
+    LoadDecisions.verifying(draft, generation);
+    LoadDecisions.loaded(draft, generation, 1, 1);
   }
 
   private Version versionOf(long generation) {
@@ -116,14 +118,14 @@ final class Histories {
 
   private void failOrQuarantine() {
     long generation = anyGeneration();
-    HandsReport.Stage stage =
-        random.nextBoolean() ? HandsReport.Stage.FETCH : HandsReport.Stage.LOAD;
+    AgentReport.Stage stage =
+        random.nextBoolean() ? AgentReport.Stage.FETCH : AgentReport.Stage.LOAD;
     commit(
         draft ->
-            Loading.failed(
-                draft, new HandsReport.LoadFailed(generation, stage, "no", true), nowMs + 200));
+            LoadDecisions.failed(
+                draft, new AgentReport.LoadFailed(generation, stage, "no", true), nowMs + 200));
     if (random.nextInt(20) == 0) {
-      commit(draft -> Loading.quarantined(draft, anyGeneration(), "one bit"));
+      commit(draft -> LoadDecisions.quarantined(draft, anyGeneration(), "one bit"));
     }
   }
 
@@ -131,14 +133,14 @@ final class Histories {
     Version version = VERSIONS.get(random.nextInt(VERSIONS.size()));
     commit(draft -> Preheating.order(draft, ID.component(), version, releases));
     if (random.nextBoolean()) {
-      HandsReport.Holding holding =
-          new HandsReport.Holding(version, FakeReleases.rootOf(version), 1);
-      commit(draft -> Preheating.fetched(draft, new HandsReport.Fetched(holding, null)));
+      AgentReport.Holding holding =
+          new AgentReport.Holding(version, FakeReleases.rootOf(version), 1);
+      commit(draft -> Preheating.fetched(draft, new AgentReport.Fetched(holding, null)));
     } else {
       commit(draft -> Preheating.fetching(draft, Download.begun(version, 1, List.of())));
       commit(
           draft ->
-              Preheating.failed(draft, new HandsReport.FetchFailed(version, "no source", false)));
+              Preheating.failed(draft, new AgentReport.FetchFailed(version, "no source", false)));
     }
   }
 
@@ -156,22 +158,22 @@ final class Histories {
     if (random.nextInt(10) == 0) {
       Version version = VERSIONS.get(random.nextInt(2));
       releases.yank(version);
-      commit(draft -> Loading.yanked(draft, version, releases.lastIndex()));
+      commit(draft -> LoadDecisions.yanked(draft, version, releases.lastIndex()));
     } else {
       Set<Long> loaded =
           state.liveSlots().stream()
               .map(Slot::generation)
               .filter(generation -> random.nextInt(4) > 0)
               .collect(Collectors.toSet());
-      List<HandsReport.Holding> holdings =
+      List<AgentReport.Holding> holdings =
           VERSIONS.stream()
               .filter(version -> random.nextBoolean())
-              .map(is -> new HandsReport.Holding(is, FakeReleases.rootOf(is), 1))
+              .map(is -> new AgentReport.Holding(is, FakeReleases.rootOf(is), 1))
               .toList();
       commit(
           draft ->
               Reconciling.inventory(
-                  draft, loaded, new HandsReport.InventoryIs(List.of(), holdings)));
+                  draft, loaded, new AgentReport.InventoryIs(List.of(), holdings)));
     }
   }
 
@@ -179,15 +181,15 @@ final class Histories {
     return Math.max(1, state.generation() - random.nextInt(4));
   }
 
-  private void anyLease(BiConsumer<Draft, Lease> act) {
+  private void anyLease(BiConsumer<PendingEvents, Lease> act) {
     List<Lease> live = state.leases();
     if (!live.isEmpty()) {
       commit(draft -> act.accept(draft, live.get(random.nextInt(live.size()))));
     }
   }
 
-  private void commit(Consumer<Draft> decision) {
-    Draft draft = new Draft(state);
+  private void commit(Consumer<PendingEvents> decision) {
+    PendingEvents draft = new PendingEvents(state);
     decision.accept(draft);
     for (ComponentEvent event : draft.events()) {
       follow(event);

@@ -38,7 +38,7 @@ class ListedTest {
   private static final NodeCommand UNREGISTER = new NodeCommand.Unregister(ID.component());
   private static final Duration LONG = Duration.ofDays(9);
 
-  private final RecordingHands hands = new RecordingHands(ID.node());
+  private final RecordingAgent hands = new RecordingAgent(ID.node());
   private final RecordingEntities entities = new RecordingEntities();
   private final TestProbe<LeaseReply> replies = ACTORS.createTestProbe();
   private final TestProbe<ClusterSharding.ShardCommand> shard = ACTORS.createTestProbe();
@@ -74,8 +74,8 @@ class ListedTest {
   void instance_withABundle_staysListed() {
     entity.runCommand(new ComponentCommand.Registered(1));
     entity.runCommand(
-        new HandsReport.InventoryIs(
-            List.of(), List.of(new HandsReport.Holding(ONE, FakeReleases.rootOf(ONE), 10))));
+        new AgentReport.InventoryIs(
+            List.of(), List.of(new AgentReport.Holding(ONE, FakeReleases.rootOf(ONE), 10))));
 
     assertThat(toldWhenAsked()).containsExactly(REGISTER);
     assertThat(entity.getState().state().registered()).isTrue();
@@ -89,13 +89,13 @@ class ListedTest {
     Digest root = FakeReleases.rootOf(ONE);
     entity.runCommand(new ComponentCommand.Registered(1));
     entity.runCommand(
-        new HandsReport.InventoryIs(List.of(), List.of(new HandsReport.Holding(ONE, root, 10))));
+        new AgentReport.InventoryIs(List.of(), List.of(new AgentReport.Holding(ONE, root, 10))));
     entity.restart();
-    entity.runCommand(new HandsReport.InventoryIs(List.of(), List.of(), Set.of(root)));
+    entity.runCommand(new AgentReport.InventoryIs(List.of(), List.of(), Set.of(root)));
     assertThat(phase()).isEqualTo(Bundle.Phase.CACHED);
 
     entity.restart();
-    entity.runCommand(new HandsReport.InventoryIs(List.of(), List.of()));
+    entity.runCommand(new AgentReport.InventoryIs(List.of(), List.of()));
     assertThat(phase()).isEqualTo(Bundle.Phase.REMOVED);
   }
 
@@ -111,15 +111,15 @@ class ListedTest {
     entity.runCommand(new ComponentCommand.Registered(1));
     hands.clear();
     entity.runCommand(new ComponentCommand.Stocked());
-    assertThat(hands.orders(HandsCommand.class))
+    assertThat(hands.orders(AgentCommand.class))
         .hasSize(1)
-        .hasOnlyElementsOfType(HandsCommand.Inventory.class);
+        .hasOnlyElementsOfType(AgentCommand.Inventory.class);
   }
 
   @Test
   void instance_withNothing_leavesTheList_andRegistersAtItsNextUse() {
     entity.runCommand(new ComponentCommand.Registered(1));
-    entity.runCommand(new HandsReport.InventoryIs(List.of(), List.of()));
+    entity.runCommand(new AgentReport.InventoryIs(List.of(), List.of()));
 
     assertThat(toldWhenAsked()).containsExactly(UNREGISTER);
     assertThat(toldWhenAsked()).as("the answer may have been lost").containsExactly(UNREGISTER);

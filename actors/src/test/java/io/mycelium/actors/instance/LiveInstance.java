@@ -8,7 +8,6 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.node.Drains;
-import io.mycelium.actors.task.runner.RunnerCommand;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -37,7 +36,7 @@ final class LiveInstance {
   private static final InstanceId ID =
       new InstanceId(new NodeId("c".repeat(NodeId.LENGTH)), new ComponentId("search"));
 
-  final RecordingHands hands = new RecordingHands(ID.node());
+  final RecordingAgent hands = new RecordingAgent(ID.node());
   final FakeReleases releases = new FakeReleases();
   final List<String> lost = new CopyOnWriteArrayList<>();
 
@@ -76,7 +75,7 @@ final class LiveInstance {
                 shard.getRef()));
     entity.clear();
     tell(new ComponentCommand.Registered(1));
-    tell(new HandsReport.InventoryIs(List.of(), List.of()));
+    tell(new AgentReport.InventoryIs(List.of(), List.of()));
   }
 
   void publish(String version) {
@@ -111,27 +110,27 @@ final class LiveInstance {
     Slot slot = last();
     Digest root = slot.root();
     tell(
-        new HandsReport.Cached(
+        new AgentReport.Cached(
             slot.generation(),
-            new HandsReport.BundleEvidence(
+            new AgentReport.BundleEvidence(
                 root, root, new KeyId("e".repeat(64)), "allowed", List.of(), 10, 5, 0, 0)));
     loaded();
   }
 
   /** The generation that was ordered last works; its bundle was on the disk. */
   void loaded() {
-    tell(new HandsReport.Loaded(last().generation(), runner.getRef(), 7, 1_000));
+    tell(new AgentReport.Loaded(last().generation(), runner.getRef(), 7, 1_000));
   }
 
   /** The generation that was ordered last does not work. */
-  void fails(HandsReport.Stage stage, String reason) {
-    tell(new HandsReport.LoadFailed(last().generation(), stage, reason, false));
+  void fails(AgentReport.Stage stage, String reason) {
+    tell(new AgentReport.LoadFailed(last().generation(), stage, reason, false));
   }
 
   /** Nobody has used the slot for long enough, and nothing of it is left. */
   void leaves() {
     sweepAfter(GRACE);
-    tell(new HandsReport.Unloaded(last().generation(), 1, 1, 1));
+    tell(new AgentReport.Unloaded(last().generation(), 1, 1, 1));
   }
 
   /** A version that works for a task, which ends; then the slot leaves. */
@@ -158,17 +157,17 @@ final class LiveInstance {
   void restartsWith(String... versions) {
     entity.restart();
     tell(
-        new HandsReport.InventoryIs(
+        new AgentReport.InventoryIs(
             state().slots().stream()
                 .filter(slot -> slot.phase() == Slot.Phase.ACTIVE)
                 .map(
                     slot ->
-                        new HandsReport.LoadedSlot(
+                        new AgentReport.LoadedSlot(
                             slot.generation(), slot.version(), runner.getRef(), 1_000))
                 .toList(),
             Arrays.stream(versions)
                 .map(Version::parse)
-                .map(is -> new HandsReport.Holding(is, FakeReleases.rootOf(is), 10))
+                .map(is -> new AgentReport.Holding(is, FakeReleases.rootOf(is), 10))
                 .toList()));
   }
 

@@ -46,8 +46,8 @@ class ManyReleasesTest {
     assertThat(instance.state().bundle(FIRST).orElseThrow().phase()).isEqualTo(Bundle.Phase.CACHED);
 
     instance.leaves();
-    assertThat(instance.hands.orders(HandsCommand.Remove.class))
-        .extracting(HandsCommand.Remove::version)
+    assertThat(instance.hands.orders(AgentCommand.Remove.class))
+        .extracting(AgentCommand.Remove::version)
         .containsExactly(FIRST);
     assertThat(instance.state().busy()).isFalse();
   }
@@ -57,7 +57,7 @@ class ManyReleasesTest {
     instance.hands.clear();
     instance.restartsWith(versions().toArray(String[]::new));
 
-    assertThat(instance.hands.orders(HandsCommand.Remove.class))
+    assertThat(instance.hands.orders(AgentCommand.Remove.class))
         .extracting(is -> is.version().toString())
         .containsExactlyInAnyOrderElementsOf(versions().toList());
   }

@@ -31,7 +31,7 @@ class OlderVersionTest {
 
   @Test
   void newest_thatCannotBeFetched_givesWayToTheNewestOnDisk_alsoForWhoWaited() {
-    instance.fails(HandsReport.Stage.FETCH, "no source has it");
+    instance.fails(AgentReport.Stage.FETCH, "no source has it");
     instance.acquire("late", 1);
 
     assertThat(instance.last().version()).isEqualTo(Version.parse("1.1.0"));
@@ -43,7 +43,7 @@ class OlderVersionTest {
 
   @Test
   void newest_thatDoesNotStart_isTriedAgainLater() {
-    instance.fails(HandsReport.Stage.LOAD, "its start throws");
+    instance.fails(AgentReport.Stage.LOAD, "its start throws");
     instance.loaded();
     assertThat(instance.granted().version()).isEqualTo(Version.parse("1.1.0"));
 
@@ -55,17 +55,17 @@ class OlderVersionTest {
   @Test
   void older_thatFailsOrIsYanked_givesWayToo() {
     instance.releases.yank(Version.parse("1.1.0"));
-    instance.fails(HandsReport.Stage.LOAD, "its start throws");
+    instance.fails(AgentReport.Stage.LOAD, "its start throws");
     assertThat(instance.last().version()).isEqualTo(Version.parse("1.0.0"));
 
-    instance.fails(HandsReport.Stage.LOAD, "it throws, too");
+    instance.fails(AgentReport.Stage.LOAD, "it throws, too");
     assertThat(instance.refused().reason()).isEqualTo("it throws, too");
   }
 
   @Test
   void pinned_thatDoesNotStart_isInsistedOn() {
     instance.releases.pin(Version.parse("1.2.0"));
-    instance.fails(HandsReport.Stage.LOAD, "its start throws");
+    instance.fails(AgentReport.Stage.LOAD, "its start throws");
 
     assertThat(instance.refused().reason()).isEqualTo("its start throws");
     assertThat(instance.state().liveSlots()).isEmpty();
@@ -73,7 +73,7 @@ class OlderVersionTest {
 
   @Test
   void newest_withoutMemoryForIt_isRefusedHere() {
-    instance.fails(HandsReport.Stage.MEMORY, "all is in use");
+    instance.fails(AgentReport.Stage.MEMORY, "all is in use");
 
     assertThat(instance.refused().reason()).isEqualTo("all is in use");
     assertThat(instance.state().liveSlots()).isEmpty();

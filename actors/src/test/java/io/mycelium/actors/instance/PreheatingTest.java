@@ -38,11 +38,11 @@ class PreheatingTest {
   private static final InstanceId ID = new InstanceId(NODE, new ComponentId("search"));
   private static final Version ONE = Version.parse("1.0.0");
   private static final Digest ROOT = FakeReleases.rootOf(ONE);
-  private static final HandsReport.Holding HOLDING = new HandsReport.Holding(ONE, ROOT, 10);
+  private static final AgentReport.Holding HOLDING = new AgentReport.Holding(ONE, ROOT, 10);
   private static final Cause CAUSE = Cause.of("ada", "preheat");
   private static final Duration LONG = Duration.ofDays(9);
-  private static final HandsReport.BundleEvidence EVIDENCE =
-      new HandsReport.BundleEvidence(
+  private static final AgentReport.BundleEvidence EVIDENCE =
+      new AgentReport.BundleEvidence(
           ROOT,
           ROOT,
           new KeyId("e".repeat(64)),
@@ -53,7 +53,7 @@ class PreheatingTest {
           15,
           0);
 
-  private final RecordingHands hands = new RecordingHands(NODE);
+  private final RecordingAgent hands = new RecordingAgent(NODE);
   private final FakeReleases releases = new FakeReleases();
   private final TestProbe<PreheatReply> replies = ACTORS.createTestProbe();
   private final TestProbe<ComponentDescription> descriptions = ACTORS.createTestProbe();
@@ -96,9 +96,9 @@ class PreheatingTest {
     return replies.receiveMessage();
   }
 
-  private void known(HandsReport.Holding... holdings) {
+  private void known(AgentReport.Holding... holdings) {
     tell(new ComponentCommand.Registered(1));
-    tell(new HandsReport.InventoryIs(List.of(), List.of(holdings)));
+    tell(new AgentReport.InventoryIs(List.of(), List.of(holdings)));
   }
 
   private Bundle.Phase phase() {
@@ -110,7 +110,7 @@ class PreheatingTest {
   void preheat_whenFilesHaveGoneBefore_goesOn() {
     known();
     preheat();
-    assertThat(tell(new HandsReport.Removed(ONE, ROOT, 10, "to make room"))).isZero();
+    assertThat(tell(new AgentReport.Removed(ONE, ROOT, 10, "to make room"))).isZero();
     assertThat(phase()).isEqualTo(Bundle.Phase.DISCOVERING);
   }
 
@@ -120,17 +120,17 @@ class PreheatingTest {
 
     assertThat(preheat()).isEqualTo(new PreheatReply.Accepted(Bundle.Phase.DISCOVERING));
     assertThat(preheat()).isEqualTo(new PreheatReply.Accepted(Bundle.Phase.DISCOVERING));
-    assertThat(hands.orders(HandsCommand.Fetch.class)).hasSize(1);
-    tell(new HandsReport.Fetching(Download.begun(ONE, 10, EVIDENCE.sources())));
+    assertThat(hands.orders(AgentCommand.Fetch.class)).hasSize(1);
+    tell(new AgentReport.Fetching(Download.begun(ONE, 10, EVIDENCE.sources())));
     assertThat(phase()).isEqualTo(Bundle.Phase.DOWNLOADING);
-    tell(new HandsReport.Fetched(HOLDING, EVIDENCE));
+    tell(new AgentReport.Fetched(HOLDING, EVIDENCE));
 
     assertThat(phase()).isEqualTo(Bundle.Phase.CACHED);
-    assertThat(hands.orders(HandsCommand.Ensure.class)).isEmpty();
+    assertThat(hands.orders(AgentCommand.Ensure.class)).isEmpty();
     assertThat(entity.getState().state().slots()).isEmpty();
-    assertThat(hands.orders(HandsCommand.Remove.class))
+    assertThat(hands.orders(AgentCommand.Remove.class))
         .as("retention runs from now on")
-        .extracting(HandsCommand.Remove::root)
+        .extracting(AgentCommand.Remove::root)
         .containsExactly(ROOT);
   }
 
@@ -140,11 +140,11 @@ class PreheatingTest {
     hands.clear();
 
     assertThat(preheat()).isEqualTo(new PreheatReply.Accepted(Bundle.Phase.CACHED));
-    assertThat(hands.orders(HandsCommand.Fetch.class)).hasSize(1);
-    tell(new HandsReport.Fetched(HOLDING, null));
+    assertThat(hands.orders(AgentCommand.Fetch.class)).hasSize(1);
+    tell(new AgentReport.Fetched(HOLDING, null));
 
     assertThat(phase()).isEqualTo(Bundle.Phase.CACHED);
-    assertThat(hands.orders(HandsCommand.Remove.class)).hasSize(1);
+    assertThat(hands.orders(AgentCommand.Remove.class)).hasSize(1);
   }
 
   @Test
@@ -153,22 +153,22 @@ class PreheatingTest {
     preheat();
     hands.clear();
     entity.restart();
-    tell(new HandsReport.InventoryIs(List.of(), List.of()));
-    assertThat(hands.orders(HandsCommand.Fetch.class)).hasSize(1);
+    tell(new AgentReport.InventoryIs(List.of(), List.of()));
+    assertThat(hands.orders(AgentCommand.Fetch.class)).hasSize(1);
 
     hands.clear();
     entity.restart();
-    tell(new HandsReport.InventoryIs(List.of(), List.of(HOLDING)));
-    assertThat(hands.orders(HandsCommand.Fetch.class)).isEmpty();
+    tell(new AgentReport.InventoryIs(List.of(), List.of(HOLDING)));
+    assertThat(hands.orders(AgentCommand.Fetch.class)).isEmpty();
     assertThat(phase()).isEqualTo(Bundle.Phase.CACHED);
-    assertThat(hands.orders(HandsCommand.Remove.class)).hasSize(1);
+    assertThat(hands.orders(AgentCommand.Remove.class)).hasSize(1);
   }
 
   @Test
   void preheat_thatFails_saysWhyAndDelaysNoLoad() {
     known();
     preheat();
-    tell(new HandsReport.FetchFailed(ONE, "no source has it", false));
+    tell(new AgentReport.FetchFailed(ONE, "no source has it", false));
 
     Bundle bundle = entity.getState().state().bundle(ONE).orElseThrow();
     assertThat(bundle.phase()).isEqualTo(Bundle.Phase.FAILED);
@@ -181,7 +181,7 @@ class PreheatingTest {
   void preheat_ofAForgedBundle_quarantinesIt() {
     known();
     preheat();
-    tell(new HandsReport.FetchFailed(ONE, "signed by a stranger", true));
+    tell(new AgentReport.FetchFailed(ONE, "signed by a stranger", true));
 
     assertThat(phase()).isEqualTo(Bundle.Phase.QUARANTINED);
     assertThat(preheat())
@@ -202,7 +202,7 @@ class PreheatingTest {
   void description_saysHowABundleCameAndOverWhichLinks() {
     known();
     preheat();
-    tell(new HandsReport.Fetched(HOLDING, EVIDENCE));
+    tell(new AgentReport.Fetched(HOLDING, EVIDENCE));
     tell(new ComponentCommand.Describe(descriptions.getRef()));
 
     ComponentDescription description = descriptions.receiveMessage();
@@ -217,7 +217,7 @@ class PreheatingTest {
   @Test
   void bundle_thatStaysBeyondItsTime_saysWhy_andStoresThatOnce() {
     known(HOLDING);
-    HandsReport.Kept kept = new HandsReport.Kept(ONE, ROOT, "these are the last copies");
+    AgentReport.Kept kept = new AgentReport.Kept(ONE, ROOT, "these are the last copies");
 
     assertThat(tell(kept)).isEqualTo(1);
     assertThat(tell(kept)).isZero();

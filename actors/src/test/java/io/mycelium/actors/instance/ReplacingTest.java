@@ -8,7 +8,6 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.node.Drains;
-import io.mycelium.actors.task.runner.RunnerCommand;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -52,7 +51,7 @@ class ReplacingTest {
   /** One instance with its own log and hands. */
   private final class Place {
     private final InstanceId id;
-    private final RecordingHands hands = new RecordingHands(NODE);
+    private final RecordingAgent hands = new RecordingAgent(NODE);
     private final FakeReleases releases = new FakeReleases();
     private final EventSourcedBehaviorTestKit<ComponentCommand, Envelope, Audited<ComponentState>>
         entity;
@@ -112,11 +111,11 @@ class ReplacingTest {
     void loaded(long generation) {
       Digest root = FakeReleases.rootOf(ONE);
       tell(
-          new HandsReport.Cached(
+          new AgentReport.Cached(
               generation,
-              new HandsReport.BundleEvidence(
+              new AgentReport.BundleEvidence(
                   root, root, new KeyId("e".repeat(64)), "allowed", List.of(), 10, 5, 0, 0)));
-      tell(new HandsReport.Loaded(generation, runner.getRef(), 7, 1_000));
+      tell(new AgentReport.Loaded(generation, runner.getRef(), 7, 1_000));
     }
 
     /** Version 1.0.0 under generation 1, held by the task. */
@@ -124,7 +123,7 @@ class ReplacingTest {
       entity.clear();
       releases.publish(id.component(), ONE);
       tell(new ComponentCommand.Registered(1));
-      tell(new HandsReport.InventoryIs(List.of(), List.of()));
+      tell(new AgentReport.InventoryIs(List.of(), List.of()));
       acquire(task, range);
       loaded(1);
       assertThat(granted().version()).isEqualTo(ONE);
@@ -206,8 +205,8 @@ class ReplacingTest {
     assertThat(x.phase(1)).isEqualTo(Slot.Phase.UNLOADING);
     assertThat(lost).hasSize(1);
     assertThat(lost.getFirst()).startsWith("old: x 1.0.0 was to be gone after 87000000 ms");
-    assertThat(x.hands.orders(HandsCommand.Unload.class))
-        .extracting(HandsCommand.Unload::generation)
+    assertThat(x.hands.orders(AgentCommand.Unload.class))
+        .extracting(AgentCommand.Unload::generation)
         .containsExactly(1L);
     assertThat(x.state().leasesOf(2)).hasSize(1);
   }
@@ -294,10 +293,10 @@ class ReplacingTest {
     twoIsLoaded();
     x.entity.restart();
     x.tell(
-        new HandsReport.InventoryIs(
+        new AgentReport.InventoryIs(
             List.of(
-                new HandsReport.LoadedSlot(1, ONE, runner.getRef(), 1),
-                new HandsReport.LoadedSlot(2, TWO, runner.getRef(), 1)),
+                new AgentReport.LoadedSlot(1, ONE, runner.getRef(), 1),
+                new AgentReport.LoadedSlot(2, TWO, runner.getRef(), 1)),
             List.of()));
 
     assertThat(x.sweep()).isZero();
@@ -307,7 +306,7 @@ class ReplacingTest {
   void newTask_whileTheChosenReleaseFails_getsTheOldOneThatWorks() {
     x.releases.publish(x.id.component(), TWO);
     x.acquire("new", "*");
-    x.tell(new HandsReport.LoadFailed(2, HandsReport.Stage.FETCH, "no source has it", true));
+    x.tell(new AgentReport.LoadFailed(2, AgentReport.Stage.FETCH, "no source has it", true));
     assertThat(granted().version()).isEqualTo(ONE);
   }
 
@@ -316,7 +315,7 @@ class ReplacingTest {
     x.releases.publish(x.id.component(), TWO);
     x.releases.pin(TWO);
     x.acquire("new", "*");
-    x.tell(new HandsReport.LoadFailed(2, HandsReport.Stage.FETCH, "no source has it", true));
+    x.tell(new AgentReport.LoadFailed(2, AgentReport.Stage.FETCH, "no source has it", true));
     x.acquire("new", "*");
 
     assertThat(x.state().leasesOf(1)).hasSize(1);
@@ -348,7 +347,7 @@ class ReplacingTest {
 
     assertThat(y.sweep()).isZero();
     assertThat(y.state()).isEqualTo(before);
-    assertThat(y.hands.orders(HandsCommand.class)).isEmpty();
+    assertThat(y.hands.orders(AgentCommand.class)).isEmpty();
     assertThat(lost).noneMatch(told -> told.startsWith("neighbour"));
   }
 }

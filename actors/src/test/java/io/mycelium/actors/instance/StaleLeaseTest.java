@@ -35,8 +35,8 @@ class StaleLeaseTest {
     return new Lease(new TaskId("t"), attempt, NODE, new ComponentId("x"), ONE, 1, incarnation, 1);
   }
 
-  private List<ComponentEvent> decided(BiConsumer<Draft, Lease> what, Lease lease) {
-    Draft draft = new Draft(state);
+  private List<ComponentEvent> decided(BiConsumer<PendingEvents, Lease> what, Lease lease) {
+    PendingEvents draft = new PendingEvents(state);
     what.accept(draft, lease);
     state = draft.state();
     return draft.events();
@@ -45,13 +45,13 @@ class StaleLeaseTest {
   @Test
   void release_underAnOlderAttemptOrIncarnation_isRefusedAndWrittenDownOnce() {
     Lease older = lease(1, 3);
-    assertThat(decided(Leasing::release, older))
+    assertThat(decided(LeaseDecisions::release, older))
         .containsExactly(
             new ComponentEvent.StaleRefused("release", "attempt", 1, 2, older.holder()));
-    assertThat(decided(Leasing::release, older)).isEmpty();
+    assertThat(decided(LeaseDecisions::release, older)).isEmpty();
 
     Lease ofAnOlderStart = lease(2, 2);
-    assertThat(decided(Leasing::release, ofAnOlderStart))
+    assertThat(decided(LeaseDecisions::release, ofAnOlderStart))
         .containsExactly(
             new ComponentEvent.StaleRefused(
                 "release", "incarnation", 2, 3, ofAnOlderStart.holder()));
@@ -61,11 +61,11 @@ class StaleLeaseTest {
   @Test
   void renewal_underAnOlderAttempt_isRefusedAndWrittenDown_thatOfTheHolderIsNot() {
     Lease older = lease(1, 3);
-    assertThat(decided(Leasing::renew, older))
+    assertThat(decided(LeaseDecisions::renew, older))
         .containsExactly(new ComponentEvent.StaleRefused("renew", "attempt", 1, 2, older.holder()));
-    assertThat(Leasing.renew(new Draft(state), older)).isFalse();
+    assertThat(LeaseDecisions.renew(new PendingEvents(state), older)).isFalse();
 
-    assertThat(decided(Leasing::renew, lease(2, 3))).isEmpty();
-    assertThat(Leasing.renew(new Draft(state), lease(2, 3))).isTrue();
+    assertThat(decided(LeaseDecisions::renew, lease(2, 3))).isEmpty();
+    assertThat(LeaseDecisions.renew(new PendingEvents(state), lease(2, 3))).isTrue();
   }
 }

@@ -33,8 +33,8 @@ class SuspicionTest {
     instance.acquire("t", 2, WHY);
   }
 
-  private HandsCommand.Ensure ordered() {
-    return instance.hands.orders(HandsCommand.Ensure.class).getLast();
+  private AgentCommand.Ensure ordered() {
+    return instance.hands.orders(AgentCommand.Ensure.class).getLast();
   }
 
   @Test
@@ -60,7 +60,7 @@ class SuspicionTest {
 
   @Test
   void suspect_whereThereCanBeNoProcess_runsAsTheOthersDo() {
-    instance.fails(HandsReport.Stage.LOAD, "asks for more memory than a process may have");
+    instance.fails(AgentReport.Stage.LOAD, "asks for more memory than a process may have");
 
     assertThat(instance.granted().generation()).isEqualTo(1);
     assertThat(instance.state().bundles().getFirst().failures()).isZero();

@@ -9,7 +9,6 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
-import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.ShardedInstances;

@@ -2,7 +2,6 @@ package io.mycelium.actors.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.api.ComponentId;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.mycelium.actors.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.fleet.NodeKind;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.registry.HeadWitnesses.Reason;
 import io.mycelium.actors.registry.HeadWitnesses.Verdict;
 import io.mycelium.actors.registry.HeadWitnesses.Vouch;

@@ -3,9 +3,9 @@ package io.mycelium.actors.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.RecordingEntities;
+import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.Owners;
 import io.mycelium.actors.release.PolicyCache;
-import io.mycelium.actors.release.Witness;
 import io.mycelium.actors.version.Trial;
 import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
@@ -27,7 +27,7 @@ class PolicedReleasesTest {
 
   private final RecordingEntities entities = new RecordingEntities();
   private final AtomicLong nanos = new AtomicLong();
-  private final List<Witness.Seen> told = new ArrayList<>();
+  private final List<ObservationSigner.Seen> told = new ArrayList<>();
   private final PolicedReleases releases =
       new PolicedReleases(
           NODE,

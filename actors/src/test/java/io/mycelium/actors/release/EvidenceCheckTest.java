@@ -11,8 +11,8 @@ import io.mycelium.actors.version.Evidence;
 import io.mycelium.actors.version.FakeFleetKeys;
 import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.RolloutPlan;
-import io.mycelium.actors.version.Sighting;
 import io.mycelium.actors.version.SightingCodec;
+import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -63,12 +63,12 @@ class EvidenceCheckTest {
         .after(new ReleaseEvent.RolloutMoved(Rollout.Stage.CANARY, at.toEpochMilli(), "begun"));
   }
 
-  private Sighting failure(long incarnation, long counter, Instant at) {
-    return new Sighting(
+  private VersionObservation failure(long incarnation, long counter, Instant at) {
+    return new VersionObservation(
         FakeFleetKeys.FLEET,
         new Evidence(HELLO, TO, Evidence.CORE, API, false, canary.id()),
         API,
-        new Sighting.Moment(incarnation, counter, at.toEpochMilli()),
+        new VersionObservation.Moment(incarnation, counter, at.toEpochMilli()),
         new TaskId("t1"),
         2,
         "task t1: out of order");
@@ -79,13 +79,13 @@ class EvidenceCheckTest {
     return ((Verdict.Refused) verdict).reason();
   }
 
-  private ReleaseState heard(ReleaseState state, Sighting sighting) {
+  private ReleaseState heard(ReleaseState state, VersionObservation sighting) {
     return state.after(new ReleaseEvent.EvidenceSeen(sighting, canary.sign(sighting)));
   }
 
   @Test
   void evidence_ofACanary_isBelievedAsItWasSigned() {
-    Sighting sighting = failure(3, 1, NOW);
+    VersionObservation sighting = failure(3, 1, NOW);
     byte[] signed = canary.sign(sighting);
 
     assertThat(check.judge(onTrial, signed, NOW)).isEqualTo(new Verdict.Believed(sighting));
@@ -94,13 +94,13 @@ class EvidenceCheckTest {
   }
 
   /** What differs from the honest sighting in one field, by the name of the field. */
-  private Map<String, Sighting> tampered(Sighting is, SplittableRandom random) {
+  private Map<String, VersionObservation> tampered(VersionObservation is, SplittableRandom random) {
     Evidence was = is.evidence();
-    Sighting.Moment at = is.moment();
+    VersionObservation.Moment at = is.moment();
     long more = 1 + random.nextLong(30_000);
     String other = "x" + Long.toHexString(random.nextLong());
     Version version = new Version[] {FROM, Version.parse("9." + more + ".0")}[random.nextInt(2)];
-    Map<String, Sighting> all = new TreeMap<>();
+    Map<String, VersionObservation> all = new TreeMap<>();
     all.put("fleet", with(other, was, API, at, is.task(), 2, is.detail()));
     for (Evidence evidence :
         List.of(
@@ -114,11 +114,11 @@ class EvidenceCheckTest {
           "evidence " + evidence, with(is.fleet(), evidence, API, at, is.task(), 2, is.detail()));
     }
     all.put("api", with(is.fleet(), was, version, at, is.task(), 2, is.detail()));
-    for (Sighting.Moment moment :
+    for (VersionObservation.Moment moment :
         List.of(
-            new Sighting.Moment(at.incarnation() + more, at.counter(), at.atEpochMs()),
-            new Sighting.Moment(at.incarnation(), at.counter() + more, at.atEpochMs()),
-            new Sighting.Moment(at.incarnation(), at.counter(), at.atEpochMs() + more))) {
+            new VersionObservation.Moment(at.incarnation() + more, at.counter(), at.atEpochMs()),
+            new VersionObservation.Moment(at.incarnation(), at.counter() + more, at.atEpochMs()),
+            new VersionObservation.Moment(at.incarnation(), at.counter(), at.atEpochMs() + more))) {
       all.put("moment " + moment, with(is.fleet(), was, API, moment, is.task(), 2, is.detail()));
     }
     all.put("task", with(is.fleet(), was, API, at, new TaskId(other), 2, is.detail()));
@@ -128,25 +128,25 @@ class EvidenceCheckTest {
     return all;
   }
 
-  private static Sighting with(
+  private static VersionObservation with(
       String fleet,
       Evidence evidence,
       Version api,
-      Sighting.Moment moment,
+      VersionObservation.Moment moment,
       @Nullable TaskId task,
       long attempt,
       String detail) {
-    return new Sighting(fleet, evidence, api, moment, task, attempt, detail);
+    return new VersionObservation(fleet, evidence, api, moment, task, attempt, detail);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void evidence_ofWhichAnyFieldWasChanged_isRefused(long seed) {
-    Sighting honest = failure(3, 5, NOW);
+    VersionObservation honest = failure(3, 5, NOW);
     byte[] signature = SightingCodec.read(canary.sign(honest)).signature();
     CardSigner copying = signing(canary.signer(), signature);
 
-    Map<String, Sighting> all = tampered(honest, new SplittableRandom(seed));
+    Map<String, VersionObservation> all = tampered(honest, new SplittableRandom(seed));
     assertThat(all).hasSize(15);
     all.forEach(
         (field, sighting) -> {
@@ -189,7 +189,7 @@ class EvidenceCheckTest {
 
   @Test
   void evidence_signedByAnother_isRefusedWithTheReason() {
-    Sighting sighting = failure(3, 1, NOW);
+    VersionObservation sighting = failure(3, 1, NOW);
     FakeFleetKeys.Node other = keys.newNode();
     assertThat(reason(check.judge(onTrial, other.sign(sighting), NOW)))
         .isEqualTo(Reason.OTHER_NODE);
@@ -203,8 +203,9 @@ class EvidenceCheckTest {
 
   @Test
   void evidence_forAnotherFleetOrComponent_isRefusedWithTheReason() {
-    Sighting is = failure(3, 1, NOW);
-    Sighting elsewhere = with("other", is.evidence(), API, is.moment(), is.task(), 1, is.detail());
+    VersionObservation is = failure(3, 1, NOW);
+    VersionObservation elsewhere =
+        with("other", is.evidence(), API, is.moment(), is.task(), 1, is.detail());
     assertThat(reason(check.judge(onTrial, canary.sign(elsewhere), NOW)))
         .isEqualTo(Reason.OTHER_FLEET);
     EvidenceCheck ofAnother = new EvidenceCheck(new ComponentId("acme.other"), keys);
@@ -226,11 +227,11 @@ class EvidenceCheckTest {
 
   @Test
   void evidence_sentAgain_isRefusedAlsoAfterOtherEvidenceAndARestartOfTheNode() {
-    Sighting first = failure(3, 7, NOW);
+    VersionObservation first = failure(3, 7, NOW);
     ReleaseState after = heard(onTrial, first);
     assertThat(reason(check.judge(after, canary.sign(first), NOW))).isEqualTo(Reason.REPLAYED);
 
-    Sighting restarted = failure(4, 1, NOW);
+    VersionObservation restarted = failure(4, 1, NOW);
     assertThat(check.judge(after, canary.sign(restarted), NOW))
         .isInstanceOf(Verdict.Believed.class);
     ReleaseState later = heard(after, restarted);
@@ -263,12 +264,12 @@ class EvidenceCheckTest {
     ReleaseState state = onTrial;
     for (int i = 0; i <= ReleaseState.MAX_WITNESSES; i++) {
       NodeId node = new NodeId("%064x".formatted(i + 1));
-      Sighting sighting =
-          new Sighting(
+      VersionObservation sighting =
+          new VersionObservation(
               FakeFleetKeys.FLEET,
               new Evidence(HELLO, TO, Evidence.CORE, API, false, node),
               API,
-              new Sighting.Moment(1, 1, NOW.toEpochMilli()),
+              new VersionObservation.Moment(1, 1, NOW.toEpochMilli()),
               null,
               0,
               "");
@@ -282,11 +283,12 @@ class EvidenceCheckTest {
   @Test
   void witness_whateverItIsTold_signsWhatTheOwnerBelieves() {
     RecordingEntities entities = new RecordingEntities();
-    Witness witness = witness(entities);
+    ObservationSigner witness = witness(entities);
     witness.begin(3);
-    String longAndBroken = "\ud800" + "é".repeat(2 * Sighting.MAX_DETAIL);
-    witness.tell(new Witness.Seen(HELLO, TO, null, false, new TaskId("t1"), 2, longAndBroken));
-    witness.tell(new Witness.Seen(HELLO, TO, null, true, null, 0, "lease granted"));
+    String longAndBroken = "\ud800" + "é".repeat(2 * VersionObservation.MAX_DETAIL);
+    witness.tell(
+        new ObservationSigner.Seen(HELLO, TO, null, false, new TaskId("t1"), 2, longAndBroken));
+    witness.tell(new ObservationSigner.Seen(HELLO, TO, null, true, null, 0, "lease granted"));
 
     List<byte[]> sent = sent(entities);
     assertThat(sent).hasSize(2);
@@ -294,7 +296,7 @@ class EvidenceCheckTest {
         .isInstanceOfSatisfying(
             Verdict.Believed.class,
             believed -> {
-              assertThat(believed.sighting().detail()).hasSize(Sighting.MAX_DETAIL);
+              assertThat(believed.sighting().detail()).hasSize(VersionObservation.MAX_DETAIL);
               assertThat(believed.sighting().moment().counter()).isEqualTo(1);
             });
     ReleaseState after = heard(onTrial, SightingCodec.read(sent.getFirst()).sighting());
@@ -305,26 +307,27 @@ class EvidenceCheckTest {
   void witness_toldBeforeItsIncarnationIsKnown_signsItThen_soThatItIsNoReplay() {
     ReleaseState heardBefore = heard(onTrial, failure(3, 7, NOW));
     RecordingEntities entities = new RecordingEntities();
-    Witness witness = witness(entities);
-    for (int i = 0; i <= Witness.MAX_EARLY; i++) {
-      witness.tell(new Witness.Seen(HELLO, TO, null, false, null, 0, "ended the node, " + i));
+    ObservationSigner witness = witness(entities);
+    for (int i = 0; i <= ObservationSigner.MAX_EARLY; i++) {
+      witness.tell(
+          new ObservationSigner.Seen(HELLO, TO, null, false, null, 0, "ended the node, " + i));
     }
     assertThat(sent(entities)).isEmpty();
 
     witness.begin(4);
     List<byte[]> sent = sent(entities);
-    assertThat(sent).hasSize(Witness.MAX_EARLY);
+    assertThat(sent).hasSize(ObservationSigner.MAX_EARLY);
     assertThat(check.judge(heardBefore, sent.getFirst(), NOW))
         .isInstanceOfSatisfying(
             Verdict.Believed.class,
             believed -> assertThat(believed.sighting().detail()).isEqualTo("ended the node, 0"));
-    witness.tell(new Witness.Seen(HELLO, TO, null, false, null, 0, "later"));
-    assertThat(sent(entities)).hasSize(Witness.MAX_EARLY + 1);
+    witness.tell(new ObservationSigner.Seen(HELLO, TO, null, false, null, 0, "later"));
+    assertThat(sent(entities)).hasSize(ObservationSigner.MAX_EARLY + 1);
   }
 
-  private Witness witness(RecordingEntities entities) {
-    return new Witness(
-        new Witness.Self(FakeFleetKeys.FLEET, canary.signer(), canary.certificate()),
+  private ObservationSigner witness(RecordingEntities entities) {
+    return new ObservationSigner(
+        new ObservationSigner.Self(FakeFleetKeys.FLEET, canary.signer(), canary.certificate()),
         InstantSource.fixed(NOW),
         entities);
   }

@@ -16,10 +16,10 @@ import io.mycelium.actors.version.MaintenanceWindow;
 import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.SeenEvidence;
-import io.mycelium.actors.version.Sighting;
 import io.mycelium.actors.version.SightingCodec;
 import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.UpdateRules;
+import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -238,13 +238,13 @@ class ReleaseActorTest {
     release.runCommand(new ReleaseCommand.Observed(CANARY.sign(sighting(passed))));
   }
 
-  private Sighting sighting(boolean passed) {
+  private VersionObservation sighting(boolean passed) {
     Version core = Version.parse("0.1.0");
-    return new Sighting(
+    return new VersionObservation(
         FakeFleetKeys.FLEET,
         new Evidence(HELLO, Version.parse("2.0.0"), Evidence.CORE, core, passed, NODE),
         core,
-        new Sighting.Moment(1, ++said, now.toEpochMilli()),
+        new VersionObservation.Moment(1, ++said, now.toEpochMilli()),
         new TaskId("t"),
         1,
         "task t: out of order");

@@ -10,15 +10,15 @@ import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.event.RoundTrips;
 import io.mycelium.actors.version.Evidence;
-import io.mycelium.actors.version.HeardOf;
 import io.mycelium.actors.version.MaintenanceWindow;
+import io.mycelium.actors.version.ReplayGuard;
 import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.SeenEvidence;
-import io.mycelium.actors.version.Sighting;
 import io.mycelium.actors.version.Trial;
 import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.UpdateRules;
+import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -70,12 +70,12 @@ class ReleaseLogActorTest {
           Version.parse("0.1.0"),
           false,
           NODE);
-  private static final Sighting SIGHTING =
-      new Sighting(
+  private static final VersionObservation SIGHTING =
+      new VersionObservation(
           "home",
           EVIDENCE,
           Version.parse("0.1.0"),
-          new Sighting.Moment(3, 7, 1_000),
+          new VersionObservation.Moment(3, 7, 1_000),
           new TaskId("t1"),
           2,
           "load: no such class");
@@ -179,12 +179,14 @@ class ReleaseLogActorTest {
               Version.parse("0.1.0"),
               false,
               node);
-      Sighting.Moment moment = new Sighting.Moment(1L << 40, 1L << 40, 1L << 41);
+      VersionObservation.Moment moment =
+          new VersionObservation.Moment(1L << 40, 1L << 40, 1L << 41);
       full =
           full.after(new ReleaseEvent.Pinned(Version.parse("10.20.30"), node))
               .after(
                   new ReleaseEvent.EvidenceSeen(
-                      new Sighting("home", evidence, Version.parse("0.1.0"), moment, null, 0, "no"),
+                      new VersionObservation(
+                          "home", evidence, Version.parse("0.1.0"), moment, null, 0, "no"),
                       new byte[] {1}));
     }
     assertThat(full.witnesses()).hasSize(ReleaseState.MAX_WITNESSES);
@@ -303,7 +305,7 @@ class ReleaseLogActorTest {
                                 Rollout.Stage.DONE,
                                 "all nodes were well for PT5M"))),
                     List.of(new SeenEvidence(EVIDENCE, true, 1_000)),
-                    List.of(new HeardOf(NODE, new Sighting.Moment(3, 7, 1_000))))),
+                    List.of(new ReplayGuard(NODE, new VersionObservation.Moment(3, 7, 1_000))))),
             new ReleaseReply.Refused(component, "no")));
   }
 }

@@ -8,8 +8,8 @@ import io.mycelium.actors.version.MaintenanceWindow;
 import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.Rollout.Stage;
 import io.mycelium.actors.version.RolloutPlan;
-import io.mycelium.actors.version.Sighting;
 import io.mycelium.actors.version.UpdatePolicy;
+import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -94,7 +94,7 @@ class RolloutHistoryTest {
       case 4, 5, 6, 7, 8, 9, 10 ->
           RolloutDecisions.observed(
               state,
-              new Sighting(
+              new VersionObservation(
                   "home",
                   new Evidence(
                       HELLO,
@@ -104,7 +104,7 @@ class RolloutHistoryTest {
                       random.nextInt(4) > 0,
                       node(random.nextInt(5))),
                   Version.parse("0.1.0"),
-                  new Sighting.Moment(1, ++said, now.toEpochMilli()),
+                  new VersionObservation.Moment(1, ++said, now.toEpochMilli()),
                   null,
                   0,
                   "seen"),

@@ -13,9 +13,9 @@ import io.mycelium.actors.version.MaintenanceWindow;
 import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.Rollout.Stage;
 import io.mycelium.actors.version.RolloutPlan;
-import io.mycelium.actors.version.Sighting;
 import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.VersionChoice;
+import io.mycelium.actors.version.VersionObservation;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -77,12 +77,12 @@ class RolloutWindowsTest {
 
   private void sees(NodeId node, boolean passed) {
     Version core = Version.parse("0.1.0");
-    Sighting sighting =
-        new Sighting(
+    VersionObservation sighting =
+        new VersionObservation(
             "home",
             new Evidence(HELLO, NEW, Evidence.CORE, core, passed, node),
             core,
-            new Sighting.Moment(1, ++said, now.toEpochMilli()),
+            new VersionObservation.Moment(1, ++said, now.toEpochMilli()),
             null,
             0,
             "seen");

@@ -2,7 +2,7 @@ package io.mycelium.actors.spore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.fleet.NodeKind;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 import java.util.Arrays;
 import java.util.Collection;

@@ -3,7 +3,7 @@ package io.mycelium.actors.spore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.actors.fleet.NodeKind;
+import io.mycelium.actors.node.NodeKind;
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -10,7 +10,7 @@ import static io.mycelium.actors.task.Tasks.node;
 import static io.mycelium.actors.task.Tasks.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.fleet.NodeKind;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.task.FleetView.Besides;
 import io.mycelium.actors.task.FleetView.Capacity;
 import io.mycelium.actors.task.FleetView.NodeFacts;

@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskDecisions.Submission;
-import io.mycelium.actors.task.runner.RunnerReport;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

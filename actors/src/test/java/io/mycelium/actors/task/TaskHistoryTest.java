@@ -9,8 +9,8 @@ import static io.mycelium.actors.task.Tasks.lease;
 import static io.mycelium.actors.task.Tasks.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskDecisions.Submission;
-import io.mycelium.actors.task.runner.RunnerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.task.FleetView.Besides;
 import io.mycelium.actors.task.FleetView.Capacity;
 import io.mycelium.actors.task.FleetView.NodeFacts;

@@ -32,7 +32,7 @@ public final class FakeFleetKeys implements FleetKeys {
     }
 
     /** Signs what it says. */
-    public byte[] sign(Sighting sighting) {
+    public byte[] sign(VersionObservation sighting) {
       return SightingCodec.sign(signer, certificate, sighting);
     }
   }

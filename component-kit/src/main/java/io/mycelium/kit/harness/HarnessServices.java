@@ -7,7 +7,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.runtime.services.Contract;
 import io.mycelium.runtime.services.LocalTarget;
 import io.mycelium.runtime.services.Provider;
-import io.mycelium.runtime.services.ServiceDoor;
+import io.mycelium.runtime.services.ServiceEndpoint;
 import io.mycelium.runtime.services.ServiceProxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ record HarnessServices(List<Contract> provides, List<Contract> requires, List<St
     /**
      * Offers it until the registration is closed. Values go over by copy, as between components.
      */
-    Registration offer(ServiceDoor door, long number) {
+    Registration offer(ServiceEndpoint door, long number) {
       return door.offer(
           named(contract, version.toString()),
           new Provider(TEST, version, number),
@@ -57,7 +57,7 @@ record HarnessServices(List<Contract> provides, List<Contract> requires, List<St
   }
 
   /** The contract as the component offers it, for the test to call. */
-  static <S> S of(ServiceDoor door, Class<S> contract, String range) {
+  static <S> S of(ServiceEndpoint door, Class<S> contract, String range) {
     return ServiceProxy.of(contract, door, named(contract, range), TEST.value());
   }
 

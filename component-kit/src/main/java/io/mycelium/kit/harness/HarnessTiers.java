@@ -4,17 +4,17 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NotAvailableException;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.distribution.bundle.Isolation;
-import io.mycelium.runtime.ComponentRuntime;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotPrograms;
 import io.mycelium.runtime.Tier;
+import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.ProcessLimits;
+import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.leak.HeapDumps;
 import io.mycelium.runtime.leak.LeakLimits;
-import io.mycelium.runtime.process.Confinement;
-import io.mycelium.runtime.process.ProcessLimits;
-import io.mycelium.runtime.process.ProcessTier;
-import io.mycelium.runtime.process.Programs;
-import io.mycelium.runtime.services.ServiceDoor;
+import io.mycelium.runtime.process.host.ProcessTier;
+import io.mycelium.runtime.program.Programs;
+import io.mycelium.runtime.services.ServiceEndpoint;
 import io.mycelium.runtime.wasm.WasmLimits;
 import io.mycelium.runtime.wasm.WasmTier;
 import java.nio.file.Path;
@@ -95,7 +95,7 @@ final class HarnessTiers {
   }
 
   /** Where components of all tiers offer and call services. */
-  ServiceDoor services() {
+  ServiceEndpoint services() {
     return layers.services();
   }
 

@@ -31,7 +31,7 @@ public final class HeapWalkMain {
 
   /** The classes of the loaders, and their field that has the number. */
   static final List<String> LOADERS =
-      List.of("io.mycelium.runtime.SlotLoader", "io.mycelium.runtime.wasm.WasmLoader");
+      List.of("io.mycelium.runtime.loader.SlotLoader", "io.mycelium.runtime.wasm.WasmLoader");
 
   static final String NUMBER = "number";
 
@@ -54,7 +54,8 @@ public final class HeapWalkMain {
     return switch (question.getFirst()) {
       case RETAINED -> RetainedSizes.of(Heap.indexWithArrays(HprofFile.open(dump))).byLoader();
       case FILLER ->
-          Filler.of(Heap.indexWithArrays(HprofFile.open(dump)), Long.parseLong(question.getLast()))
+          HeapBlame.of(
+                  Heap.indexWithArrays(HprofFile.open(dump)), Long.parseLong(question.getLast()))
               .map(filler -> Map.of(filler.slot(), filler.evidence()))
               .orElse(Map.of());
       default -> paths(dump, question.stream().map(Long::valueOf).collect(Collectors.toSet()));

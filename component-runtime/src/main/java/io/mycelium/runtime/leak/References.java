@@ -13,7 +13,7 @@ final class References {
       Set.of(
           "java.lang.ref.Reference.referent",
           "java.lang.ref.Reference.discovered",
-          "io.mycelium.runtime.UnloadProof$Pending.threads");
+          "io.mycelium.runtime.unload.UnloadProof$Pending.threads");
 
   private static final String SOFT = "java.lang.ref.SoftReference";
   private static final String REFERENT = "java.lang.ref.Reference.referent";

@@ -2,8 +2,8 @@ package io.mycelium.runtime.services;
 
 import io.mycelium.api.Registration;
 import io.mycelium.api.Services;
-import io.mycelium.runtime.LeasedSlot;
-import io.mycelium.runtime.SlotHandle;
+import io.mycelium.runtime.lease.LeasedSlot;
+import io.mycelium.runtime.lease.SlotHandle;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Who offers which service on this node now, and the calls that go there. */
-public final class ServiceExchange implements ServiceDoor {
+public final class ServiceExchange implements ServiceEndpoint {
   private final ServiceLimits limits;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition offered = lock.newCondition();

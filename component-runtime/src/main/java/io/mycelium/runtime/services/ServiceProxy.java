@@ -13,11 +13,12 @@ public final class ServiceProxy implements InvocationHandler {
   private static final Object[] NONE = {};
 
   private final Class<?> contract;
-  private final ServiceDoor door;
+  private final ServiceEndpoint door;
   private final Contract required;
   private final String consumer;
 
-  private ServiceProxy(Class<?> contract, ServiceDoor door, Contract required, String consumer) {
+  private ServiceProxy(
+      Class<?> contract, ServiceEndpoint door, Contract required, String consumer) {
     this.contract = contract;
     this.door = door;
     this.required = required;
@@ -29,7 +30,8 @@ public final class ServiceProxy implements InvocationHandler {
    *
    * @param consumer who calls, for people
    */
-  public static <S> S of(Class<S> contract, ServiceDoor door, Contract required, String consumer) {
+  public static <S> S of(
+      Class<S> contract, ServiceEndpoint door, Contract required, String consumer) {
     return contract.cast(
         Proxy.newProxyInstance(
             contract.getClassLoader(),

@@ -5,7 +5,7 @@
  * be unloaded while its consumers live.
  *
  * <p>{@code ValueWriter} and {@code ValueReader} are the two ends of every call, {@code
- * ServiceDoor} and {@code Target} what may lie between them: nothing, or one or two sockets.
+ * ServiceEndpoint} and {@code Target} what may lie between them: nothing, or one or two sockets.
  */
 @NullMarked
 package io.mycelium.runtime.services;

@@ -16,7 +16,7 @@ import com.dylibso.chicory.wasm.types.MemoryLimits;
 import io.mycelium.api.Component;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
-import io.mycelium.runtime.SlotCode;
+import io.mycelium.runtime.layer.SlotCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.reflect.Constructor;

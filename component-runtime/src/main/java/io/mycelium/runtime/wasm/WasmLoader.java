@@ -1,6 +1,6 @@
 package io.mycelium.runtime.wasm;
 
-import io.mycelium.runtime.SlotUrls;
+import io.mycelium.runtime.loader.SlotUrls;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.mycelium.runtime.wasm;
 
-import io.mycelium.runtime.ComponentRuntime;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
-import io.mycelium.runtime.SlotCode;
 import io.mycelium.runtime.Tier;
+import io.mycelium.runtime.layer.ComponentRuntime;
+import io.mycelium.runtime.layer.SlotCode;
 import java.time.InstantSource;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;

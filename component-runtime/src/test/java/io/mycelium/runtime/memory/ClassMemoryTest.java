@@ -12,7 +12,7 @@ class ClassMemoryTest {
       """
       Usage per loader:
 
-         1: CLD 0x00007f15800a3f50: "demo@1.0.0#2" instance of io.mycelium.runtime.SlotLoader, 2 classes
+         1: CLD 0x00007f15800a3f50: "demo@1.0.0#2" instance of io.mycelium.runtime.loader.SlotLoader, 2 classes
         Non-Class:    2 chunks,   8192 bytes capacity, 8192 bytes (100%) committed,  4744 bytes ( 58%) used
             Class:    1 chunk,    2048 bytes capacity, 2048 bytes (100%) committed,  1640 bytes ( 80%) used
              Both:    3 chunks,  10240 bytes capacity,10240 bytes (100%) committed,  6384 bytes ( 62%) used

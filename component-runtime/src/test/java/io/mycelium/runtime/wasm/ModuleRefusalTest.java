@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.runtime.LoadException;
-import io.mycelium.runtime.process.MemoryStore;
+import io.mycelium.runtime.process.host.MemoryStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

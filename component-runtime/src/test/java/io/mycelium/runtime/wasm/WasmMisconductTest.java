@@ -8,7 +8,7 @@ import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.UnloadOutcome;
-import io.mycelium.runtime.process.MemoryStore;
+import io.mycelium.runtime.process.host.MemoryStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.UnloadOutcome;
-import io.mycelium.runtime.process.MemoryStore;
+import io.mycelium.runtime.process.host.MemoryStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,7 +3,6 @@ package io.mycelium.distribution.bundle;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.distribution.trust.VerificationException.Reason;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -2,10 +2,8 @@ package io.mycelium.distribution.bundle;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cose.CoseSign;
-import io.mycelium.distribution.trust.ComponentSignatureVerifier;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

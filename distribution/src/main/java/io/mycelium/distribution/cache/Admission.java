@@ -1,6 +1,6 @@
 package io.mycelium.distribution.cache;
 
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import java.io.IOException;
 import java.nio.file.Path;

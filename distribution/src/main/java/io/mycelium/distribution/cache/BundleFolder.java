@@ -2,10 +2,10 @@ package io.mycelium.distribution.cache;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

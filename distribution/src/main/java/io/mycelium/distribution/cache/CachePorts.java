@@ -21,10 +21,10 @@ public record CachePorts(
     Function<Path, Extents> extents,
     LongSupplier nanos,
     InstantSource clock,
-    Keeping keeping,
+    RetentionPorts keeping,
     Executor behind) {
   /** The system's disk and clocks. */
-  public static CachePorts ofSystem(Keeping keeping) {
+  public static CachePorts ofSystem(RetentionPorts keeping) {
     return new CachePorts(
         FreeSpace.ofFileSystem(),
         Extents::ofFileSystem,

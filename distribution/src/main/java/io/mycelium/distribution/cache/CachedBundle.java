@@ -1,10 +1,10 @@
 package io.mycelium.distribution.cache;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Entry;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheException.Reason;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

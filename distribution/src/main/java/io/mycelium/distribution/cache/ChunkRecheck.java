@@ -1,7 +1,7 @@
 package io.mycelium.distribution.cache;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,9 +1,9 @@
 package io.mycelium.distribution.cache;
 
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

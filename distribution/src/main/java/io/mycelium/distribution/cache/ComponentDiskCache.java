@@ -2,11 +2,11 @@ package io.mycelium.distribution.cache;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import io.mycelium.distribution.delta.OlderContent;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class ComponentDiskCache implements AutoCloseable {
   private final Inventory inventory;
   private final CacheCounters counters = new CacheCounters();
   private final Evictor evictor;
-  private final Room room;
+  private final SpaceAllocator room;
   private final FreshlyVerified fresh;
 
   // Concurrent, because a download that closes leaves it without the lock of the cache: it holds
@@ -45,7 +45,7 @@ public final class ComponentDiskCache implements AutoCloseable {
 
   /** Opens a cache that keeps all, asks the file system for space and uses the system's clock. */
   public ComponentDiskCache(Path folder, CacheLimits limits) {
-    this(folder, limits, CachePorts.ofSystem(Keeping.everything()));
+    this(folder, limits, CachePorts.ofSystem(RetentionPorts.everything()));
   }
 
   /**
@@ -67,7 +67,7 @@ public final class ComponentDiskCache implements AutoCloseable {
     this.inventory = new Inventory(directory, extents, ports.keeping().releases());
     this.evictor = new Evictor(directory, inventory, ports, counters);
     this.room =
-        new Room(
+        new SpaceAllocator(
             new Admission(directory.path(), limits, ports.freeSpace()),
             inventory,
             evictor,

@@ -1,7 +1,7 @@
 package io.mycelium.distribution.cache;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;

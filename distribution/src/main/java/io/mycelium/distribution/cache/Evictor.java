@@ -17,7 +17,7 @@ final class Evictor {
 
   private final CacheDirectory directory;
   private final Inventory inventory;
-  private final Keeping keeping;
+  private final RetentionPorts keeping;
   private final InstantSource clock;
   private final CacheCounters counters;
 

@@ -1,10 +1,10 @@
 package io.mycelium.distribution.cache;
 
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.delta.OlderContent;
-import io.mycelium.distribution.trust.ComponentSignatureVerifier;
 import io.mycelium.distribution.trust.VerificationException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -204,7 +204,7 @@ final class Inventory {
   }
 
   /** The same with what others know of them. */
-  List<StoredBundle> stored(Keeping keeping, Predicate<Digest> fetching) throws IOException {
+  List<StoredBundle> stored(RetentionPorts keeping, Predicate<Digest> fetching) throws IOException {
     List<StoredBundle> stored = new ArrayList<>();
     for (Holding holding : holdings()) {
       Digest root = holding.root();

@@ -1,8 +1,8 @@
 package io.mycelium.distribution.cache;
 
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.mycelium.distribution.cache;
 
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.CacheException.Reason;
 import io.mycelium.distribution.delta.OlderContent;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.mycelium.distribution.peer;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.delta.OlderIndex;
 import io.mycelium.distribution.delta.PieceList;
 import io.mycelium.distribution.delta.Run;

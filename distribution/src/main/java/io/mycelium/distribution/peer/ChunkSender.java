@@ -1,6 +1,6 @@
 package io.mycelium.distribution.peer;
 
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.SharedContent;
 import io.mycelium.distribution.peer.PeerRequests.Order;
 import java.io.IOException;

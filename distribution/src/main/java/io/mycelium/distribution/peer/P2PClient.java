@@ -1,7 +1,7 @@
 package io.mycelium.distribution.peer;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;

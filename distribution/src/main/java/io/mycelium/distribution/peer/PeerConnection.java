@@ -32,8 +32,8 @@ final class PeerConnection implements Runnable {
       TicketBook tickets,
       Function<Digest, Optional<SharedContent>> content,
       SendingRate rate,
-      Outlines outlines,
-      Guests guests,
+      PieceListService outlines,
+      UploadSlots guests,
       PeerServerSettings settings,
       LongSupplier nanos,
       Consumer<PeerConnection> onClose) {}
@@ -141,7 +141,7 @@ final class PeerConnection implements Runnable {
             .content()
             .apply(hello.root())
             .orElseThrow(() -> new ProtocolException("the bundle is not here any more"))) {
-      Guests.Guest guest = new Guests.Guest(hello.asker(), hello.root());
+      UploadSlots.Guest guest = new UploadSlots.Guest(hello.asker(), hello.root());
       boolean whole = content.present().isComplete();
       if (!environment.guests().enter(guest, hello.rateClass(), whole, this)) {
         sayLast(wire, Frame.busy());

@@ -83,8 +83,8 @@ public final class PeerServer implements AutoCloseable {
             tickets,
             content,
             new SendingRate(limits.maxBytesPerSecond(), nanos),
-            new Outlines(),
-            new Guests(limits),
+            new PieceListService(),
+            new UploadSlots(limits),
             settings,
             nanos,
             connections::remove);

@@ -2,7 +2,7 @@ package io.mycelium.distribution.peer;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.delta.OlderIndex;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSession;

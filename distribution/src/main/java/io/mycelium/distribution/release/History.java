@@ -11,10 +11,10 @@ import io.mycelium.distribution.trust.PublicKeySet;
  * @param tree the tree over the first root key and the statements
  * @param taken how much room they take
  */
-record History(PersistentMap<Long, LogEntry> entries, MerkleTree tree, Taken taken) {
+record History(PersistentMap<Long, LogEntry> entries, MerkleTree tree, LogUsage taken) {
   static History beginningWith(PublicKeySet firstKey) {
     return new History(
-        PersistentMap.empty(), MerkleTree.EMPTY.plus(firstKey.encoded()), Taken.NOTHING);
+        PersistentMap.empty(), MerkleTree.EMPTY.plus(firstKey.encoded()), LogUsage.NOTHING);
   }
 
   History plus(LogState.Told told) {

@@ -2,14 +2,14 @@ package io.mycelium.distribution.release;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cose.CoseSign;
 import io.mycelium.distribution.release.AppendResult.Reason;
-import io.mycelium.distribution.trust.ComponentSignatureVerifier;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.TrustView;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.util.Optional;
 import java.util.SortedSet;
 

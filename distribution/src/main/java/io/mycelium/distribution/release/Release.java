@@ -2,8 +2,8 @@ package io.mycelium.distribution.release;
 
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.trust.NamePattern;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.util.Optional;
 
 /**

@@ -6,12 +6,12 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.BundleLimits;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.RootOfTrust;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.util.Arrays;
 import java.util.Objects;
 

@@ -2,8 +2,8 @@ package io.mycelium.distribution.reputation;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.DownloadReport;
-import io.mycelium.distribution.DownloadReport.SourceUse;
+import io.mycelium.distribution.download.DownloadReport;
+import io.mycelium.distribution.download.DownloadReport.SourceUse;
 import io.mycelium.distribution.peer.P2PClient;
 import io.mycelium.distribution.source.SourceId;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.mycelium.distribution.reputation;
 
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.source.ForwardingSession;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceId;

@@ -1,7 +1,7 @@
 package io.mycelium.distribution.source;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.bundle.BundleLimits;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.util.List;
 
 /** How bundle files are named and where their content starts. */

@@ -1,8 +1,8 @@
 package io.mycelium.distribution.source;
 
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.delta.OlderContent;
 import io.mycelium.distribution.delta.OlderPieces;
 import io.mycelium.distribution.delta.PieceList;

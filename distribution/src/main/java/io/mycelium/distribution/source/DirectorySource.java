@@ -1,7 +1,7 @@
 package io.mycelium.distribution.source;
 
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

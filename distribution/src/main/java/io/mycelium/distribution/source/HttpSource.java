@@ -1,6 +1,6 @@
 package io.mycelium.distribution.source;
 
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 
 /**
  * Bundle files on a web server, fetched by byte ranges. A server that ignores ranges is read as one

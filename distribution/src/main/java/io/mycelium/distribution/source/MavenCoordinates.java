@@ -1,7 +1,7 @@
 package io.mycelium.distribution.source;
 
 import io.mycelium.api.Version;
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;

@@ -1,8 +1,8 @@
 package io.mycelium.distribution.source;
 
 import io.mycelium.api.json.Json;
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

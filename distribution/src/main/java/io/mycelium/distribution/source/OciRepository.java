@@ -1,7 +1,7 @@
 package io.mycelium.distribution.source;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.source.HttpExchange.Request;
 import java.io.IOException;
 import java.io.InputStream;

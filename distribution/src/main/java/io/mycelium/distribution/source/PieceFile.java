@@ -1,9 +1,9 @@
 package io.mycelium.distribution.source;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.delta.PieceList;
-import io.mycelium.distribution.trust.ComponentSignatureVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.mycelium.distribution.source;
 
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 
 /**
  * A place where the bytes of a bundle may come from. No source is believed: each chunk is compared

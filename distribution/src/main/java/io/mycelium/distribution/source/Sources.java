@@ -1,6 +1,6 @@
 package io.mycelium.distribution.source;
 
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.mycelium.distribution.swarm;
 
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.distribution.swarm.SourceState.Flight;

@@ -8,8 +8,8 @@
  * chunk with another digest than the signed one is never used again.
  *
  * <p>The engine that carries out the effects with threads and sockets is {@link
- * io.mycelium.distribution.ComponentDistributionClient}; tests carry them out with a list of
- * honest, lying, dying and slow sources and a clock that is a number.
+ * io.mycelium.distribution.download.ComponentDistributionClient}; tests carry them out with a list
+ * of honest, lying, dying and slow sources and a clock that is a number.
  */
 @NullMarked
 package io.mycelium.distribution.swarm;

@@ -5,9 +5,9 @@
  * io.mycelium.distribution.trust.KeyId}. A {@link io.mycelium.distribution.trust.TrustView} says
  * which key may sign which component names.
  *
- * <p>{@link io.mycelium.distribution.trust.ComponentSignatureVerifier} turns the envelope of a
- * bundle into a {@link io.mycelium.distribution.trust.VerifiedManifest}. Nothing else can make one,
- * so whoever holds that type holds the proof. Every refusal is a {@link
+ * <p>{@link io.mycelium.distribution.bundle.ComponentSignatureVerifier} turns the envelope of a
+ * bundle into a {@link io.mycelium.distribution.bundle.VerifiedManifest}. Nothing else can make
+ * one, so whoever holds that type holds the proof. Every refusal is a {@link
  * io.mycelium.distribution.trust.VerificationException} with a stable reason.
  */
 @NullMarked

@@ -4,12 +4,10 @@ import static io.mycelium.distribution.trust.TestKeys.PUBLISHER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.distribution.trust.ComponentSignatureVerifier;
 import io.mycelium.distribution.trust.GroupKey;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.TrustView;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

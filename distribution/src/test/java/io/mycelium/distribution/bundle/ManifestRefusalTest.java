@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cose.CoseSign;
-import io.mycelium.distribution.trust.ComponentSignatureVerifier;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.TrustView;

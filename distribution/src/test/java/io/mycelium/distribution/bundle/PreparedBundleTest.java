@@ -4,13 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.distribution.trust.ComponentSignatureVerifier;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.TestKeys;
 import io.mycelium.distribution.trust.TrustView;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.distribution.trust.VerificationException.Reason;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -52,8 +52,8 @@ class CacheEvictionTest {
   @TempDir private Path folder;
 
   private ComponentDiskCache open() {
-    Keeping keeping =
-        new Keeping(
+    RetentionPorts keeping =
+        new RetentionPorts(
             new RetentionRules(RetentionPolicy.DEFAULT, Map.of(), 2),
             root -> releases,
             loaded::contains,
@@ -154,8 +154,8 @@ class CacheEvictionTest {
   void begin_whenTheDiskIsFull_evictsToo() {
     free = 0;
     // What is deleted becomes free at once.
-    Keeping keeping =
-        new Keeping(
+    RetentionPorts keeping =
+        new RetentionPorts(
             RetentionRules.DEFAULT, loaded::contains, root -> copies, gone -> free += 10_000);
     cache.close();
     cache =
@@ -242,8 +242,8 @@ class CacheEvictionTest {
   void plan_forAComponentWithALimit_saysWhatGoesForThat() throws IOException {
     ComponentId app = new ComponentId("acme.app");
     RetentionPolicy limited = new RetentionPolicy(0, Duration.ZERO, false, 15_000);
-    Keeping keeping =
-        new Keeping(
+    RetentionPorts keeping =
+        new RetentionPorts(
             new RetentionRules(RetentionPolicy.DEFAULT, Map.of(app, limited), 0),
             loaded::contains,
             root -> copies,

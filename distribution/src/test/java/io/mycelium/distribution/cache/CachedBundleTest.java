@@ -48,7 +48,7 @@ class CachedBundleTest {
                 disk -> Extents.ofWholeFiles(),
                 nanos::get,
                 InstantSource.system(),
-                Keeping.everything(),
+                RetentionPorts.everything(),
                 Runnable::run));
     content.storeIn(cache);
   }

@@ -42,7 +42,7 @@ class ComponentDiskCacheTest {
             disk -> Extents.ofWholeFiles(),
             () -> 0,
             InstantSource.system(),
-            Keeping.everything(),
+            RetentionPorts.everything(),
             Runnable::run));
   }
 

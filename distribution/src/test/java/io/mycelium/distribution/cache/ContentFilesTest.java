@@ -3,9 +3,9 @@ package io.mycelium.distribution.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.TestContent;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

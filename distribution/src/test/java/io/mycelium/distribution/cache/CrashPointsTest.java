@@ -88,8 +88,8 @@ class CrashPointsTest {
 
   private static ComponentDiskCache open(
       Path where, SharingDisk disk, DiskStep step, String begin) {
-    Keeping keeping =
-        new Keeping(
+    RetentionPorts keeping =
+        new RetentionPorts(
             new RetentionRules(RetentionPolicy.DEFAULT, Map.of(), 0),
             root -> false,
             root -> Optional.empty(),

@@ -60,7 +60,7 @@ class FetchedTogetherTest {
             path -> extents,
             () -> 0,
             InstantSource.system(),
-            Keeping.everything(),
+            RetentionPorts.everything(),
             Runnable::run),
         change -> {
           if (failing.remove(change)) {

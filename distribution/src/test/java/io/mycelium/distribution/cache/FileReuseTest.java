@@ -74,8 +74,8 @@ class FileReuseTest {
   }
 
   private ComponentDiskCache open(DiskStep step) {
-    Keeping keeping =
-        new Keeping(
+    RetentionPorts keeping =
+        new RetentionPorts(
             new RetentionRules(
                 RetentionPolicy.DEFAULT,
                 Map.of(

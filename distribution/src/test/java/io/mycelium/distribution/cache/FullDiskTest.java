@@ -145,7 +145,7 @@ class FullDiskTest {
         disk -> Extents.ofWholeFiles(),
         System::nanoTime,
         InstantSource.system(),
-        Keeping.everything(),
+        RetentionPorts.everything(),
         Runnable::run);
   }
 

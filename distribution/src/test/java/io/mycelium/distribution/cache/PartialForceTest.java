@@ -53,7 +53,7 @@ class PartialForceTest {
             disk -> Extents.ofWholeFiles(),
             () -> 0,
             InstantSource.system(),
-            Keeping.everything(),
+            RetentionPorts.everything(),
             behind::add),
         step);
   }

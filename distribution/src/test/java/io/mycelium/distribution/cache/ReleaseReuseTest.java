@@ -2,15 +2,15 @@ package io.mycelium.distribution.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.TestContent;
 import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.TestBundles;
-import io.mycelium.distribution.trust.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.TestKeys;
 import io.mycelium.distribution.trust.TrustView;
-import io.mycelium.distribution.trust.VerifiedManifest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -44,8 +44,8 @@ class SharedChunksTest {
   }
 
   private ComponentDiskCache open() {
-    Keeping keeping =
-        new Keeping(
+    RetentionPorts keeping =
+        new RetentionPorts(
             new RetentionRules(RetentionPolicy.DEFAULT, Map.of(), 0),
             root -> false,
             root -> Optional.empty(),

@@ -76,7 +76,7 @@ class SharedContentTest {
             path -> Extents.ofWholeFiles(),
             System::nanoTime,
             InstantSource.system(),
-            Keeping.everything(),
+            RetentionPorts.everything(),
             Runnable::run);
     cache = new ComponentDiskCache(folder, LIMITS, ports, disk);
     content.storeIn(cache);

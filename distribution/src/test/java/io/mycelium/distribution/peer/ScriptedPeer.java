@@ -3,7 +3,7 @@ package io.mycelium.distribution.peer;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.distribution.ContentLayout;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSession;
 import java.io.Closeable;

@@ -2,8 +2,8 @@ package io.mycelium.distribution.peer;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.delta.OlderContent;
 import io.mycelium.distribution.delta.OlderIndex;
 import io.mycelium.distribution.source.SourceException;

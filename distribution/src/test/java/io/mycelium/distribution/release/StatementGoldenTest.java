@@ -12,7 +12,7 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Golden;
 import io.mycelium.distribution.bundle.BundleReader;
-import io.mycelium.distribution.trust.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.PublicKeySet;

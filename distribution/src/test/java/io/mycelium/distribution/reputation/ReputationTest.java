@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.DownloadReport;
-import io.mycelium.distribution.DownloadReport.Blame;
-import io.mycelium.distribution.DownloadReport.SourceUse;
+import io.mycelium.distribution.download.DownloadReport;
+import io.mycelium.distribution.download.DownloadReport.Blame;
+import io.mycelium.distribution.download.DownloadReport.SourceUse;
 import io.mycelium.distribution.peer.P2PClient;
 import io.mycelium.distribution.reputation.DeliveryNote.Delivery;
 import io.mycelium.distribution.source.SourceKind;

@@ -2,9 +2,9 @@ package io.mycelium.distribution.reputation;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.DownloadReport;
-import io.mycelium.distribution.DownloadReport.Blame;
-import io.mycelium.distribution.DownloadReport.SourceUse;
+import io.mycelium.distribution.download.DownloadReport;
+import io.mycelium.distribution.download.DownloadReport.Blame;
+import io.mycelium.distribution.download.DownloadReport.SourceUse;
 import io.mycelium.distribution.peer.P2PClient;
 import io.mycelium.distribution.reputation.DeliveryNote.Delivery;
 import io.mycelium.distribution.source.SourceId;

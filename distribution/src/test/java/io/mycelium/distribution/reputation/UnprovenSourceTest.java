@@ -3,8 +3,8 @@ package io.mycelium.distribution.reputation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.distribution.ChunkSet;
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;

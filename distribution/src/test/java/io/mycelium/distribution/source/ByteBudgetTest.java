@@ -3,9 +3,9 @@ package io.mycelium.distribution.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.mycelium.distribution.Fetched;
-import io.mycelium.distribution.SignedSample;
-import io.mycelium.distribution.TransferException;
+import io.mycelium.distribution.download.Fetched;
+import io.mycelium.distribution.download.SignedSample;
+import io.mycelium.distribution.download.TransferException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package io.mycelium.distribution.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.distribution.ComponentDistributionClient;
-import io.mycelium.distribution.DownloadReport;
-import io.mycelium.distribution.Progress;
-import io.mycelium.distribution.SignedSample;
 import io.mycelium.distribution.TestContent;
 import io.mycelium.distribution.cache.CacheLimits;
 import io.mycelium.distribution.cache.ComponentDiskCache;
+import io.mycelium.distribution.download.ComponentDistributionClient;
+import io.mycelium.distribution.download.DownloadReport;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.download.SignedSample;
 import io.mycelium.distribution.swarm.TransferLimits;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.mycelium.distribution.ComponentDistributionClient;
-import io.mycelium.distribution.Progress;
-import io.mycelium.distribution.SignedSample;
 import io.mycelium.distribution.TestContent;
-import io.mycelium.distribution.TransferException;
 import io.mycelium.distribution.cache.CacheLimits;
 import io.mycelium.distribution.cache.ComponentDiskCache;
+import io.mycelium.distribution.download.ComponentDistributionClient;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.download.SignedSample;
+import io.mycelium.distribution.download.TransferException;
 import io.mycelium.distribution.swarm.TransferLimits;
 import java.io.IOException;
 import java.io.OutputStream;

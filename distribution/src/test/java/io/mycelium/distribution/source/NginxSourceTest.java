@@ -3,10 +3,10 @@ package io.mycelium.distribution.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.mycelium.distribution.DownloadReport;
-import io.mycelium.distribution.Fetched;
-import io.mycelium.distribution.SignedSample;
-import io.mycelium.distribution.TransferException;
+import io.mycelium.distribution.download.DownloadReport;
+import io.mycelium.distribution.download.Fetched;
+import io.mycelium.distribution.download.SignedSample;
+import io.mycelium.distribution.download.TransferException;
 import io.mycelium.distribution.software.Nginx;
 import io.mycelium.distribution.software.Software;
 import io.mycelium.distribution.software.TestCertificate;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.mycelium.distribution.SignedSample;
+import io.mycelium.distribution.download.SignedSample;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

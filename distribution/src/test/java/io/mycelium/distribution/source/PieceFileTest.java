@@ -2,8 +2,8 @@ package io.mycelium.distribution.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.distribution.SignedSample;
 import io.mycelium.distribution.delta.PieceList;
+import io.mycelium.distribution.download.SignedSample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

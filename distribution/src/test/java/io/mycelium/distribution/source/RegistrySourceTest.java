@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.mycelium.api.json.Json;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.DownloadReport;
-import io.mycelium.distribution.Fetched;
-import io.mycelium.distribution.SignedSample;
 import io.mycelium.distribution.TestContent;
-import io.mycelium.distribution.TransferException;
+import io.mycelium.distribution.download.DownloadReport;
+import io.mycelium.distribution.download.Fetched;
+import io.mycelium.distribution.download.SignedSample;
+import io.mycelium.distribution.download.TransferException;
 import io.mycelium.distribution.software.Registry;
 import io.mycelium.distribution.software.Software;
 import io.mycelium.distribution.software.TestCertificate;

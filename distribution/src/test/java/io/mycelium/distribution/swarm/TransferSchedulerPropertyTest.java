@@ -2,8 +2,8 @@ package io.mycelium.distribution.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.distribution.ContentLayout;
 import io.mycelium.distribution.TestContent;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.distribution.swarm.SimulatedSwarm.Behaviour;

@@ -1,11 +1,12 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.NodeAgent;
-import io.mycelium.actors.instance.Hands;
-import io.mycelium.actors.instance.HandsCommand;
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.node.settings.ComponentValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The way to the agent of this node for those that are made before it: entities may wake with the
  * first shard, and the agent needs entities to begin. What is said early is kept.
  */
-final class AgentLine implements Hands {
+final class AgentLine implements AgentPort {
   private final NodeId node;
   private final AtomicLong incarnation;
   private final ComponentValues values;
@@ -65,7 +66,7 @@ final class AgentLine implements Hands {
   }
 
   @Override
-  public void tell(HandsCommand order) {
+  public void tell(AgentCommand order) {
     tell(new NodeAgent.Command.Order(order));
   }
 }

@@ -4,6 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.cluster.ClusterProfile;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.ProvenDeath;
+import io.mycelium.node.settings.MemberSettings;
 import io.mycelium.node.warden.MemberAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,11 +3,11 @@ package io.mycelium.node.boot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.agent.LastEnd;
-import io.mycelium.actors.instance.HandsReport;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.DurableFile;
-import io.mycelium.runtime.ExitWitness;
 import io.mycelium.runtime.SlotName;
+import io.mycelium.runtime.layer.ExitWitness;
 import io.mycelium.runtime.leak.FullHeap;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +64,7 @@ record EndedByFile(Path file) implements LastEnd {
   }
 
   @Override
-  public Optional<HandsReport.EndedNode> take(ComponentId component) {
+  public Optional<AgentReport.EndedNode> take(ComponentId component) {
     Matcher line = LINE.matcher(text());
     if (!line.matches()) {
       return Optional.empty();
@@ -72,7 +72,7 @@ record EndedByFile(Path file) implements LastEnd {
     return SlotName.parse(line.group(1))
         .filter(name -> name.component().equals(component))
         .filter(told -> delete())
-        .map(name -> new HandsReport.EndedNode(name.version(), name.generation(), line.group(2)));
+        .map(name -> new AgentReport.EndedNode(name.version(), name.generation(), line.group(2)));
   }
 
   private String text() {

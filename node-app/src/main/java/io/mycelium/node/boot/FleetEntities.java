@@ -1,16 +1,16 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.SporeFleetViews;
+import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetPorts;
 import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.ComponentPorts;
 import io.mycelium.actors.instance.ComponentSettings;
-import io.mycelium.actors.instance.Hands;
 import io.mycelium.actors.instance.Holders;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
@@ -22,12 +22,12 @@ import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.PolicedReleases;
+import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
-import io.mycelium.actors.release.Witness;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskPorts;
@@ -39,7 +39,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.cluster.FleetShards;
 import io.mycelium.distribution.trust.PublicKeySet;
-import io.mycelium.persistence.ReadAhead;
+import io.mycelium.persistence.h2.ReadAhead;
 import java.time.InstantSource;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -79,13 +79,13 @@ final class FleetEntities {
    * @param writableNanos one that stands still while the event log can't be reached
    */
   record Ports(
-      Hands hands,
+      AgentPort hands,
       ComponentRegistry registry,
       PolicyCache policies,
       SporeFleetViews views,
       PublicKeySet root,
       FleetKeys keys,
-      Witness witness,
+      ObservationSigner witness,
       Supplier<Set<String>> sclerotia,
       InstantSource clock,
       LongSupplier nanos,

@@ -1,6 +1,6 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.ClusterReach;
+import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.HeadWitnesses;
@@ -13,8 +13,9 @@ import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyGroup;
-import io.mycelium.node.fleet.Report;
-import io.mycelium.node.fleet.Resource;
+import io.mycelium.node.api.Report;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.identity.Expulsion;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.MemoryReading;
+import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.runtime.leak.RetainedHeap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

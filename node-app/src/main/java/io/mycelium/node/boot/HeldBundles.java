@@ -1,11 +1,11 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.BundleUses;
-import io.mycelium.actors.agent.Bundles;
-import io.mycelium.actors.agent.PeerDoor;
-import io.mycelium.actors.agent.PeerFirstBundles;
-import io.mycelium.actors.agent.Wanted;
-import io.mycelium.actors.instance.HandsReport;
+import io.mycelium.actors.agent.fetch.BundleUses;
+import io.mycelium.actors.agent.fetch.Bundles;
+import io.mycelium.actors.agent.fetch.PeerFirstBundles;
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.agent.peer.PeerEndpoint;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.spore.HoldingsFilter;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
@@ -41,11 +41,11 @@ final class HeldBundles implements Bundles {
   }
 
   /** How much of a bundle can be shared; answers from memory. */
-  PeerDoor.Share share(Digest root) {
+  PeerEndpoint.Share share(Digest root) {
     if (complete.contains(root)) {
-      return PeerDoor.Share.WHOLE;
+      return PeerEndpoint.Share.WHOLE;
     }
-    return cache.isOnItsWay(root) ? PeerDoor.Share.PART : PeerDoor.Share.NOTHING;
+    return cache.isOnItsWay(root) ? PeerEndpoint.Share.PART : PeerEndpoint.Share.NOTHING;
   }
 
   /** The bundles of which all is here; answers from memory. */
@@ -65,8 +65,8 @@ final class HeldBundles implements Bundles {
   }
 
   @Override
-  public Optional<HandsReport.BundleEvidence> fetch(Wanted wanted, Progress progress) {
-    Optional<HandsReport.BundleEvidence> evidence = bundles.fetch(wanted, progress);
+  public Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Progress progress) {
+    Optional<AgentReport.BundleEvidence> evidence = bundles.fetch(wanted, progress);
     if (evidence.isPresent()) {
       refresh();
     }
@@ -84,7 +84,7 @@ final class HeldBundles implements Bundles {
   }
 
   @Override
-  public List<HandsReport.Holding> holdings(ComponentId component) {
+  public List<AgentReport.Holding> holdings(ComponentId component) {
     return bundles.holdings(component);
   }
 

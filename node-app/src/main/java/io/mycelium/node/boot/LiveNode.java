@@ -1,21 +1,21 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.ClusterReach;
 import io.mycelium.actors.agent.NodeAgent;
-import io.mycelium.actors.agent.SporeFleetViews;
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetReply;
 import io.mycelium.actors.fleet.FleetWaker;
-import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.actors.node.Capacity;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.node.NodeReply;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.PolicedReleaseView;
+import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.RolloutWaker;
-import io.mycelium.actors.release.Witness;
 import io.mycelium.actors.spore.CardCapacity;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
@@ -35,18 +35,23 @@ import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.PublicKeySet;
-import io.mycelium.node.fleet.FleetApi;
-import io.mycelium.node.fleet.Readiness;
-import io.mycelium.node.http.HttpApi;
-import io.mycelium.node.http.HttpSettings;
-import io.mycelium.node.http.Routes;
-import io.mycelium.node.http.Tokens;
-import io.mycelium.node.live.CacheOrders;
-import io.mycelium.node.live.LiveFleet;
-import io.mycelium.node.live.MemoryOrders;
-import io.mycelium.node.warden.WardenException;
-import io.mycelium.persistence.JournalReader;
+import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.Readiness;
+import io.mycelium.node.api.actors.CacheOrders;
+import io.mycelium.node.api.actors.LiveFleet;
+import io.mycelium.node.api.actors.MemoryOrders;
+import io.mycelium.node.api.http.HttpApi;
+import io.mycelium.node.api.http.HttpSettings;
+import io.mycelium.node.api.http.Routes;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.identity.Expulsion;
+import io.mycelium.node.identity.FleetCertificates;
+import io.mycelium.node.operator.WardenException;
+import io.mycelium.node.settings.DataPlaneSettings;
+import io.mycelium.node.settings.NodeFolders;
+import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.h2.JournalReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -77,7 +82,7 @@ final class LiveNode implements AutoCloseable {
   private final ComponentRegistry registry;
   private final HttpApi http;
   private final Entities entities;
-  private final Witness witness;
+  private final ObservationSigner witness;
   private volatile Readiness readiness = new Readiness(false, "this node is starting");
 
   /**
@@ -204,9 +209,9 @@ final class LiveNode implements AutoCloseable {
     return new LiveNode(setup, ended);
   }
 
-  private static Witness witness(Setup setup, CardSigner signer) {
-    return new Witness(
-        new Witness.Self(
+  private static ObservationSigner witness(Setup setup, CardSigner signer) {
+    return new ObservationSigner(
+        new ObservationSigner.Self(
             setup.identity().fleet(),
             signer,
             NodeCertificates.encoded(setup.identity().certificate())),

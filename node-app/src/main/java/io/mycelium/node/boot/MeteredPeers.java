@@ -1,9 +1,9 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.Peers;
+import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.DownloadReport;
-import io.mycelium.distribution.PeerFinder;
+import io.mycelium.distribution.download.DownloadReport;
+import io.mycelium.distribution.download.PeerFinder;
 import io.mycelium.distribution.peer.RateClass;
 
 /** Peers within the budgets of the links to their zones. */

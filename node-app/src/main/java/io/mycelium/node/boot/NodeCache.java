@@ -1,6 +1,6 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.BundleUses;
+import io.mycelium.actors.agent.fetch.BundleUses;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.CacheLimits;
 import io.mycelium.distribution.cache.CachePorts;
@@ -10,7 +10,8 @@ import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.cache.Copies;
 import io.mycelium.distribution.cache.DiskUsageTracker;
 import io.mycelium.distribution.cache.Eviction;
-import io.mycelium.distribution.cache.Keeping;
+import io.mycelium.distribution.cache.RetentionPorts;
+import io.mycelium.node.settings.CacheSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +66,7 @@ final class NodeCache implements AutoCloseable {
                 limits.maxBacklogBytes(),
                 limits.syncEvery()),
             CachePorts.ofSystem(
-                new Keeping(
+                new RetentionPorts(
                     settings.rules(),
                     releases,
                     uses::holds,

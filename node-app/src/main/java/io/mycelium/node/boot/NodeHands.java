@@ -1,37 +1,37 @@
 package io.mycelium.node.boot;
 
 import com.typesafe.config.Config;
-import io.mycelium.actors.agent.ClusterReach;
-import io.mycelium.actors.agent.DeliveryNotes;
 import io.mycelium.actors.agent.DynamicComponentManager;
-import io.mycelium.actors.agent.FleetKeyValueStore;
-import io.mycelium.actors.agent.MemoryPorts;
-import io.mycelium.actors.agent.MemoryReading;
-import io.mycelium.actors.agent.MemorySettings;
 import io.mycelium.actors.agent.NodeAgent;
-import io.mycelium.actors.agent.PeerDoor;
-import io.mycelium.actors.agent.PeerDoors;
-import io.mycelium.actors.agent.PeerFirstBundles;
-import io.mycelium.actors.agent.PeerReputation;
-import io.mycelium.actors.agent.PeerSearch;
-import io.mycelium.actors.agent.ResourceMonitor;
-import io.mycelium.actors.agent.RuntimeSlots;
-import io.mycelium.actors.agent.Seekers;
-import io.mycelium.actors.agent.SporeCopies;
-import io.mycelium.actors.agent.SystemResources;
-import io.mycelium.actors.agent.Tiers;
-import io.mycelium.actors.agent.Wanted;
+import io.mycelium.actors.agent.fetch.PeerFirstBundles;
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.agent.memory.MemoryPorts;
+import io.mycelium.actors.agent.memory.MemoryReading;
+import io.mycelium.actors.agent.memory.MemorySettings;
+import io.mycelium.actors.agent.peer.DeliveryNotes;
+import io.mycelium.actors.agent.peer.PeerEndpoint;
+import io.mycelium.actors.agent.peer.PeerEndpoints;
+import io.mycelium.actors.agent.peer.PeerReputation;
+import io.mycelium.actors.agent.peer.PeerSearch;
+import io.mycelium.actors.agent.peer.RecentRequesters;
+import io.mycelium.actors.agent.peer.SporeCopies;
+import io.mycelium.actors.agent.resource.ResourceMonitor;
+import io.mycelium.actors.agent.resource.SystemResources;
+import io.mycelium.actors.agent.slot.RuntimeSlots;
+import io.mycelium.actors.agent.slot.Tiers;
+import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.instance.AgentPort;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.ComponentSettings;
-import io.mycelium.actors.instance.Hands;
-import io.mycelium.actors.instance.HandsReport;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.keyvalue.FleetKeyValueStore;
 import io.mycelium.actors.keyvalue.KeyValueWriter;
 import io.mycelium.actors.registry.ComponentRegistry;
-import io.mycelium.actors.release.Witness;
+import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.spore.BasicSporeClient;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
@@ -40,30 +40,35 @@ import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.spore.SporeDrops;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
-import io.mycelium.distribution.ComponentDistributionClient;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.Swarms;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.ChunkRecheck;
 import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.cache.Eviction;
+import io.mycelium.distribution.download.ComponentDistributionClient;
+import io.mycelium.distribution.download.Swarms;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.distribution.reputation.ReputationFile;
 import io.mycelium.distribution.swarm.TransferLimits;
-import io.mycelium.distribution.trust.VerifiedManifest;
-import io.mycelium.node.fleet.Metric;
-import io.mycelium.runtime.ComponentRuntime;
-import io.mycelium.runtime.ExitWitness;
+import io.mycelium.node.api.Metric;
+import io.mycelium.node.identity.Expulsion;
+import io.mycelium.node.metrics.ComponentMetrics;
+import io.mycelium.node.settings.ComponentValues;
+import io.mycelium.node.settings.NodeFolders;
+import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RuntimeLimits;
+import io.mycelium.runtime.confinement.CgroupConfinement;
+import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.layer.ComponentRuntime;
+import io.mycelium.runtime.layer.ExitWitness;
 import io.mycelium.runtime.leak.FullHeap;
 import io.mycelium.runtime.leak.HeapDumps;
 import io.mycelium.runtime.leak.LeakLimits;
 import io.mycelium.runtime.leak.RetainedHeap;
-import io.mycelium.runtime.process.CgroupConfinement;
-import io.mycelium.runtime.process.Confinement;
-import io.mycelium.runtime.process.Programs;
+import io.mycelium.runtime.program.Programs;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -102,7 +107,7 @@ final class NodeHands implements AutoCloseable {
   private final ComponentRegistry registry;
   private final FollowedReleases releases;
   private final EndedByFile endedBy;
-  private final PeerDoors doors;
+  private final PeerEndpoints doors;
   private final SporeCopies copies;
   private final NodeCache cache;
   private final HeapDumps dumps;
@@ -115,7 +120,7 @@ final class NodeHands implements AutoCloseable {
   private final TrustedSources trusted;
   private final ZoneBudgets zones;
   private final Reputation opinions;
-  private final Seekers seekers = new Seekers(System::nanoTime);
+  private final RecentRequesters seekers = new RecentRequesters(System::nanoTime);
   private final AtomicLong incarnation = new AtomicLong();
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
   private final NodeFolders folders;
@@ -174,7 +179,7 @@ final class NodeHands implements AutoCloseable {
         ComponentRuntime.create(
             RuntimeLimits.DEFAULTS.withCollectionInterval(place.settings().collectionInterval()),
             dumps);
-    this.doors = new PeerDoors(system, new ClusterReach(system)::home);
+    this.doors = new PeerEndpoints(system, new ClusterReach(system)::home);
     this.copies =
         new SporeCopies(
             node,
@@ -216,7 +221,7 @@ final class NodeHands implements AutoCloseable {
   }
 
   /** The hands as the instances of this node see them; there before the actors are. */
-  Hands asSeenByInstances() {
+  AgentPort asSeenByInstances() {
     return line;
   }
 
@@ -268,7 +273,10 @@ final class NodeHands implements AutoCloseable {
 
   /** Starts the actors of the hands; {@code facts} is what the node's card says at first. */
   ActorRef<NodeAgent.Command> start(
-      Entities entities, Witness witness, BasicSporeClient.Ports sporePorts, CardFacts facts) {
+      Entities entities,
+      ObservationSigner witness,
+      BasicSporeClient.Ports sporePorts,
+      CardFacts facts) {
     PeerReputation reputation = reputation(sporePorts.signer());
     HeldBundles bundles = bundles(reputation);
     NodeAgent.Parts parts =
@@ -307,12 +315,12 @@ final class NodeHands implements AutoCloseable {
     ActorRef<NodeAgent.Command> agent =
         system.systemActorOf(NodeAgent.create(incarnation, parts), "node-agent", Props.empty());
     line.connect(agent);
-    PeerDoor.Address address = new PeerDoor.Address(node, facts.host(), dataPort());
+    PeerEndpoint.Address address = new PeerEndpoint.Address(node, facts.host(), dataPort());
     system.systemActorOf(
-        PeerDoor.create(
+        PeerEndpoint.create(
             address,
             dataPlane.tickets(),
-            new PeerDoor.Terms(
+            new PeerEndpoint.Terms(
                 bundles::share,
                 bundles::complete,
                 dataPlane.access(),
@@ -362,7 +370,7 @@ final class NodeHands implements AutoCloseable {
         tell(
             entities,
             release.component(),
-            new HandsReport.Removed(
+            new AgentReport.Removed(
                 release.version(), eviction.root(), eviction.freedBytes(), eviction.why()));
       }
     }

@@ -1,18 +1,18 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.ClusterReach;
-import io.mycelium.actors.agent.MemoryReading;
+import io.mycelium.actors.agent.memory.MemoryReading;
+import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.spore.SporeDrops;
 import io.mycelium.api.NodeId;
-import io.mycelium.distribution.Swarms;
 import io.mycelium.distribution.cache.CacheCounters;
 import io.mycelium.distribution.cache.DiskUsage;
+import io.mycelium.distribution.download.Swarms;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.distribution.reputation.SourceStanding;
 import io.mycelium.distribution.source.SourceKind;
-import io.mycelium.node.fleet.Metric;
+import io.mycelium.node.api.Metric;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;

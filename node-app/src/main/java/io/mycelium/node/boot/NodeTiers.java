@@ -1,14 +1,15 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.Tiers;
+import io.mycelium.actors.agent.slot.Tiers;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.Isolation;
-import io.mycelium.runtime.ComponentRuntime;
+import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.runtime.RuntimeLimits;
-import io.mycelium.runtime.process.Confinement;
-import io.mycelium.runtime.process.ProcessLimits;
-import io.mycelium.runtime.process.ProcessTier;
-import io.mycelium.runtime.services.ServiceDoor;
+import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.ProcessLimits;
+import io.mycelium.runtime.layer.ComponentRuntime;
+import io.mycelium.runtime.process.host.ProcessTier;
+import io.mycelium.runtime.services.ServiceEndpoint;
 import io.mycelium.runtime.wasm.WasmTier;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -53,7 +54,7 @@ final class NodeTiers {
 
   private static ProcessTier processes(
       NodeId node,
-      ServiceDoor services,
+      ServiceEndpoint services,
       Confinement confinement,
       Path folder,
       ProcessLimits limits,

@@ -1,8 +1,8 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.PeerSearch;
-import io.mycelium.actors.agent.Seekers;
-import io.mycelium.actors.agent.SporeFleetViews;
+import io.mycelium.actors.agent.peer.PeerSearch;
+import io.mycelium.actors.agent.peer.RecentRequesters;
+import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.api.NodeId;
@@ -21,7 +21,7 @@ final class PeerSights {
       NodeId self,
       SporeBoard spores,
       Supplier<SporeFleetViews.Reach> reach,
-      Seekers seekers,
+      RecentRequesters seekers,
       Predicate<Digest> urgent) {
     return new PeerSearch.Sight(
         root -> spores.current().holdersOf(root, self).stream().map(NodeCard::node).toList(),

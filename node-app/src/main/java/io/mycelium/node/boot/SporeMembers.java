@@ -1,7 +1,7 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.SporeFleetViews;
-import io.mycelium.actors.fleet.NodeKind;
+import io.mycelium.actors.agent.view.SporeFleetViews;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.api.Members;

@@ -8,7 +8,7 @@ import io.mycelium.distribution.source.MeteredSource;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.distribution.source.Sources;
-import io.mycelium.node.fleet.Metric;
+import io.mycelium.node.api.Metric;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.SporeFleetViews;
+import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.peer.P2PClient;
@@ -8,6 +8,7 @@ import io.mycelium.distribution.source.ByteBudget;
 import io.mycelium.distribution.source.MeteredPeer;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceId;
+import io.mycelium.node.settings.NodeSettings;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.mycelium.node.cli;
 
+import io.mycelium.node.operator.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,6 +1,7 @@
 /**
- * The command line. Each verb is one class; all but those that work on files speak to a node's HTTP
- * API. Exit codes: 0 done, 1 refused or failed, 2 wrong usage.
+ * The command line. Each command is one class in the package of its subject; all but those that
+ * work on files call the HTTP API of a node. Exit codes: 0 done, 1 refused or failed, 2 wrong
+ * usage.
  */
 @NullMarked
 package io.mycelium.node.cli;

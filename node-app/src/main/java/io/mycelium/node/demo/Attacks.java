@@ -3,7 +3,7 @@ package io.mycelium.node.demo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.distribution.bundle.PreparedBundle;
-import io.mycelium.node.http.Json;
+import io.mycelium.node.api.http.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

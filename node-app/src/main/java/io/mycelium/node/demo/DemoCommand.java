@@ -1,7 +1,7 @@
 package io.mycelium.node.demo;
 
 import io.mycelium.distribution.FileTree;
-import io.mycelium.node.cli.JsonFile;
+import io.mycelium.node.cli.output.JsonFile;
 import io.mycelium.node.warden.WardenClient;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package io.mycelium.node.demo;
 
-import io.mycelium.node.cli.JsonFile;
-import io.mycelium.node.http.Json;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.cli.output.JsonFile;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.mycelium.node.demo;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.Verbs;
-import io.mycelium.node.http.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;

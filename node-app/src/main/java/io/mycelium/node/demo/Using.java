@@ -1,7 +1,7 @@
 package io.mycelium.node.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.http.Json;
+import io.mycelium.node.api.http.Json;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

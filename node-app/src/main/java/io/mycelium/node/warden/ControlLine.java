@@ -3,7 +3,8 @@ package io.mycelium.node.warden;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.mycelium.node.http.Json;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.operator.WardenException;
 import java.util.List;
 
 /** A line of JSON between a warden and its node; the first order is always {@code Run}. */

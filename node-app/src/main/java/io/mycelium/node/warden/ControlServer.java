@@ -1,6 +1,10 @@
 package io.mycelium.node.warden;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.mycelium.node.identity.WardenKey;
+import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.Ticker;
+import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.WardenCall.Answer;
 import io.mycelium.node.warden.WardenCall.Answer.Kind;
 import java.io.IOException;

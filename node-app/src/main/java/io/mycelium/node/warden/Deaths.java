@@ -1,5 +1,6 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.identity.WardenKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

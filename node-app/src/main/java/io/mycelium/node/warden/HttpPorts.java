@@ -1,5 +1,7 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.operator.WardenException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,6 +1,6 @@
 package io.mycelium.node.warden;
 
-import io.mycelium.node.http.Json;
+import io.mycelium.node.api.http.Json;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

@@ -1,5 +1,8 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.WardenException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

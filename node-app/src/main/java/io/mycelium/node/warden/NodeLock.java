@@ -1,5 +1,7 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.identity.LockFile;
+import io.mycelium.node.operator.WardenException;
 import java.nio.file.Path;
 import java.util.concurrent.ConcurrentHashMap;
 

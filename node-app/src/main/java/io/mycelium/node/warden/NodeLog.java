@@ -33,7 +33,7 @@ public final class NodeLog extends OutputStream {
   }
 
   /** Where a node prints to. */
-  static Path of(Path directory) {
+  public static Path of(Path directory) {
     return directory.resolve("node.log");
   }
 

@@ -1,5 +1,6 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.operator.WardenException;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

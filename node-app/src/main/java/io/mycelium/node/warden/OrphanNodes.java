@@ -1,5 +1,8 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.FleetLock;
+import io.mycelium.node.operator.WardenException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

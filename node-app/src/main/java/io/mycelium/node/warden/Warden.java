@@ -1,7 +1,10 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.WardenKey;
+import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.NodeStatus.Phase;
-import io.mycelium.runtime.process.ProcessTier;
+import io.mycelium.runtime.process.host.ProcessTier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

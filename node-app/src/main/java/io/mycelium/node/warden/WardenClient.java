@@ -1,5 +1,6 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.WardenCall.Answer;
 import java.io.IOException;
 import java.nio.file.Path;

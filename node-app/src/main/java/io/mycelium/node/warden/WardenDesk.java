@@ -1,5 +1,6 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.operator.WardenException;
 import java.util.function.Consumer;
 
 /** Brings calls from their threads to the thread of the warden. */

@@ -1,6 +1,9 @@
 package io.mycelium.node.warden;
 
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.WardenKey;
+import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.WardenCall.Answer;
 import java.io.IOException;
 import java.nio.file.Path;

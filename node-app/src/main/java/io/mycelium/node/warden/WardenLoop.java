@@ -1,5 +1,6 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.operator.WardenException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;

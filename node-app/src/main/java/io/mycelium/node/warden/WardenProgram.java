@@ -1,6 +1,12 @@
 package io.mycelium.node.warden;
 
-import io.mycelium.persistence.server.JournalServer;
+import io.mycelium.node.backup.FleetBackup;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.FleetLock;
+import io.mycelium.node.identity.PrivateFiles;
+import io.mycelium.node.identity.WardenKey;
+import io.mycelium.node.operator.WardenException;
+import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package io.mycelium.node.warden;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

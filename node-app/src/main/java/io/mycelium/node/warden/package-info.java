@@ -1,6 +1,6 @@
 /**
- * The small process that owns a fleet on one machine: it founds the fleet directory, serves the
- * journal, and starts, watches and restarts the JVMs of its nodes.
+ * The small process that owns a fleet on one machine: it serves the journal, and starts, watches
+ * and restarts the JVMs of its nodes.
  *
  * <p>Nodes outlive their warden. A warden writes itself and its nodes into the state file of the
  * fleet directory. A node takes the lock of its own directory, reads there where its warden is,

@@ -2,11 +2,11 @@ package io.mycelium.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.actors.instance.HandsReport;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
-import io.mycelium.runtime.ExitWitness;
 import io.mycelium.runtime.SlotName;
+import io.mycelium.runtime.layer.ExitWitness;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ final class EndedByFileTest {
     EndedByFile next = new EndedByFile(directory.resolve("ended.by"));
     assertThat(next.take(new ComponentId("acme.other"))).isEmpty();
     assertThat(next.take(COMPONENT))
-        .hasValue(new HandsReport.EndedNode(SLOT.version(), 4, "status: 7 by demo.Main.run"));
+        .hasValue(new AgentReport.EndedNode(SLOT.version(), 4, "status: 7 by demo.Main.run"));
     assertThat(next.take(COMPONENT)).isEmpty();
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.typesafe.config.ConfigFactory;
-import io.mycelium.actors.agent.MemoryReading;
-import io.mycelium.actors.agent.MemorySettings;
+import io.mycelium.actors.agent.memory.MemoryReading;
+import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.runtime.leak.RetainedHeap;

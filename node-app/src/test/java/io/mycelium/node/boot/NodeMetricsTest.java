@@ -3,15 +3,15 @@ package io.mycelium.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.mycelium.actors.agent.MemoryReading;
+import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.DownloadReport;
+import io.mycelium.distribution.download.DownloadReport;
 import io.mycelium.distribution.peer.P2PClient;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceKind;
-import io.mycelium.node.fleet.Metric;
+import io.mycelium.node.api.Metric;
 import io.mycelium.runtime.memory.MemoryLimits;
 import java.time.Duration;
 import java.time.Instant;

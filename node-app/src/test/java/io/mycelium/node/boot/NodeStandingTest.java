@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.fleet.NodeKind;
 import io.mycelium.actors.node.Capacity;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeEvent;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.api.NodeId;
 import java.time.Duration;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.trust.KeyFiles;
-import io.mycelium.node.http.Json;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.cli.keys.PrivateKeys;
+import io.mycelium.node.cli.output.ExitCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,12 +2,13 @@ package io.mycelium.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.node.fleet.FakeFleet;
-import io.mycelium.node.http.HttpApi;
-import io.mycelium.node.http.HttpSettings;
-import io.mycelium.node.http.Routes;
-import io.mycelium.node.http.Tokens;
-import io.mycelium.node.warden.FleetDirectory;
+import io.mycelium.node.api.FakeFleet;
+import io.mycelium.node.api.http.HttpApi;
+import io.mycelium.node.api.http.HttpSettings;
+import io.mycelium.node.api.http.Routes;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.cli.keys.PrivateKeys;
+import io.mycelium.node.identity.FleetDirectory;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

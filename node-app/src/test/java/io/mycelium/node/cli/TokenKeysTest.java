@@ -7,6 +7,8 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.node.cli.keys.PrivateKeys;
+import io.mycelium.node.cli.output.ExitCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

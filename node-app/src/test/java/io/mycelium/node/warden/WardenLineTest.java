@@ -2,6 +2,10 @@ package io.mycelium.node.warden;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.PrivateFiles;
+import io.mycelium.node.identity.WardenKey;
+import io.mycelium.node.operator.WardenException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

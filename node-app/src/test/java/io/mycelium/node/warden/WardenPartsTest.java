@@ -3,6 +3,11 @@ package io.mycelium.node.warden;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.PrivateFiles;
+import io.mycelium.node.identity.WardenKey;
+import io.mycelium.node.operator.Ticker;
+import io.mycelium.node.operator.WardenException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,9 +2,9 @@ package io.mycelium.persistence.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.persistence.JournalReader;
-import io.mycelium.persistence.Ledger;
 import io.mycelium.persistence.audit.ChainVerifier;
+import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.h2.Ledger;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;

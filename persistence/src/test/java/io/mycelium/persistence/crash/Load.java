@@ -1,7 +1,7 @@
 package io.mycelium.persistence.crash;
 
-import io.mycelium.persistence.Ledger;
-import io.mycelium.persistence.Ledgers;
+import io.mycelium.persistence.h2.Ledger;
+import io.mycelium.persistence.h2.Ledgers;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 

@@ -3,8 +3,8 @@ package io.mycelium.persistence.crash;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.mycelium.persistence.Ledgers;
-import io.mycelium.persistence.server.JournalServer;
+import io.mycelium.persistence.h2.Ledgers;
+import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

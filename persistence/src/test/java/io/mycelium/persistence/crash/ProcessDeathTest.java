@@ -3,9 +3,9 @@ package io.mycelium.persistence.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mycelium.persistence.JournalEndpoint;
-import io.mycelium.persistence.Ledgers;
-import io.mycelium.persistence.server.JournalServer;
+import io.mycelium.persistence.h2.JournalEndpoint;
+import io.mycelium.persistence.h2.Ledgers;
+import io.mycelium.persistence.h2.server.JournalServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

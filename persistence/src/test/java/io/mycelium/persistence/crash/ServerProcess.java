@@ -1,6 +1,6 @@
 package io.mycelium.persistence.crash;
 
-import io.mycelium.persistence.server.JournalServer;
+import io.mycelium.persistence.h2.server.JournalServer;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 

@@ -1,6 +1,6 @@
 package io.mycelium.persistence.crash;
 
-import io.mycelium.persistence.Ledgers;
+import io.mycelium.persistence.h2.Ledgers;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;

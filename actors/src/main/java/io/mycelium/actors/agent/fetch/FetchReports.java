@@ -1,0 +1,57 @@
+package io.mycelium.actors.agent.fetch;
+
+import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.AgentReport.Stage;
+import io.mycelium.actors.instance.Download;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * How the fetch of a bundle is reported.
+ *
+ * @param generation the load that it is for
+ * @param reports hears them, from any thread
+ */
+public record FetchReports(long generation, Consumer<AgentReport> reports)
+    implements Bundles.Progress {
+  @Override
+  public void downloading(Download download) {
+    reports.accept(new AgentReport.Downloading(generation, download));
+  }
+
+  @Override
+  public void verifying() {
+    reports.accept(new AgentReport.Verifying(generation));
+  }
+
+  /** The bundle is on disk now. */
+  public void cached(AgentReport.BundleEvidence evidence) {
+    reports.accept(new AgentReport.Cached(generation, evidence));
+  }
+
+  /** What is reported of a fetch that failed. */
+  public static AgentReport failure(long generation, Throwable failure) {
+    if (failure instanceof BundleException bundle) {
+      return bundle.kind() == BundleException.Kind.FORGED
+          ? new AgentReport.Quarantined(generation, text(bundle))
+          : new AgentReport.LoadFailed(
+              generation,
+              bundle.kind() == BundleException.Kind.UNENTITLED ? Stage.UNENTITLED : Stage.FETCH,
+              text(bundle),
+              bundle.kind() == BundleException.Kind.UNAVAILABLE);
+    }
+    return new AgentReport.LoadFailed(generation, Stage.FETCH, text(failure), true);
+  }
+
+  /** Ends a fetch before its first byte where this node can't read the bundle. */
+  public static void refuse(Optional<String> why) {
+    if (why.isPresent()) {
+      throw new BundleException(BundleException.Kind.UNENTITLED, why.get());
+    }
+  }
+
+  /** The message of a failure, or its kind when it has none. */
+  public static String text(Throwable failure) {
+    return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
+  }
+}

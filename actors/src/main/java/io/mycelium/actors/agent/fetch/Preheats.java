@@ -1,0 +1,65 @@
+package io.mycelium.actors.agent.fetch;
+
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.Download;
+import java.util.Optional;
+
+/**
+ * Fetches bundles that are only to be kept. Who ordered hears of it from the thread that fetches.
+ */
+public final class Preheats {
+  private final Bundles bundles;
+  private final KeyedSerialExecutor inTurn;
+
+  public Preheats(Bundles bundles, KeyedSerialExecutor inTurn) {
+    this.bundles = bundles;
+    this.inTurn = inTurn;
+  }
+
+  public void order(AgentCommand.Fetch order) {
+    var _ =
+        inTurn
+            .run(order.root(), () -> fetch(order))
+            .handle(
+                (fetched, failure) -> {
+                  order.replyTo().tell(failure == null ? fetched : failed(order, failure));
+                  return fetched;
+                });
+  }
+
+  private AgentReport fetch(AgentCommand.Fetch order) {
+    Wanted wanted = new Wanted(order.component(), order.version(), order.root(), 0);
+    Optional<AgentReport.BundleEvidence> evidence =
+        bundles.fetch(
+            wanted,
+            new Bundles.Progress() {
+              @Override
+              public void downloading(Download download) {
+                order.replyTo().tell(new AgentReport.Fetching(download));
+              }
+
+              @Override
+              public void verifying() {}
+            });
+    AgentReport.Holding holding =
+        bundles.holdings(order.component()).stream()
+            .filter(is -> is.root().equals(order.root()))
+            // Another release may have the same content.
+            .map(is -> new AgentReport.Holding(order.version(), is.root(), is.contentBytes()))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new BundleException(
+                        BundleException.Kind.UNAVAILABLE,
+                        "%s had to leave the disk at once to make room".formatted(wanted)));
+    return new AgentReport.Fetched(holding, evidence.orElse(null));
+  }
+
+  private static AgentReport failed(AgentCommand.Fetch order, Throwable failure) {
+    Throwable cause = KeyedSerialExecutor.cause(failure);
+    boolean forged =
+        cause instanceof BundleException known && known.kind() == BundleException.Kind.FORGED;
+    return new AgentReport.FetchFailed(order.version(), FetchReports.text(cause), forged);
+  }
+}

@@ -1,0 +1,117 @@
+package io.mycelium.actors.agent.peer;
+
+import io.mycelium.actors.agent.view.SporeFleetViews;
+import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.actors.spore.SporeView;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.cache.Copies;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Who else has a bundle, by the cards that were heard: of nodes that are members and can be
+ * reached. The filter on a card says yes wrongly, and the more often the more bundles its node has.
+ * Where that is too often, a node counts only for what it has listed when it was asked.
+ */
+public final class SporeCopies implements Copies {
+  /** How many cards may say yes wrongly to one bundle, on average. */
+  static final double MAX_WRONG = 0.05;
+
+  private final NodeId self;
+  private final Supplier<SporeView> spores;
+  private final Supplier<SporeFleetViews.Reach> reach;
+  private final Predicate<Digest> withdrawn;
+  private final Function<NodeId, CompletionStage<PeerEndpoint.Inventory>> inventories;
+  private final Map<NodeId, Listed> listed = new ConcurrentHashMap<>();
+
+  /** What a node has listed when its card had this digest of all its bundles. */
+  private record Listed(Digest holdings, PeerEndpoint.Inventory inventory) {}
+
+  /**
+   * Copies as a node sees them.
+   *
+   * @param self the node
+   * @param spores what was heard
+   * @param reach who is there
+   * @param withdrawn whether what was released with a content was yanked or revoked
+   * @param inventories asks a node which bundles it has
+   */
+  public SporeCopies(
+      NodeId self,
+      Supplier<SporeView> spores,
+      Supplier<SporeFleetViews.Reach> reach,
+      Predicate<Digest> withdrawn,
+      Function<NodeId, CompletionStage<PeerEndpoint.Inventory>> inventories) {
+    this.self = self;
+    this.spores = spores;
+    this.reach = reach;
+    this.withdrawn = withdrawn;
+    this.inventories = inventories;
+  }
+
+  /** Asks the nodes whose cards are not enough and whose bundles are others than they listed. */
+  public void ask() {
+    Map<NodeId, NodeCard> cards = spores.get().cards();
+    listed.keySet().retainAll(cards.keySet());
+    cards.forEach(
+        (node, card) -> {
+          Digest holdings = card.facts().holdings().digest();
+          Listed last = listed.get(node);
+          if (!node.equals(self)
+              && !isEnough(card, cards.size())
+              && (last == null || !last.holdings().equals(holdings))) {
+            var _ =
+                inventories
+                    .apply(node)
+                    .thenAccept(now -> listed.put(node, new Listed(holdings, now)));
+          }
+        });
+  }
+
+  private static boolean isEnough(NodeCard card, int cards) {
+    return card.facts().holdings().wrongYes() * cards <= MAX_WRONG;
+  }
+
+  private boolean hasListed(NodeId node, Digest root) {
+    Listed last = listed.get(node);
+    return last != null && last.inventory().has(root);
+  }
+
+  @Override
+  public Optional<Holders> of(Digest root) {
+    if (withdrawn.test(root)) {
+      return Optional.of(Holders.ENOUGH);
+    }
+    SporeView view = spores.get();
+    if (view.cards().keySet().stream().allMatch(self::equals)) {
+      // Nobody was heard: that says nothing about who is there.
+      return Optional.empty();
+    }
+    SporeFleetViews.Reach now = reach.get();
+    List<NodeId> holders =
+        view.holdersOf(root, self).stream()
+            .filter(card -> isEnough(card, view.cards().size()) || hasListed(card.node(), root))
+            .map(NodeCard::node)
+            .filter(node -> now.reachable().contains(node))
+            .toList();
+    Digest own = rank(root, self);
+    long before = holders.stream().filter(node -> rank(root, node).compareTo(own) < 0).count();
+    return Optional.of(new Holders(holders.size(), (int) before));
+  }
+
+  /** Another order for each bundle, the same on all nodes. */
+  private static Digest rank(Digest root, NodeId node) {
+    byte[] name = node.value().getBytes(StandardCharsets.US_ASCII);
+    return Digest.of(
+        ByteBuffer.allocate(Digest.BYTES + name.length).put(root.bytes()).put(name).flip());
+  }
+}

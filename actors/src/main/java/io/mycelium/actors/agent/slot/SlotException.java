@@ -1,0 +1,56 @@
+package io.mycelium.actors.agent.slot;
+
+import io.mycelium.actors.instance.AgentReport.Stage;
+import java.io.Serial;
+import org.jspecify.annotations.Nullable;
+
+/** A slot did not load or start; the message is text that names why. */
+public final class SlotException extends RuntimeException {
+  @Serial private static final long serialVersionUID = 1L;
+
+  private final Stage stage;
+  private final boolean stalled;
+  private final transient Slots.@Nullable Left left;
+
+  /** Says why; keeps no object of the component. */
+  public SlotException(String message) {
+    this(message, false, null);
+  }
+
+  /**
+   * The same.
+   *
+   * @param stalled whether the component did not end its start in time
+   * @param left what it has begun before; null for nothing
+   */
+  public SlotException(String message, boolean stalled, Slots.@Nullable Left left) {
+    this(message, Stage.LOAD, stalled, left);
+  }
+
+  private SlotException(String message, Stage stage, boolean stalled, Slots.@Nullable Left left) {
+    super(message);
+    this.stage = stage;
+    this.stalled = stalled;
+    this.left = left;
+  }
+
+  /** The bundle is encrypted, and no key of this node opens it. */
+  static SlotException withoutKey(String message) {
+    return new SlotException(message, Stage.UNENTITLED, false, null);
+  }
+
+  /** What was under way. */
+  public Stage stage() {
+    return stage;
+  }
+
+  /** Whether the component did not end its start in time. */
+  public boolean stalled() {
+    return stalled;
+  }
+
+  /** What is to be unloaded; null for nothing. */
+  public Slots.@Nullable Left left() {
+    return left;
+  }
+}

@@ -1,0 +1,356 @@
+package io.mycelium.actors.instance;
+
+import io.mycelium.actors.instance.ComponentEvent.DiscoveryStarted;
+import io.mycelium.actors.instance.ComponentEvent.LeaseExpired;
+import io.mycelium.actors.instance.ComponentEvent.LeaseGranted;
+import io.mycelium.actors.instance.ComponentEvent.LeaseReleased;
+import io.mycelium.actors.instance.ComponentEvent.LeaseSuperseded;
+import io.mycelium.actors.instance.ComponentEvent.LoadStarted;
+import io.mycelium.actors.instance.ComponentEvent.SlotIsolated;
+import io.mycelium.actors.instance.Releases.Release;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.Isolation;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Who may hold what. */
+final class LeaseDecisions {
+  /** The newest; of one version that which is nearest to the node, for others may share it. */
+  private static final Comparator<Slot> BEST =
+      Comparator.comparing(Slot::version)
+          .thenComparing(Slot::isolation, Comparator.reverseOrder())
+          .thenComparingLong(Slot::generation);
+
+  private final InstanceId id;
+  private final Releases releases;
+  private final Deferring deferring;
+  private final BooleanSupplier drained;
+
+  /**
+   * Leases of one instance.
+   *
+   * @param drained whether its node takes no new tasks
+   */
+  LeaseDecisions(InstanceId id, Releases releases, Deferring deferring, BooleanSupplier drained) {
+    this.id = id;
+    this.releases = releases;
+    this.deferring = deferring;
+    this.drained = drained;
+  }
+
+  /** Decides a request for a lease. */
+  LeaseVerdict acquire(PendingEvents draft, LeaseRequest request, long nowEpochMs) {
+    Optional<LeaseVerdict> stale = fence(draft, request);
+    if (stale.isPresent()) {
+      return stale.get();
+    }
+    LoadDecisions.withdraw(draft, id.component(), releases);
+    supersede(draft, request.holder());
+    return heldAlready(draft, request)
+        .or(() -> refusedByDrain(draft.state(), request.holder()))
+        .orElseGet(() -> chosen(draft, request, nowEpochMs));
+  }
+
+  private LeaseVerdict chosen(PendingEvents draft, LeaseRequest request, long nowEpochMs) {
+    return switch (releases.choose(id.component(), request.range(), held(draft.state()))) {
+      case Releases.Choice.None(String reason, boolean retryable) ->
+          new LeaseVerdict.Refuse(reason, retryable);
+      case Releases.Choice.Take take ->
+          switch (deferring.ofLease(draft.state(), request.range(), take)) {
+            case Deferring.Verdict.Go go -> taken(draft, request, take, nowEpochMs);
+            case Deferring.Verdict.Ask question -> new LeaseVerdict.AskFirst(question);
+            case Deferring.Verdict.Wait put ->
+                older(draft, request, take, nowEpochMs)
+                    .orElseGet(() -> taken(draft, request, take, nowEpochMs));
+          };
+    };
+  }
+
+  private LeaseVerdict taken(
+      PendingEvents draft, LeaseRequest request, Releases.Choice.Take take, long nowEpochMs) {
+    return warm(draft, request, take.release())
+        .or(() -> underWay(draft, request, take.release()))
+        .orElseGet(() -> cold(draft, request, take, nowEpochMs));
+  }
+
+  /** The versions that can be loaded without fetching anything. */
+  static Set<Version> held(ComponentState state) {
+    return state.bundles().stream()
+        .filter(bundle -> bundle.phase() == Bundle.Phase.CACHED)
+        .map(Bundle::version)
+        .collect(Collectors.toSet());
+  }
+
+  private Optional<LeaseVerdict> fence(PendingEvents draft, LeaseRequest request) {
+    ComponentState state = draft.state();
+    if (request.incarnation() < state.incarnation()) {
+      return Optional.of(
+          stale(draft, "incarnation", request.incarnation(), state.incarnation(), request));
+    }
+    if (request.incarnation() > state.incarnation()) {
+      return refuse(
+          true,
+          "incarnation %d of node %s is not known here yet, known is %d: try again"
+              .formatted(request.incarnation(), id.node().shortForm(), state.incarnation()));
+    }
+    if (state.lost() >= state.incarnation()) {
+      return refuse(false, "node %s is lost".formatted(id.node().shortForm()));
+    }
+    long known = state.attemptOf(request.holder().task());
+    return request.holder().attempt() < known
+        ? Optional.of(stale(draft, "attempt", request.holder().attempt(), known, request))
+        : Optional.empty();
+  }
+
+  private static LeaseVerdict stale(
+      PendingEvents draft, String number, long given, long known, LeaseRequest request) {
+    draft.refuse("acquire", number, given, known, request.holder());
+    return new LeaseVerdict.Refuse(
+        "%s %d of task '%s' is older than %d"
+            .formatted(number, given, request.holder().task(), known),
+        false);
+  }
+
+  private static void supersede(PendingEvents draft, LeaseHolder holder) {
+    draft.state().leases().stream()
+        .filter(lease -> lease.task().equals(holder.task()) && lease.attempt() < holder.attempt())
+        .forEach(lease -> draft.add(new LeaseSuperseded(lease, holder.attempt())));
+    LoadDecisions.unloadDrained(draft);
+  }
+
+  private static Optional<LeaseVerdict> heldAlready(PendingEvents draft, LeaseRequest request) {
+    return draft.state().leases().stream()
+        .filter(lease -> lease.holder().equals(request.holder()))
+        .filter(lease -> request.range().contains(lease.version()))
+        .findFirst()
+        .map(LeaseVerdict.Grant::new);
+  }
+
+  /**
+   * Whoever placed the task had not heard of the drain yet. An attempt that has had a lease here is
+   * no new task: it has lost what it needs and goes on.
+   */
+  private Optional<LeaseVerdict> refusedByDrain(ComponentState state, LeaseHolder holder) {
+    return drained.getAsBoolean() && state.attemptOf(holder.task()) != holder.attempt()
+        ? refuse(false, "node %s is drained: it takes no new task".formatted(id.node().shortForm()))
+        : Optional.empty();
+  }
+
+  private Optional<LeaseVerdict> warm(PendingEvents draft, LeaseRequest request, Release release) {
+    return slots(draft.state(), Slot.Phase.ACTIVE, request)
+        .filter(slot -> slot.version().equals(release.version()))
+        .max(BEST)
+        .map(slot -> grant(draft, slot, request.holder()));
+  }
+
+  /** The slots that are so far and may be had for a request. */
+  private static Stream<Slot> slots(ComponentState state, Slot.Phase phase, LeaseRequest request) {
+    return state.slots().stream()
+        .filter(slot -> slot.phase() == phase)
+        .filter(
+            slot ->
+                slot.isolation() != Isolation.LAYER
+                    || !wantsProcess(state, request, slot.version()));
+  }
+
+  /** Whether a version is to have a process for a request that it would not have otherwise. */
+  private static boolean wantsProcess(ComponentState state, LeaseRequest request, Version version) {
+    return !request.suspicion().isEmpty()
+        && state.conduct(version).isolation() == Isolation.LAYER
+        && !state.lacksProcess(version);
+  }
+
+  /**
+   * An older version is better than the chosen one that can't be had now: the newest that works, or
+   * else the newest that is on the disk.
+   */
+  private Optional<LeaseVerdict> older(
+      PendingEvents draft, LeaseRequest request, Releases.Choice.Take take, long nowEpochMs) {
+    if (take.only()) {
+      return Optional.empty();
+    }
+    Predicate<Version> willDo =
+        version ->
+            request.range().contains(version) && version.compareTo(take.release().version()) < 0;
+    return slots(draft.state(), Slot.Phase.ACTIVE, request)
+        .filter(slot -> willDo.test(slot.version()))
+        .max(BEST)
+        .map(slot -> grant(draft, slot, request.holder()))
+        .or(
+            () ->
+                onDisk(draft.state(), willDo, nowEpochMs)
+                    .flatMap(
+                        release ->
+                            underWay(draft, request, release)
+                                .or(() -> loaded(draft, request, release))));
+  }
+
+  private Optional<Release> onDisk(
+      ComponentState state, Predicate<Version> willDo, long nowEpochMs) {
+    return state.bundles().stream()
+        .filter(bundle -> bundle.phase() == Bundle.Phase.CACHED)
+        .filter(bundle -> willDo.test(bundle.version()) && barred(bundle, nowEpochMs).isEmpty())
+        .flatMap(bundle -> releases.exactly(id.component(), bundle.version()).stream())
+        .filter(release -> !release.yanked())
+        .max(Comparator.comparing(Release::version));
+  }
+
+  private Optional<LeaseVerdict> loaded(
+      PendingEvents draft, LeaseRequest request, Release release) {
+    return full(draft.state()).isPresent()
+        ? Optional.empty()
+        : Optional.of(load(draft, request, release));
+  }
+
+  /** Grants a slot that works; refuses when there are too many leases. */
+  LeaseVerdict grant(PendingEvents draft, Slot slot, LeaseHolder holder) {
+    ComponentState state = draft.state();
+    if (state.leases().size() >= ComponentState.MAX_LEASES) {
+      return new LeaseVerdict.Refuse(
+          "instance %s has %d leases, allowed are %d: wait until one ends"
+              .formatted(id, state.leases().size(), ComponentState.MAX_LEASES),
+          true);
+    }
+    Lease lease =
+        new Lease(
+            holder.task(),
+            holder.attempt(),
+            id.node(),
+            id.component(),
+            slot.version(),
+            slot.generation(),
+            state.incarnation(),
+            releases.lastIndex());
+    draft.add(new LeaseGranted(lease));
+    return new LeaseVerdict.Grant(lease);
+  }
+
+  private static Optional<LeaseVerdict> underWay(
+      PendingEvents draft, LeaseRequest request, Release release) {
+    return slots(draft.state(), Slot.Phase.LOADING, request)
+        .filter(slot -> slot.version().equals(release.version()))
+        .findFirst()
+        .map(slot -> new LeaseVerdict.Await(slot.generation()));
+  }
+
+  private LeaseVerdict cold(
+      PendingEvents draft, LeaseRequest request, Releases.Choice.Take take, long nowEpochMs) {
+    Release release = take.release();
+    Optional<Bundle> bundle = draft.state().bundle(release.version());
+    return bundle
+        .flatMap(known -> barred(known, nowEpochMs))
+        .or(() -> full(draft.state()))
+        .map(refusal -> older(draft, request, take, nowEpochMs).orElse(refusal))
+        .orElseGet(() -> load(draft, request, release));
+  }
+
+  private Optional<LeaseVerdict> barred(Bundle bundle, long nowEpochMs) {
+    if (bundle.phase() == Bundle.Phase.QUARANTINED) {
+      return refuse(
+          false,
+          "%s %s is quarantined: %s".formatted(id.component(), bundle.version(), bundle.detail()));
+    }
+    if (bundle.failures() > 0 && nowEpochMs < bundle.retryAtEpochMs()) {
+      return refuse(
+          !bundle.lasting(),
+          "%s %s failed %d times (%s) and is tried again at %s"
+              .formatted(
+                  id.component(),
+                  bundle.version(),
+                  bundle.failures(),
+                  bundle.detail(),
+                  Instant.ofEpochMilli(bundle.retryAtEpochMs())));
+    }
+    return Optional.empty();
+  }
+
+  private Optional<LeaseVerdict> full(ComponentState state) {
+    int live = state.liveSlots().size();
+    return live >= ComponentState.MAX_LIVE_SLOTS
+        ? refuse(
+            true,
+            "instance %s has %d slots, allowed are %d: wait until one is unloaded"
+                .formatted(id, live, ComponentState.MAX_LIVE_SLOTS))
+        : Optional.empty();
+  }
+
+  private static LeaseVerdict load(PendingEvents draft, LeaseRequest request, Release release) {
+    long generation = order(draft, release);
+    if (wantsProcess(draft.state(), request, release.version())) {
+      draft.add(new SlotIsolated(generation, Isolation.PROCESS, request.suspicion()));
+    }
+    return new LeaseVerdict.Await(generation);
+  }
+
+  private static long order(PendingEvents draft, Release release) {
+    if (!held(draft.state()).contains(release.version())) {
+      draft.add(new DiscoveryStarted(release.version(), release.root(), release.logIndex()));
+    }
+    long generation = draft.state().generation() + 1;
+    draft.add(new LoadStarted(release.version(), generation, release.root(), release.logIndex()));
+    return generation;
+  }
+
+  /** Loads a release for those who will have to leave another, unless it can't be had now. */
+  void prepare(PendingEvents draft, Release release, long nowEpochMs) {
+    ComponentState state = draft.state();
+    boolean isUnderWay =
+        state.slots().stream()
+            .anyMatch(
+                slot ->
+                    slot.phase() == Slot.Phase.LOADING && slot.version().equals(release.version()));
+    if (!isUnderWay
+        && full(state).isEmpty()
+        && state.bundle(release.version()).flatMap(is -> barred(is, nowEpochMs)).isEmpty()) {
+      var _ = order(draft, release);
+    }
+  }
+
+  /** Ends a lease that its holder gives back. */
+  static void release(PendingEvents draft, Lease lease) {
+    if (draft.state().leases().contains(lease)) {
+      draft.add(new LeaseReleased(lease));
+      LoadDecisions.unloadDrained(draft);
+    } else {
+      recordIfStale(draft, "release", lease);
+    }
+  }
+
+  /** Whether the holder still has the lease. */
+  static boolean renew(PendingEvents draft, Lease lease) {
+    boolean held = draft.state().leases().contains(lease);
+    if (!held) {
+      recordIfStale(draft, "renew", lease);
+    }
+    return held;
+  }
+
+  /** Ends a lease whose holder was silent. */
+  static void expire(PendingEvents draft, Lease lease, long silentMs) {
+    if (draft.state().leases().contains(lease)) {
+      draft.add(new LeaseExpired(lease, silentMs));
+      LoadDecisions.unloadDrained(draft);
+    }
+  }
+
+  private static void recordIfStale(PendingEvents draft, String command, Lease lease) {
+    ComponentState state = draft.state();
+    long known = state.attemptOf(lease.task());
+    if (lease.incarnation() < state.incarnation()) {
+      draft.refuse(
+          command, "incarnation", lease.incarnation(), state.incarnation(), lease.holder());
+    } else if (lease.attempt() < known) {
+      draft.refuse(command, "attempt", lease.attempt(), known, lease.holder());
+    }
+  }
+
+  private static Optional<LeaseVerdict> refuse(boolean retryable, String reason) {
+    return Optional.of(new LeaseVerdict.Refuse(reason, retryable));
+  }
+}

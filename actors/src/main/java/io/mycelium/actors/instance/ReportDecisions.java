@@ -1,0 +1,196 @@
+package io.mycelium.actors.instance;
+
+import io.mycelium.api.Version;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** What an instance makes of what its hands report, other than of their inventory. */
+final class ReportDecisions {
+  private final ComponentSettings settings;
+  private final ComponentPorts ports;
+  private final LeaseDecisions leasing;
+  private final InstanceEffects aftermath;
+  private final Deferring deferring;
+
+  /** What was heard last of the download of each bundle. */
+  private final Map<Version, Download> downloads = new TreeMap<>();
+
+  ReportDecisions(
+      ComponentSettings settings,
+      ComponentPorts ports,
+      LeaseDecisions leasing,
+      InstanceEffects aftermath,
+      Deferring deferring) {
+    this.settings = settings;
+    this.ports = ports;
+    this.leasing = leasing;
+    this.aftermath = aftermath;
+    this.deferring = deferring;
+  }
+
+  /** Drafts the events of a report; what is returned follows once they are stored. */
+  Consumer<ComponentState> heard(PendingEvents draft, AgentReport report) {
+    switch (report) {
+      case AgentReport.Downloading downloading -> {
+        LoadDecisions.downloading(draft, downloading);
+        Download download = downloading.download();
+        heard(download);
+        aftermath
+            .waiting()
+            .tell(
+                downloading.generation(),
+                download.toString(),
+                (double) download.doneBytes() / Math.max(1, download.totalBytes()));
+      }
+      case AgentReport.Fetching(var download) -> {
+        Preheating.fetching(draft, download);
+        heard(download);
+      }
+      case AgentReport.Fetched fetched -> {
+        Preheating.fetched(draft, fetched);
+        if (fetched.evidence() != null) {
+          heard(Download.ended(fetched.holding().version(), fetched.evidence()));
+        }
+      }
+      case AgentReport.FetchFailed failed -> Preheating.failed(draft, failed);
+      case AgentReport.Verifying(long generation) -> {
+        LoadDecisions.verifying(draft, generation);
+        aftermath.waiting().tell(generation, "verifying", 1);
+      }
+      case AgentReport.Cached cached -> {
+        LoadDecisions.cached(draft, cached);
+        draft
+            .state()
+            .slot(cached.generation())
+            .ifPresent(slot -> heard(Download.ended(slot.version(), cached.evidence())));
+        aftermath.waiting().tell(cached.generation(), "loading", 0);
+      }
+      case AgentReport.Loaded loaded -> {
+        return loaded(draft, loaded);
+      }
+      case AgentReport.MayDefer(long generation) -> deferring.mayDefer(generation);
+      case AgentReport.DeferAnswered answer -> deferring.answered(draft, answer);
+      case AgentReport.LoadFailed failed -> {
+        LoadDecisions.failed(draft, failed, retryAt(draft, failed));
+        // What does not fit is tried on another node, not in another version.
+        if (failed.stage() != AgentReport.Stage.MEMORY) {
+          return instead(
+              draft,
+              failed.generation(),
+              new LeaseVerdict.Refuse(failed.reason(), failed.retryable()));
+        }
+      }
+      case AgentReport.Quarantined(long generation, var evidence) -> {
+        LoadDecisions.quarantined(draft, generation, evidence);
+        return instead(draft, generation, new LeaseVerdict.Refuse(evidence, false));
+      }
+      case AgentReport.Isolated isolated -> IsolationDecisions.isolated(draft, isolated);
+      case AgentReport.Stalled(long generation, var evidence) ->
+          IsolationDecisions.stalled(draft, generation, evidence);
+      case AgentReport.EndedNode ended -> IsolationDecisions.endedNode(draft, ended);
+      case AgentReport.Died died ->
+          IsolationDecisions.died(draft, died, ports.clock().millis(), settings::retryAfter);
+      case AgentReport.Unloaded unloaded -> LoadDecisions.unloaded(draft, unloaded);
+      case AgentReport.Leaked(long generation, var path) ->
+          LoadDecisions.leaked(draft, generation, path);
+      case AgentReport.Removed removed -> LoadDecisions.removed(draft, removed);
+      case AgentReport.Kept kept -> LoadDecisions.kept(draft, kept);
+      case AgentReport.InventoryIs inventory ->
+          throw new IllegalArgumentException("an inventory is reconciled, not reported");
+    }
+    return after -> {};
+  }
+
+  /** How the bundles came that are here or on their way, as far as it was heard. */
+  List<Download> downloads(ComponentState state) {
+    downloads
+        .keySet()
+        .removeIf(
+            version ->
+                state
+                    .bundle(version)
+                    .filter(bundle -> bundle.phase() != Bundle.Phase.REMOVED)
+                    .isEmpty());
+    return List.copyOf(downloads.values());
+  }
+
+  private void heard(Download download) {
+    downloads.put(download.version(), download);
+  }
+
+  private long retryAt(PendingEvents draft, AgentReport.LoadFailed failed) {
+    int failures =
+        draft
+            .state()
+            .slot(failed.generation())
+            .flatMap(slot -> draft.state().bundle(slot.version()))
+            .map(Bundle::failures)
+            .orElse(0);
+    if (failed.stage() == AgentReport.Stage.MEMORY
+        || failed.stage() == AgentReport.Stage.UNENTITLED) {
+      // Nothing is wrong with the bundle: who asks when memory is free, or a key is here, shall not
+      // wait.
+      return ports.clock().millis() + settings.retryMin().toMillis();
+    }
+    return ports.clock().millis()
+        + (failed.retryable() ? settings.retryAfter(failures + 1) : settings.retryMax()).toMillis();
+  }
+
+  private Consumer<ComponentState> loaded(PendingEvents draft, AgentReport.Loaded loaded) {
+    long generation = loaded.generation();
+    boolean repeated =
+        draft
+            .state()
+            .slot(generation)
+            .filter(slot -> slot.phase() == Slot.Phase.ACTIVE)
+            .isPresent();
+    if (repeated) {
+      aftermath.works(generation, loaded.runner());
+      return after -> {};
+    }
+    Optional<Slot> slot =
+        LoadDecisions.loaded(draft, generation, loaded.durationMs(), loaded.memoryBytes());
+    List<Answer> answers = decideAgain(draft, generation);
+    if (slot.isPresent()) {
+      aftermath.works(generation, loaded.runner());
+    }
+    return after -> {
+      if (after.liveSlots().stream().noneMatch(is -> is.generation() == generation)) {
+        aftermath.unload(generation);
+      }
+      answers.forEach(this::give);
+    };
+  }
+
+  /** Whoever waited for a load that failed gets another version, if one will do. */
+  private Consumer<ComponentState> instead(
+      PendingEvents draft, long generation, LeaseVerdict.Refuse failure) {
+    List<Answer> answers = decideAgain(draft, generation);
+    return after ->
+        answers.stream()
+            .map(is -> is.verdict() instanceof LeaseVerdict.Refuse ? is.with(failure) : is)
+            .forEach(this::give);
+  }
+
+  /** What becomes of a request that has waited. */
+  private record Answer(Waiting.Entry entry, LeaseVerdict verdict) {
+    Answer with(LeaseVerdict other) {
+      return new Answer(entry, other);
+    }
+  }
+
+  private List<Answer> decideAgain(PendingEvents draft, long generation) {
+    return aftermath.waiting().take(generation).stream()
+        .map(
+            entry ->
+                new Answer(entry, leasing.acquire(draft, entry.request(), ports.clock().millis())))
+        .toList();
+  }
+
+  private void give(Answer answer) {
+    aftermath.answer(answer.verdict(), answer.entry().request(), answer.entry().replyTo());
+  }
+}

@@ -1,0 +1,103 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.jspecify.annotations.Nullable;
+
+/** What a task says to the instances that it leases; they answer to the task itself. */
+final class LeaseClient {
+  // Declared by name: instances and tasks know each other, their classes need not.
+  private static final EntityTypeKey<ComponentCommand> INSTANCES =
+      EntityTypeKey.create(ComponentCommand.class, "Component");
+
+  private final TaskId task;
+  private final Entities entities;
+  private final ActorRef<LeaseReply> answers;
+
+  /**
+   * The talk of one task.
+   *
+   * @param answers hears what instances answer, to earlier attempts too, so that a lease granted
+   *     too late is given back
+   */
+  LeaseClient(TaskId task, Entities entities, ActorRef<LeaseReply> answers) {
+    this.task = task;
+    this.entities = entities;
+    this.answers = answers;
+  }
+
+  /** Whether the lease is one of this task, be it of another attempt. */
+  boolean isOurs(Lease lease) {
+    return lease.task().equals(task);
+  }
+
+  /**
+   * Asks for leases of the attempt that are not granted; may be repeated. What others need is asked
+   * for first, one after the other: it must work when they are loaded. What runs is loaded.
+   */
+  void acquire(TaskState.Attempting current, AttemptProgress memory, Cause cause) {
+    Optional<NetworkTask.Need> first =
+        current.besides().stream().filter(need -> !memory.isGranted(need)).findFirst();
+    first.ifPresent(need -> acquire(current, need, "", cause));
+    if (first.isEmpty() || current instanceof TaskState.Running) {
+      current.order().body().loads().stream()
+          .filter(need -> !memory.isGranted(need))
+          .forEach(need -> acquire(current, need, current.losses().suspicion(), cause));
+    }
+  }
+
+  private void acquire(
+      TaskState.Attempting current, NetworkTask.Need need, String suspicion, Cause cause) {
+    entities.tell(
+        INSTANCES,
+        instance(current.node(), need.component()),
+        new ComponentCommand.Acquire(
+            need.range(),
+            new LeaseHolder(task, current.attempt()),
+            current.incarnation(),
+            suspicion,
+            cause.withCommand("acquire"),
+            answers));
+  }
+
+  /** Keeps the leases of the attempt alive, and says again which versions it has asked for. */
+  void renew(TaskState.Attempting current, List<Lease> leases) {
+    for (Lease lease : leases) {
+      tell(lease, new ComponentCommand.Renew(lease, asked(current, lease)));
+    }
+  }
+
+  /** Null for a lease that is kept only until another has taken its place. */
+  private static @Nullable VersionRange asked(TaskState.Attempting current, Lease lease) {
+    return current.needs().stream()
+        .filter(need -> need.isMetBy(lease))
+        .findFirst()
+        .map(NetworkTask.Need::range)
+        .orElse(null);
+  }
+
+  /** Gives a lease back. */
+  void release(Lease lease, Cause cause) {
+    tell(lease, new ComponentCommand.Release(lease, cause.withCommand("release")));
+  }
+
+  private void tell(Lease lease, ComponentCommand command) {
+    entities.tell(INSTANCES, instance(lease.node(), lease.component()), command);
+  }
+
+  private static String instance(NodeId node, ComponentId component) {
+    return node + "/" + component;
+  }
+}

@@ -1,0 +1,12 @@
+package io.mycelium.actors.agent.fetch;
+
+import io.mycelium.actors.instance.Download;
+
+/** For those who only want the bundle. */
+final class SilentProgress implements Bundles.Progress {
+  @Override
+  public void downloading(Download download) {}
+
+  @Override
+  public void verifying() {}
+}

@@ -1,0 +1,21 @@
+package io.mycelium.benchmarks.cli;
+
+import io.mycelium.benchmarks.BenchCommand;
+import io.mycelium.benchmarks.BenchNodeCommand;
+import io.mycelium.benchmarks.swarm.BenchPeerCommand;
+import io.mycelium.benchmarks.swarm.SwarmBench;
+import io.mycelium.node.cli.CommandProvider;
+import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+
+/** Adds {@code bench} to the program, with the hidden commands of its child processes. */
+public final class BenchCommands implements CommandProvider {
+  @Override
+  public List<CommandLine> commands(Supplier<CommandLine> program) {
+    return List.of(
+        BenchCommand.commandLine(program).addSubcommand(new SwarmBench()),
+        new CommandLine(new BenchNodeCommand()),
+        new CommandLine(new BenchPeerCommand()));
+  }
+}

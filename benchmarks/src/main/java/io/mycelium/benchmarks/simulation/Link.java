@@ -1,0 +1,53 @@
+package io.mycelium.benchmarks.simulation;
+
+import io.mycelium.distribution.source.SourceId;
+import io.mycelium.distribution.source.SourceKind;
+
+/** A connection from a node that asks to somebody who sends. */
+final class Link {
+  /** Who sends: a node, or the trusted source. */
+  interface Sender {
+    SourceId sourceId();
+
+    Uplink uplink();
+
+    int zone();
+
+    /** What it is to a node of a zone. */
+    SourceKind kindFor(int asker);
+
+    boolean isLiar();
+  }
+
+  final Sender sender;
+  final SimulatedNode asker;
+  private final Uplink.Connection connection;
+  private boolean closed;
+
+  Link(Sender sender, SimulatedNode asker) {
+    this.sender = sender;
+    this.asker = asker;
+    this.connection = new Uplink.Connection(chunk -> asker.sent(this, chunk));
+  }
+
+  boolean isOpen() {
+    return !closed;
+  }
+
+  void ask(int chunk) {
+    sender.uplink().ask(connection, chunk);
+  }
+
+  long sentBytes() {
+    return sender.uplink().sentBytes(connection);
+  }
+
+  void withdraw(int chunk) {
+    sender.uplink().withdraw(connection, chunk);
+  }
+
+  void close() {
+    closed = true;
+    sender.uplink().close(connection);
+  }
+}

@@ -1,8 +1,0 @@
-package io.mycelium.runtime;
-
-/** Asks the JVM to collect garbage. */
-@FunctionalInterface
-public interface Collector {
-  /** Collects now, classes included. */
-  void collect();
-}

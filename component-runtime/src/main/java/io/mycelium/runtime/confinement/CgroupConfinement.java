@@ -1,0 +1,232 @@
+package io.mycelium.runtime.confinement;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits of memory and number of processes, and a share of the processor, by control groups of
+ * version 2: one group for each slot, and one for the programs of a component, beside that of the
+ * node. The group above must be delegated to the user of the node, as {@code Delegate=yes} of
+ * systemd makes it. A controller that it does not have limits nothing; all that is in a group is
+ * killed at once on each system.
+ */
+public final class CgroupConfinement implements Confinement {
+  private static final List<String> CONTROLLERS = List.of("memory", "pids", "cpu");
+  private static final String PREFIX = "mycelium-";
+
+  /** Where the node goes when its unit has no {@code DelegateSubgroup=}. */
+  private static final String OF_NODES = "node";
+
+  /** The share of a slot where others want the processor too; a node has 100. */
+  private static final int CPU_WEIGHT = 50;
+
+  /** Killed processes need a moment until their group can be removed. */
+  private static final Duration AGAIN = Duration.ofMillis(5);
+
+  private static final int MAX_REMOVALS = 2_000;
+
+  /** Where it is mounted: alone, or beside version 1. */
+  private static final List<Path> MOUNTS =
+      List.of(Path.of("/sys/fs/cgroup"), Path.of("/sys/fs/cgroup/unified"));
+
+  /**
+   * Held while a group is made and while one is removed: a part goes with the last that is in it.
+   */
+  private static final Object TREE = new Object();
+
+  /**
+   * What makes a group one that others are in.
+   *
+   * @param above where it is
+   * @param together what all in it may have
+   */
+  private record Part(CgroupConfinement above, Limits together) {}
+
+  private final ControlGroup group;
+  private final List<String> controllers;
+  private final @Nullable Part part;
+
+  private CgroupConfinement(ControlGroup group, List<String> controllers, @Nullable Part part) {
+    this.group = group;
+    this.controllers = controllers;
+    this.part = part;
+  }
+
+  /** By the groups of this process, or none with the reason. */
+  public static Confinement ofThisProcess() {
+    Path self = Path.of("/proc/self/cgroup");
+    try {
+      return Files.exists(self)
+          ? of(mount(), Files.readString(self))
+          : Confinement.none("not held by the system, which has no control groups");
+    } catch (IOException e) {
+      return Confinement.none("not held by the system: " + e);
+    }
+  }
+
+  /** The file system of this machine; the usual place where there is none. */
+  static Path mount() {
+    return MOUNTS.stream().filter(CgroupConfinement::isMount).findFirst().orElse(MOUNTS.getFirst());
+  }
+
+  private static boolean isMount(Path folder) {
+    return Files.exists(folder.resolve("cgroup.controllers"));
+  }
+
+  /**
+   * By the groups below a file system.
+   *
+   * @param mount where it is mounted
+   * @param membership the text of {@code /proc/self/cgroup}
+   */
+  static Confinement of(Path mount, String membership) {
+    if (!isMount(mount)) {
+      return Confinement.none(
+          "not held by the system: %s is no file system of control groups of version 2"
+              .formatted(mount));
+    }
+    String name =
+        membership
+            .lines()
+            .filter(line -> line.startsWith("0::/"))
+            .map(line -> line.substring("0::/".length()))
+            .findFirst()
+            .orElse("");
+    ControlGroup own = new ControlGroup(mount.resolve(name));
+    // Only in a delegated unit does anybody make groups, so one that is no unit stands in one.
+    boolean inside = name.isEmpty() || own.isUnit();
+    ControlGroup group = inside ? own : own.parent();
+    try {
+      if (own.isUnit() && !own.isLeftAlone()) {
+        throw new IOException("systemd would undo the limits: its unit needs Delegate=yes");
+      }
+      List<String> offered = group.offered();
+      List<String> controllers = CONTROLLERS.stream().filter(offered::contains).toList();
+      if (inside && !controllers.isEmpty() && !group.isRootOfMachine()) {
+        group.moveProcessesTo(group.child(OF_NODES));
+      }
+      group.enable(controllers);
+      // Other nodes of the machine try it as well.
+      ControlGroup probe = group.child(PREFIX + "probe-" + ProcessHandle.current().pid());
+      probe.create();
+      probe.delete();
+      return new CgroupConfinement(group, controllers, null);
+    } catch (IOException e) {
+      return Confinement.none(
+          "not held by the system: the group %s is not delegated to this node (%s)"
+              .formatted(group.path(), e));
+    }
+  }
+
+  @Override
+  public Held hold(String name, long pid, Limits limits) {
+    ControlGroup own = group.child(PREFIX + name);
+    Group held = new Group(own);
+    try {
+      synchronized (TREE) {
+        open();
+        make(own, limits);
+        own.take(pid);
+      }
+    } catch (IOException e) {
+      held.close();
+      throw new IllegalStateException(
+          "process %d can't be held in %s".formatted(pid, own.path()), e);
+    }
+    return held;
+  }
+
+  @Override
+  public Confinement within(String name, Limits together) {
+    return new CgroupConfinement(group.child(PREFIX + name), controllers, new Part(this, together));
+  }
+
+  /** Makes the group of a part, which is there only while something is in it. */
+  private void open() throws IOException {
+    if (part != null) {
+      part.above().open();
+      make(group, part.together());
+      group.enable(controllers);
+    }
+  }
+
+  private void make(ControlGroup own, Limits limits) throws IOException {
+    own.create();
+    for (String each : controllers) {
+      switch (each) {
+        case "memory" -> {
+          own.write("memory.max", Long.toString(limits.memoryBytes()));
+          // Else what is above the limit goes to the disk, and slows all. Not every kernel swaps.
+          if (own.has("memory.swap.max")) {
+            own.write("memory.swap.max", "0");
+          }
+        }
+        case "pids" -> own.write("pids.max", Integer.toString(limits.pids()));
+        default -> own.write("cpu.weight", Integer.toString(CPU_WEIGHT));
+      }
+    }
+  }
+
+  @Override
+  public void endLeftovers(String names) {
+    try {
+      for (ControlGroup each : group.children(PREFIX + names)) {
+        new Group(each).close();
+      }
+    } catch (IOException unreadable) {
+      // What has a mark is ended all the same, and the node can do without the rest.
+      return;
+    }
+  }
+
+  private void remove(ControlGroup own, int attempts) {
+    try {
+      synchronized (TREE) {
+        own.delete();
+        if (part != null && group.children(PREFIX).isEmpty()) {
+          group.deleteIfEmpty();
+        }
+      }
+    } catch (IOException stillInUse) {
+      if (attempts > 1) {
+        CompletableFuture.delayedExecutor(AGAIN.toMillis(), TimeUnit.MILLISECONDS)
+            .execute(() -> remove(own, attempts - 1));
+      }
+    }
+  }
+
+  @Override
+  public String describe() {
+    return controllers.isEmpty()
+        ? "ended as a whole by control groups below %s, which limit nothing: they have none of %s"
+            .formatted(group.path(), CONTROLLERS)
+        : "held to %s by control groups below %s"
+            .formatted(String.join(", ", controllers), group.path());
+  }
+
+  private final class Group implements Held {
+    private final ControlGroup own;
+
+    Group(ControlGroup own) {
+      this.own = own;
+    }
+
+    @Override
+    public void kill() {
+      own.kill();
+    }
+
+    @Override
+    public void close() {
+      // Once only: another start of the node may use the name again.
+      own.kill();
+      remove(own, MAX_REMOVALS);
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.mycelium.runtime.confinement;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * One control group of version 2: a folder of the kernel, whose files are orders and answers.
+ *
+ * @param path where it is
+ */
+record ControlGroup(Path path) {
+  private static final String ENABLED = "cgroup.subtree_control";
+  private static final String PROCESSES = "cgroup.procs";
+
+  /** How often processes are looked for that start while others are moved. */
+  private static final int MAX_MOVES = 100;
+
+  /** The names of controllers that it can share out. */
+  List<String> offered() throws IOException {
+    return words("cgroup.controllers");
+  }
+
+  ControlGroup child(String name) {
+    return new ControlGroup(path.resolve(name));
+  }
+
+  ControlGroup parent() {
+    return new ControlGroup(path.resolveSibling(""));
+  }
+
+  /** Those in it whose names begin like this. */
+  List<ControlGroup> children(String prefix) throws IOException {
+    List<ControlGroup> found = new ArrayList<>();
+    try (DirectoryStream<Path> all =
+        Files.newDirectoryStream(
+            path,
+            each -> each.getFileName().toString().startsWith(prefix) && Files.isDirectory(each))) {
+      all.forEach(each -> found.add(new ControlGroup(each)));
+    }
+    return found;
+  }
+
+  /** Whether it is that of the whole machine, which may share out and hold processes. */
+  boolean isRootOfMachine() {
+    return !Files.exists(path.resolve("cgroup.type"));
+  }
+
+  /** Whether systemd has made it for one of its units. */
+  boolean isUnit() {
+    String name = path.getFileName().toString();
+    return name.endsWith(".service") || name.endsWith(".scope");
+  }
+
+  /** Whether systemd leaves alone what is in it; since version 251 it says so there. */
+  boolean isLeftAlone() throws IOException {
+    UserDefinedFileAttributeView marks =
+        Files.getFileAttributeView(path, UserDefinedFileAttributeView.class);
+    return marks != null && marks.list().contains("delegate");
+  }
+
+  void create() throws IOException {
+    Files.createDirectories(path);
+  }
+
+  /** Shares out these controllers to all that will be in it. */
+  void enable(List<String> controllers) throws IOException {
+    List<String> enabled = words(ENABLED);
+    for (String each : controllers) {
+      if (!enabled.contains(each)) {
+        write(ENABLED, "+" + each);
+      }
+    }
+  }
+
+  void take(long pid) throws IOException {
+    write(PROCESSES, Long.toString(pid));
+  }
+
+  /** Moves all its processes to one that is in it: who shares out must hold none. */
+  void moveProcessesTo(ControlGroup child) throws IOException {
+    for (int i = 0; i < MAX_MOVES; i++) {
+      List<String> processes = words(PROCESSES);
+      if (processes.isEmpty()) {
+        return;
+      }
+      child.create();
+      for (String each : processes) {
+        child.takeUnlessEnded(each);
+      }
+    }
+    throw new IOException("%s keeps its processes %s".formatted(path, words(PROCESSES)));
+  }
+
+  private void takeUnlessEnded(String pid) throws IOException {
+    try {
+      write(PROCESSES, pid);
+    } catch (IOException e) {
+      if (ProcessHandle.of(Long.parseLong(pid)).isPresent()) {
+        throw e;
+      }
+    }
+  }
+
+  boolean has(String file) {
+    return Files.exists(path.resolve(file));
+  }
+
+  void write(String file, String value) throws IOException {
+    Files.writeString(
+        path.resolve(file), value, StandardCharsets.US_ASCII, StandardOpenOption.WRITE);
+  }
+
+  private List<String> words(String file) throws IOException {
+    String text = Files.readString(path.resolve(file), StandardCharsets.US_ASCII).strip();
+    return text.isEmpty() ? List.of() : Arrays.asList(text.split("\\s+"));
+  }
+
+  /** Kills all that is in it, and what it forks meanwhile. */
+  void kill() {
+    try {
+      write("cgroup.kill", "1");
+    } catch (IOException e) {
+      // Kernels before 5.14 have no such file; the processes are killed one by one.
+      return;
+    }
+  }
+
+  /** Removes it with those in it, none of which may hold a process. */
+  void delete() throws IOException {
+    if (Files.exists(path)) {
+      for (ControlGroup each : children("")) {
+        each.delete();
+      }
+      deleteIfEmpty();
+    }
+  }
+
+  /** Removes it; fails if anything is in it. */
+  void deleteIfEmpty() throws IOException {
+    Files.deleteIfExists(path);
+  }
+}

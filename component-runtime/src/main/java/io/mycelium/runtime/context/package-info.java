@@ -1,0 +1,8 @@
+/**
+ * The {@code ComponentContext} of a slot. It tracks every thread, timer, listener and file that a
+ * component takes, so that an unload can release them.
+ */
+@NullMarked
+package io.mycelium.runtime.context;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package io.mycelium.distribution.download;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.source.Source;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Finds the nodes that have a bundle, or fetch it as well and so will soon have some of it. A
+ * download asks when it begins and again while it goes on, each time on a thread that may block.
+ */
+@FunctionalInterface
+public interface PeerFinder {
+  /** Finds nobody. */
+  PeerFinder NOBODY = () -> Found.NOTHING;
+
+  /** Looks once. */
+  Found find();
+
+  /** Always the same peers, for one session each: they are named once. */
+  static PeerFinder of(List<Source> peers) {
+    AtomicBoolean named = new AtomicBoolean();
+    return () -> named.getAndSet(true) ? Found.NOTHING : new Found(peers, List.of());
+  }
+
+  /**
+   * What was found.
+   *
+   * @param peers who offers the bundle or a part of it, best first
+   * @param fetching the nodes of this zone that fetch it now, this one first; empty when it is the
+   *     only one
+   */
+  record Found(List<Source> peers, List<NodeId> fetching) {
+    /** Nobody. */
+    public static final Found NOTHING = new Found(List.of(), List.of());
+
+    /** Copies the lists. */
+    public Found {
+      peers = List.copyOf(peers);
+      fetching = List.copyOf(fetching);
+    }
+  }
+}

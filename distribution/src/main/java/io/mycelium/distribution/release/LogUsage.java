@@ -1,0 +1,99 @@
+package io.mycelium.distribution.release;
+
+import io.mycelium.distribution.PersistentMap;
+import io.mycelium.distribution.release.LogState.Told;
+import io.mycelium.distribution.trust.KeyGroup;
+import io.mycelium.distribution.trust.KeyId;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * How much of a log is taken, and what is kept free: a log is never shortened, so whoever fills it
+ * would have the last word. Publications leave room for withdrawals and bounds, and all of these
+ * for the root; no key takes more than its share of either. Immutable.
+ *
+ * @param bytes of all statements
+ * @param published of the publications that each key has signed
+ * @param other of the withdrawals and bounds that each key has signed
+ */
+record LogUsage(
+    long bytes, PersistentMap<KeyId, Long> published, PersistentMap<KeyId, Long> other) {
+  static final LogUsage NOTHING = new LogUsage(0, PersistentMap.empty(), PersistentMap.empty());
+
+  /** The most bytes of all publications together. */
+  static final long MAX_PUBLISHED_BYTES = ReleaseLog.MAX_BYTES - 2 * ReleaseLog.RESERVED_BYTES;
+
+  /** The most bytes of the publications of one key. */
+  static final long MAX_SHARE_BYTES = MAX_PUBLISHED_BYTES / 2;
+
+  /**
+   * The most bytes of the withdrawals and bounds of one key: some 1,000. With its publications they
+   * leave room for those of others, and alone for the withdrawals of others.
+   */
+  static final long MAX_OTHER_BYTES = ReleaseLog.RESERVED_BYTES / 2;
+
+  LogUsage plus(Told told) {
+    long length = told.signed().length();
+    return switch (told.statement()) {
+      case ReleaseStatement.Publish _ ->
+          new LogUsage(bytes + length, plus(published, told.signers(), length), other);
+      case ReleaseStatement.Yank _, ReleaseStatement.Revoke _, ReleaseStatement.Bound _ ->
+          new LogUsage(bytes + length, published, plus(other, told.signers(), length));
+      // Only the root says these, which has no share.
+      case ReleaseStatement.Delegate _,
+          ReleaseStatement.Rotate _,
+          ReleaseStatement.RevokeKey _,
+          ReleaseStatement.RevokeNode _ ->
+          new LogUsage(bytes + length, published, other);
+    };
+  }
+
+  private static PersistentMap<KeyId, Long> plus(
+      PersistentMap<KeyId, Long> shares, Collection<KeyId> signers, long length) {
+    PersistentMap<KeyId, Long> more = shares;
+    for (KeyId key : signers) {
+      more = more.with(key, of(key, shares) + length);
+    }
+    return more;
+  }
+
+  private static long of(KeyId key, PersistentMap<KeyId, Long> shares) {
+    return Objects.requireNonNullElse(shares.get(key), 0L);
+  }
+
+  /**
+   * Why the last statement should not have been taken; nothing if there was room for it.
+   *
+   * @param root who may fill the log to its end
+   */
+  Optional<String> excess(Told last, KeyGroup root) {
+    if (root.isSatisfiedBy(last.signers())) {
+      return over("the log", bytes, ReleaseLog.MAX_BYTES);
+    }
+    if (!(last.statement() instanceof ReleaseStatement.Publish)) {
+      return over(
+              "the log without what only the root may fill",
+              bytes,
+              ReleaseLog.MAX_BYTES - ReleaseLog.RESERVED_BYTES)
+          .or(() -> over("the withdrawals and bounds of key ", other, last, MAX_OTHER_BYTES));
+    }
+    return over("the log without what is kept for withdrawals", bytes, MAX_PUBLISHED_BYTES)
+        .or(() -> over("the publications of key ", published, last, MAX_SHARE_BYTES));
+  }
+
+  private static Optional<String> over(
+      String what, PersistentMap<KeyId, Long> shares, Told last, long max) {
+    return last.signers().stream()
+        .flatMap(key -> over(what + key, of(key, shares), max).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> over(String what, long bytes, long max) {
+    return bytes <= max
+        ? Optional.empty()
+        : Optional.of(
+            "%s would have %d bytes with this statement; at most %d are allowed"
+                .formatted(what, bytes, max));
+  }
+}

@@ -1,0 +1,17 @@
+package io.mycelium.node.api;
+
+/**
+ * All that the HTTP API needs of a fleet.
+ *
+ * @param queries what is
+ * @param commands what shall be
+ * @param story what was
+ * @param cache what lies on the disk of the node that is asked
+ * @param memory what components hold in its memory
+ */
+public record FleetApi(
+    FleetQueries queries,
+    FleetCommands commands,
+    EventFeed story,
+    CacheControl cache,
+    MemoryControl memory) {}

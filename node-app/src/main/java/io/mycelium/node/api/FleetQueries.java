@@ -1,0 +1,36 @@
+package io.mycelium.node.api;
+
+import io.mycelium.api.ComponentId;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the fleet as this node sees it. Calls block; they are made on virtual threads. */
+public interface FleetQueries {
+  /** All of one kind, ordered by name. */
+  List<Resource> list(ResourceKind kind);
+
+  /** One of a kind with everything that is known of it, the reason for its state included. */
+  Optional<Resource> describe(ResourceKind kind, String name);
+
+  /**
+   * Some signed statements of the release log, in its order; none when there are no more.
+   *
+   * @param after the index of the last one that is known already; 0 for none
+   */
+  Report statements(long after);
+
+  /**
+   * How far the release log is used here, why not further, and who vouches for it with what. Asks
+   * witnesses outside of the fleet, too.
+   */
+  Report witnesses();
+
+  /** The last rollout of a component; empty if there was none. */
+  Optional<Resource> rollout(ComponentId component);
+
+  /** Whether this node can take requests. */
+  Readiness readiness();
+
+  /** What this node measures of itself now. */
+  List<Metric> metrics();
+}

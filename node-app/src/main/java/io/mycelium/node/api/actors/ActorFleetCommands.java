@@ -1,0 +1,208 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeCommand;
+import io.mycelium.actors.node.NodeDescription;
+import io.mycelium.actors.node.NodeReply;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.node.api.FleetCommands;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.PinOrder;
+import io.mycelium.node.api.PolicyOrder;
+import io.mycelium.node.api.PreheatOrder;
+import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.RolloutOrder;
+import io.mycelium.node.api.TaskSubmission;
+import io.mycelium.node.api.UnavailableException;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Carries out what the API is told. */
+final class ActorFleetCommands implements FleetCommands {
+  private static final long ASK_AGAIN_MS = 200;
+
+  private final EntityClient asking;
+  private final ComponentRegistry registry;
+  private final StatementOrders statements;
+  private final ReleaseOrders releases;
+  private final RolloutOrders rollouts;
+  private final PreheatOrders preheats;
+
+  ActorFleetCommands(
+      EntityClient asking,
+      ComponentRegistry registry,
+      StatementOrders statements,
+      RolloutOrders rollouts,
+      PreheatOrders preheats) {
+    this.asking = asking;
+    this.registry = registry;
+    this.statements = statements;
+    this.releases = new ReleaseOrders(asking);
+    this.rollouts = rollouts;
+    this.preheats = preheats;
+  }
+
+  private static Cause cause(Principal who, String command) {
+    return new Cause(who.name(), command, null, UUID.randomUUID().toString());
+  }
+
+  private static Outcome refused(Outcome.Reason reason, String message) {
+    return new Outcome.Refused(reason, message);
+  }
+
+  private static Outcome unavailable(UnavailableException e) {
+    return refused(Outcome.Reason.UNAVAILABLE, String.valueOf(e.getMessage()));
+  }
+
+  @Override
+  public Outcome release(byte[] statement, Principal who) {
+    return statements.append(statement, cause(who, "release"));
+  }
+
+  @Override
+  public Outcome submit(TaskSubmission task, Principal who) {
+    NetworkTask body;
+    try {
+      body = TaskBodies.of(task);
+    } catch (IllegalArgumentException e) {
+      return refused(Outcome.Reason.INVALID, String.valueOf(e.getMessage()));
+    }
+    Cause cause = cause(who, "submit");
+    CountDownLatch never = new CountDownLatch(1);
+    try {
+      TaskReply reply = submit(task.id(), body, cause);
+      long tries = KnownLog.LIMIT.toMillis() / ASK_AGAIN_MS;
+      // The task may live on a node that has not read on to a release that is known here.
+      while (isUnreleased(reply) && isReleasedHere(body) && tries-- > 0) {
+        if (never.await(ASK_AGAIN_MS, TimeUnit.MILLISECONDS)) {
+          break;
+        }
+        reply = submit(task.id(), body, cause);
+      }
+      return outcome(task.id(), reply);
+    } catch (UnavailableException e) {
+      return unavailable(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return refused(Outcome.Reason.UNAVAILABLE, "interrupted");
+    }
+  }
+
+  private TaskReply submit(TaskId task, NetworkTask body, Cause cause) {
+    return asking.order(
+        TaskActor.KEY,
+        task.value(),
+        (ActorRef<TaskReply> replyTo) -> new TaskCommand.Submit(body, cause, replyTo));
+  }
+
+  private static boolean isUnreleased(TaskReply reply) {
+    return reply instanceof TaskReply.Refused refused
+        && refused.reason() == TaskReply.Reason.NO_RELEASE;
+  }
+
+  private boolean isReleasedHere(NetworkTask body) {
+    return body.loads().stream()
+        .allMatch(need -> registry.resolve(need.component(), need.range()).isPresent());
+  }
+
+  @Override
+  public Outcome cancel(TaskId task, Principal who) {
+    try {
+      TaskReply reply =
+          asking.order(
+              TaskActor.KEY,
+              task.value(),
+              (ActorRef<TaskReply> replyTo) ->
+                  new TaskCommand.Cancel(cause(who, "cancel"), replyTo));
+      return outcome(task, reply);
+    } catch (UnavailableException e) {
+      return unavailable(e);
+    }
+  }
+
+  private static Outcome outcome(TaskId task, TaskReply reply) {
+    return switch (reply) {
+      case TaskReply.Accepted(var id, var phase, long attempt) -> {
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("task", id.value());
+        facts.put("state", phase.name().toLowerCase(Locale.ROOT));
+        facts.put("attempt", attempt);
+        yield Outcome.done(id.value(), facts);
+      }
+      case TaskReply.Refused(var id, var reason, String text) ->
+          refused(
+              switch (reason) {
+                case OTHER_BODY, ENDED -> Outcome.Reason.CONFLICT;
+                case NO_RELEASE -> Outcome.Reason.NOT_FOUND;
+                case CONTINUE_UNAVAILABLE -> Outcome.Reason.INVALID;
+              },
+              text);
+      case TaskReply.Unknown(var id) ->
+          refused(Outcome.Reason.NOT_FOUND, "there is no task '%s'".formatted(task));
+      case TaskReply.Description description ->
+          throw new IllegalStateException("an order was answered with a description");
+    };
+  }
+
+  @Override
+  public Outcome policy(PolicyOrder order, Principal who) {
+    return releases.policy(order, cause(who, "policy"));
+  }
+
+  @Override
+  public Outcome pin(PinOrder order, Principal who) {
+    return releases.pin(order, cause(who, order.version().isEmpty() ? "unpin" : "pin"));
+  }
+
+  @Override
+  public Outcome preheat(PreheatOrder order, Principal who) {
+    return preheats.preheat(order, cause(who, "preheat"));
+  }
+
+  @Override
+  public Outcome rollout(RolloutOrder order, Principal who) {
+    return rollouts.start(order, cause(who, "rollout"));
+  }
+
+  @Override
+  public Outcome abortRollout(ComponentId component, Principal who) {
+    return rollouts.abort(component, cause(who, "abort-rollout"));
+  }
+
+  @Override
+  public Outcome drain(NodeId node, boolean drained, Principal who) {
+    try {
+      NodeDescription known =
+          asking.untilAnswered(NodeActor.KEY, node.value(), NodeCommand.Describe::new);
+      if (known.state().incarnation() == 0) {
+        return refused(
+            Outcome.Reason.NOT_FOUND, "there is no node '%s'".formatted(node.shortForm()));
+      }
+      NodeReply reply =
+          asking.order(
+              NodeActor.KEY,
+              node.value(),
+              (ActorRef<NodeReply> replyTo) ->
+                  new NodeCommand.SetDrained(
+                      drained, cause(who, drained ? "drain" : "resume"), replyTo));
+      return reply instanceof NodeReply.Refused(String reason)
+          ? refused(Outcome.Reason.CONFLICT, reason)
+          : Outcome.done(node.value(), Map.of("node", node.value(), "drained", drained));
+    } catch (UnavailableException e) {
+      return unavailable(e);
+    }
+  }
+}

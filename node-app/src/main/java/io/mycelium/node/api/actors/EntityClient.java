@@ -1,0 +1,137 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.event.Entities;
+import io.mycelium.node.api.UnavailableException;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.h2.JournalReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
+/** Asks entities and waits; calls are made on virtual threads. */
+final class EntityClient {
+  /** How long one question waits; an entity that moves is there again before that. */
+  static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+
+  /** How often a question that may be repeated is asked. */
+  private static final int TRIES = 4;
+
+  private final Entities entities;
+  private final JournalReader journal;
+
+  EntityClient(Entities entities, JournalReader journal) {
+    this.entities = entities;
+    this.journal = journal;
+  }
+
+  /** One question. */
+  <M, R> CompletableFuture<R> once(
+      EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question) {
+    return entities.ask(key, id, question, ANSWER_LIMIT).toCompletableFuture();
+  }
+
+  /**
+   * An order that may be repeated, given until it is answered. An entity that can't write keeps
+   * what it is told and does it later, so nothing is sent while the journal is down.
+   *
+   * @throws UnavailableException when the journal is down, or no answer came; it says whether the
+   *     order may have been carried out
+   */
+  <M, R> R order(EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> order) {
+    refuseWithoutJournal();
+    try {
+      return untilAnswered(key, id, order);
+    } catch (UnavailableException e) {
+      throw new UnavailableException(
+          "this was sent and may be done, now or later: see mycelium events --id '%s' before you repeat it; %s"
+              .formatted(PersistenceId.of(key.name(), id).id(), e.getMessage()),
+          e);
+    }
+  }
+
+  /** Refuses an order before anything of it is sent. */
+  void refuseWithoutJournal() {
+    try {
+      checkJournal();
+    } catch (UnavailableException e) {
+      throw new UnavailableException("nothing was done: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * A question that changes nothing, asked until it is answered.
+   *
+   * @throws UnavailableException when the journal is down, or no answer came
+   */
+  <M, R> R untilAnswered(EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question) {
+    for (int tries = 1; ; tries++) {
+      try {
+        return once(key, id, question).get();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new UnavailableException("interrupted", e);
+      } catch (ExecutionException e) {
+        checkJournal();
+        if (tries == TRIES || !(e.getCause() instanceof TimeoutException)) {
+          throw new UnavailableException(
+              "%s '%s' did not answer within %d times %s"
+                  .formatted(key.name(), id, tries, ANSWER_LIMIT),
+              e);
+        }
+      }
+    }
+  }
+
+  private void checkJournal() {
+    try {
+      journal.check();
+    } catch (JournalUnavailableException e) {
+      throw unreachable(e);
+    }
+  }
+
+  /** Reads the journal; one that is down is told as such. */
+  static <R> R reading(Supplier<R> read) {
+    try {
+      return read.get();
+    } catch (JournalUnavailableException e) {
+      throw unreachable(e);
+    }
+  }
+
+  private static UnavailableException unreachable(JournalUnavailableException e) {
+    return new UnavailableException(
+        "the event log can't be reached: %s; start the warden again with 'mycelium up'"
+            .formatted(e.getMessage()),
+        e);
+  }
+
+  /** The answers that come in time, in the order of the questions; a missing one is left out. */
+  static <R> List<R> answered(List<CompletableFuture<R>> questions) {
+    List<R> answers = new ArrayList<>();
+    questions.forEach(question -> answer(question).ifPresent(answers::add));
+    return answers;
+  }
+
+  /** The answer, if it comes in time. */
+  static <R> Optional<R> answer(CompletableFuture<R> question) {
+    try {
+      return Optional.of(question.get(2 * ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (ExecutionException | TimeoutException e) {
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.agent.NodeAgent;
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.download.Swarms;
+import io.mycelium.distribution.peer.BundleAccess;
+import io.mycelium.distribution.release.RevokedNode;
+import io.mycelium.distribution.reputation.Reputation;
+import io.mycelium.node.api.CacheControl;
+import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.MemoryControl;
+import io.mycelium.node.api.Metric;
+import io.mycelium.node.api.Readiness;
+import io.mycelium.node.api.Report;
+import io.mycelium.persistence.h2.JournalReader;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Makes the ports of the fleet over its living parts. */
+public final class LiveFleet {
+  private LiveFleet() {}
+
+  /**
+   * What this node is made of, as far as its API needs it.
+   *
+   * @param system the actor system
+   * @param entities the entities of the fleet
+   * @param journal the event log
+   * @param spores what was heard by gossip
+   * @param opinions what this node thinks of its peers as sources
+   * @param registry the releases that were verified here
+   * @param access which node may have which bundle
+   * @param readiness whether this node takes requests
+   * @param metrics what this node measures of itself
+   * @param swarms its downloads
+   * @param witnesses who vouches for the release log
+   * @param revoked takes other nodes out of the fleet whose keys the root has revoked. Blocks
+   * @param settings which keys are set for a component on this node, and where
+   * @param cache the disk cache of this node
+   * @param memory what components hold in its memory
+   * @param nanos a monotonic clock
+   */
+  public record Parts(
+      ActorSystem<?> system,
+      Entities entities,
+      JournalReader journal,
+      SporeBoard spores,
+      Reputation opinions,
+      ComponentRegistry registry,
+      BundleAccess access,
+      Supplier<Readiness> readiness,
+      Supplier<List<Metric>> metrics,
+      Swarms swarms,
+      Supplier<Report> witnesses,
+      Consumer<List<RevokedNode>> revoked,
+      Function<ComponentId, Map<String, String>> settings,
+      CacheControl cache,
+      MemoryControl memory,
+      LongSupplier nanos) {}
+
+  /** The ports; {@code agent} is where the hands of this node are told of news. */
+  public static FleetApi api(Parts parts, ActorRef<NodeAgent.Command> agent) {
+    EntityClient asking = new EntityClient(parts.entities(), parts.journal());
+    ClusterReach reach = new ClusterReach(parts.system());
+    ActorFleetQueries readings =
+        new ActorFleetQueries(
+            new ActorFleetQueries.Sources(
+                asking,
+                parts.spores(),
+                parts.opinions(),
+                parts.registry(),
+                reach,
+                new TaskBoard(parts.journal()),
+                new StatementTimes(parts.journal()),
+                parts.readiness(),
+                parts.metrics(),
+                parts.swarms(),
+                parts.witnesses(),
+                parts.settings(),
+                InstantSource.system()));
+    return new FleetApi(
+        readings,
+        new ActorFleetCommands(
+            asking,
+            parts.registry(),
+            new StatementOrders(asking, parts.registry(), agent, parts.revoked()),
+            new RolloutOrders(asking, readings::instancesOf, readings::dependentsOf),
+            new PreheatOrders(asking, parts.registry(), parts.spores(), reach, parts.access())),
+        new JournalEventFeed(parts.journal(), asking, parts.nanos()),
+        parts.cache(),
+        parts.memory());
+  }
+}

@@ -1,0 +1,201 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.agent.view.SporeFleetViews;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.instance.ComponentActor;
+import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.PreheatReply;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.peer.BundleAccess;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.PreheatOrder;
+import io.mycelium.node.api.UnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Orders copies of a bundle on nodes before anybody needs them. */
+final class PreheatOrders {
+  /** How long a new instance, or one that has not read the release yet, is asked again. */
+  private static final Duration READY_LIMIT = Duration.ofSeconds(10);
+
+  private static final long ASK_AGAIN_MS = 200;
+
+  private static final PreheatReply SILENT = new PreheatReply.Refused("it did not answer", true);
+
+  private final EntityClient asking;
+  private final ComponentRegistry registry;
+  private final SporeBoard spores;
+  private final Supplier<SporeFleetViews.Reach> reach;
+  private final BundleAccess access;
+
+  PreheatOrders(
+      EntityClient asking,
+      ComponentRegistry registry,
+      SporeBoard spores,
+      Supplier<SporeFleetViews.Reach> reach,
+      BundleAccess access) {
+    this.asking = asking;
+    this.registry = registry;
+    this.spores = spores;
+    this.reach = reach;
+    this.access = access;
+  }
+
+  Outcome preheat(PreheatOrder order, Cause cause) {
+    try {
+      return ordered(order, cause);
+    } catch (UnavailableException e) {
+      return new Outcome.Refused(Outcome.Reason.UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Outcome ordered(PreheatOrder order, Cause cause) {
+    Version version;
+    try {
+      version = Version.parse(order.version());
+    } catch (IllegalArgumentException e) {
+      return new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(e.getMessage()));
+    }
+    Optional<Manifest> release = release(order.component(), version);
+    // It may have been published a moment ago, through another node.
+    if (release.isEmpty() && KnownLog.await(registry, asking)) {
+      release = release(order.component(), version);
+    }
+    if (release.isEmpty()) {
+      return new Outcome.Refused(
+          Outcome.Reason.NOT_FOUND,
+          "there is no release %s %s%s"
+              .formatted(
+                  order.component(),
+                  version,
+                  registry.waitsFor().isEmpty()
+                      ? ""
+                      : " that may be used; what is new waits for " + registry.waitsFor()));
+    }
+    CopyPlan plan = plan(order, release.get());
+    if (plan.places().isEmpty()) {
+      return new Outcome.Refused(Outcome.Reason.UNAVAILABLE, String.join("; ", plan.shortages()));
+    }
+    asking.refuseWithoutJournal();
+    List<PreheatReply> replies = ask(plan, order.component(), version, cause);
+    Optional<String> nowhere = refusedEverywhere(replies);
+    return nowhere.isPresent()
+        ? new Outcome.Refused(Outcome.Reason.CONFLICT, nowhere.get())
+        : Outcome.done(order.component().value(), facts(release.get(), plan, replies));
+  }
+
+  private Optional<Manifest> release(ComponentId component, Version version) {
+    return registry.manifest(component, version).map(VerifiedManifest::manifest);
+  }
+
+  private CopyPlan plan(PreheatOrder order, Manifest release) {
+    SporeFleetViews.Reach now = reach.get();
+    List<CopyPlan.Place> nodes =
+        spores.current().cards().values().stream()
+            .filter(card -> now.reachable().contains(card.node()))
+            .filter(card -> !card.facts().drained())
+            .map(card -> place(card, release))
+            .toList();
+    return CopyPlan.of(nodes, order.zones(), order.copies(), release.root());
+  }
+
+  private CopyPlan.Place place(NodeCard card, Manifest release) {
+    return new CopyPlan.Place(
+        card.node(),
+        card.facts().zone(),
+        access.refusal(release.root(), card.node()).isEmpty(),
+        card.facts().holdings().mayHold(release.root()),
+        card.facts().capacity().diskFreeBytes() >= release.contentBytes());
+  }
+
+  /** Asks all, and those again that are not ready yet. */
+  private List<PreheatReply> ask(
+      CopyPlan plan, ComponentId component, Version version, Cause cause) {
+    List<PreheatReply> replies = new ArrayList<>();
+    plan.places().forEach(place -> replies.add(SILENT));
+    CountDownLatch never = new CountDownLatch(1);
+    for (long tries = READY_LIMIT.toMillis() / ASK_AGAIN_MS; tries > 0; tries--) {
+      Map<Integer, CompletableFuture<PreheatReply>> asked = new LinkedHashMap<>();
+      for (int i = 0; i < replies.size(); i++) {
+        if (replies.get(i) instanceof PreheatReply.Refused refused && refused.retryable()) {
+          asked.put(i, ask(plan.places().get(i), component, version, cause));
+        }
+      }
+      asked.forEach((i, answer) -> replies.set(i, EntityClient.answer(answer).orElse(SILENT)));
+      if (asked.isEmpty() || isInterrupted(never)) {
+        break;
+      }
+    }
+    return replies;
+  }
+
+  private CompletableFuture<PreheatReply> ask(
+      CopyPlan.Place place, ComponentId component, Version version, Cause cause) {
+    return asking.once(
+        ComponentActor.KEY,
+        new InstanceId(place.node(), component).toString(),
+        (ActorRef<PreheatReply> replyTo) -> new ComponentCommand.Preheat(version, cause, replyTo));
+  }
+
+  private static boolean isInterrupted(CountDownLatch never) {
+    try {
+      return never.await(ASK_AGAIN_MS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
+  }
+
+  private static Optional<String> refusedEverywhere(List<PreheatReply> replies) {
+    return replies.stream().allMatch(PreheatReply.Refused.class::isInstance)
+        ? replies.stream().map(PreheatOrders::reason).findFirst()
+        : Optional.empty();
+  }
+
+  private static String reason(PreheatReply reply) {
+    return reply instanceof PreheatReply.Refused(String reason, boolean retryable) ? reason : "";
+  }
+
+  private static Map<String, Object> facts(
+      Manifest release, CopyPlan plan, List<PreheatReply> replies) {
+    List<Map<String, Object>> copies = new ArrayList<>();
+    for (int i = 0; i < replies.size(); i++) {
+      CopyPlan.Place place = plan.places().get(i);
+      Map<String, Object> copy = new LinkedHashMap<>();
+      copy.put("instance", new InstanceId(place.node(), release.component()).toString());
+      copy.put("zone", place.zone());
+      copy.put(
+          "state",
+          replies.get(i) instanceof PreheatReply.Accepted(var phase)
+              ? phase.name().toLowerCase(Locale.ROOT)
+              : "refused");
+      copy.put("reason", reason(replies.get(i)));
+      copies.add(copy);
+    }
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("component", release.component().value());
+    facts.put("version", release.version().toString());
+    facts.put("bytes", release.contentBytes());
+    facts.put("root", release.root().hex());
+    facts.put("copies", copies);
+    facts.put("shortages", plan.shortages());
+    return facts;
+  }
+}

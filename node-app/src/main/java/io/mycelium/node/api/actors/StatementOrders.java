@@ -1,0 +1,126 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.agent.NodeAgent;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.release.ReleaseLogActor;
+import io.mycelium.actors.release.ReleaseLogCommand;
+import io.mycelium.actors.release.ReleaseLogReply;
+import io.mycelium.actors.spore.LogHead;
+import io.mycelium.distribution.release.AppendResult;
+import io.mycelium.distribution.release.LogEntry;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.RevokedNode;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.UnavailableException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Has the release log take what somebody has signed. */
+final class StatementOrders {
+  private final EntityClient asking;
+  private final ComponentRegistry registry;
+  private final ActorRef<NodeAgent.Command> agent;
+  private final Consumer<List<RevokedNode>> revoked;
+  private final ReleaseOrders releases;
+
+  /**
+   * Orders of this node.
+   *
+   * @param agent is told that there is more to read
+   * @param revoked takes other nodes out of the fleet. Blocks
+   */
+  StatementOrders(
+      EntityClient asking,
+      ComponentRegistry registry,
+      ActorRef<NodeAgent.Command> agent,
+      Consumer<List<RevokedNode>> revoked) {
+    this.asking = asking;
+    this.registry = registry;
+    this.agent = agent;
+    this.revoked = revoked;
+    this.releases = new ReleaseOrders(asking);
+  }
+
+  Outcome append(byte[] statement, Cause cause) {
+    ReleaseLogReply reply;
+    try {
+      expelFirst(statement);
+      reply =
+          asking.order(
+              ReleaseLogActor.KEY,
+              ReleaseLogActor.ID,
+              (ActorRef<ReleaseLogReply> replyTo) ->
+                  new ReleaseLogCommand.Append(statement, cause, replyTo));
+    } catch (UnavailableException e) {
+      return new Outcome.Refused(Outcome.Reason.UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
+    return switch (reply) {
+      case ReleaseLogReply.Appended(long index, var head, boolean fresh) -> {
+        agent.tell(new NodeAgent.Command.ReadReleases(new LogHead(head.lastIndex(), head.root())));
+        boolean known = KnownLog.await(registry, index) || registry.obeys(index);
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("index", index);
+        facts.put("fresh", fresh);
+        facts.put("head", head.root().hex());
+        facts.put("known", known);
+        if (!known) {
+          facts.put("waits-for", registry.waitsFor());
+        }
+        publication(index)
+            .flatMap(is -> releases.outlook(is.component(), is.version(), barrier(is)))
+            .ifPresent(text -> facts.put("policy", text));
+        yield Outcome.done(Long.toString(index), facts);
+      }
+      case ReleaseLogReply.Refused(String reason, String text) ->
+          new Outcome.Refused(reasonOf(reason), reason + ": " + text);
+      case ReleaseLogReply.TreeHead head ->
+          throw new IllegalStateException("an append was answered with " + head);
+      case ReleaseLogReply.Statements statements ->
+          throw new IllegalStateException("an append was answered with statements");
+    };
+  }
+
+  /**
+   * A node that is to be revoked may be the one that has the log, and would not write it down. What
+   * the root has signed needs nobody's consent, so that node leaves first, and the log moves.
+   */
+  private void expelFirst(byte[] statement) {
+    ReleaseLog log = registry.verified();
+    if (statement.length <= SignedStatement.MAX_BYTES
+        && log.append(new SignedStatement(statement)) instanceof AppendResult.Appended appended
+        && appended.log().revokedNodes().size() > log.revokedNodes().size()) {
+      asking.refuseWithoutJournal();
+      revoked.accept(appended.log().revokedNodes());
+    }
+  }
+
+  private Optional<ReleaseStatement.Publish> publication(long index) {
+    return registry.verified().entriesFrom(index, 1).stream()
+        .map(LogEntry::statement)
+        .filter(ReleaseStatement.Publish.class::isInstance)
+        .map(ReleaseStatement.Publish.class::cast)
+        .findFirst();
+  }
+
+  private Optional<Release.Bound> barrier(ReleaseStatement.Publish is) {
+    return registry.verified().release(is.component(), is.version()).flatMap(Release::barredBy);
+  }
+
+  private static Outcome.Reason reasonOf(String reason) {
+    return switch (reason) {
+      case "VERSION_TAKEN" -> Outcome.Reason.CONFLICT;
+      case "UNKNOWN_RELEASE" -> Outcome.Reason.NOT_FOUND;
+      case "LOG_FULL" -> Outcome.Reason.OVERLOADED;
+      case "MALFORMED", "MANIFEST_MISMATCH", "TOO_LARGE" -> Outcome.Reason.INVALID;
+      default -> Outcome.Reason.FORBIDDEN;
+    };
+  }
+}

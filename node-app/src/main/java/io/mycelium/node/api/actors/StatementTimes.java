@@ -1,0 +1,54 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.release.ReleaseLogActor;
+import io.mycelium.actors.release.ReleaseLogEvent;
+import io.mycelium.node.api.UnavailableException;
+import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.h2.JournalReader;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
+/**
+ * When statements came into the release log, folded from the journal: it is read on from where it
+ * was read last. A statement has no time of its own, so this is what the node wrote that took it.
+ */
+final class StatementTimes {
+  private static final String LOG =
+      PersistenceId.of(ReleaseLogActor.KEY.name(), ReleaseLogActor.ID).id();
+
+  /** Each event has a statement of up to 192 KiB. */
+  private static final int PAGE = 64;
+
+  private final JournalReader journal;
+  private final Map<Long, Instant> times = new HashMap<>();
+  private long readUpTo;
+
+  StatementTimes(JournalReader journal) {
+    this.journal = journal;
+  }
+
+  /** By the index of the statement, as far as the journal can be read. */
+  synchronized Map<Long, Instant> current() {
+    try {
+      List<StoredRow> page;
+      do {
+        page = EntityClient.reading(() -> journal.events(LOG, readUpTo + 1, Long.MAX_VALUE, PAGE));
+        page.forEach(this::fold);
+      } while (page.size() == PAGE);
+    } catch (UnavailableException e) {
+      // Who signed what is known without the journal, and is shown without times.
+    }
+    return Map.copyOf(times);
+  }
+
+  private void fold(StoredRow row) {
+    readUpTo = row.sequenceNr();
+    switch (ReleaseLogActor.EVENTS.decode(row.envelope().payload())) {
+      case ReleaseLogEvent.Appended appended ->
+          times.put(appended.index(), row.envelope().time().wall());
+    }
+  }
+}

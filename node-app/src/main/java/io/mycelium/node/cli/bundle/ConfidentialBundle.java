@@ -1,0 +1,41 @@
+package io.mycelium.node.cli.bundle;
+
+import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.bundle.BundleWriter;
+import io.mycelium.distribution.bundle.ConfidentialFiles;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.trust.GroupKey;
+import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.node.release.PublishedPins;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Signs a bundle whose content only some groups of nodes can read. */
+final class ConfidentialBundle {
+  private ConfidentialBundle() {}
+
+  static void sign(PreparedBundle prepared, List<Path> groups, SigningKey publisher, Path target)
+      throws IOException {
+    List<GroupKey.Public> keys = new ArrayList<>();
+    for (Path group : groups) {
+      keys.add(KeyFiles.readGroup(group));
+    }
+    PublishedPins.check(target, prepared);
+    Path encrypted = Files.createTempDirectory("mycelium-confidential");
+    try {
+      var _ =
+          BundleWriter.write(
+              prepared.declaration(),
+              ConfidentialFiles.encrypt(prepared.files(), keys, encrypted, new SecureRandom()),
+              publisher,
+              target);
+    } finally {
+      FileTree.delete(encrypted);
+    }
+  }
+}

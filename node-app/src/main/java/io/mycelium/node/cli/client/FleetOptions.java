@@ -1,0 +1,175 @@
+package io.mycelium.node.cli.client;
+
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.warden.OrphanNodes;
+import io.mycelium.node.warden.WardenClient;
+import io.mycelium.node.warden.WardenState;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** Which fleet a verb is for: a directory on this machine, or an address with a token. */
+public final class FleetOptions {
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "The fleet's directory (default: ${DEFAULT-VALUE}).",
+      defaultValue = "${env:MYCELIUM_DATA:-${sys:user.home}/.mycelium/fleet}")
+  private Path data = Path.of("");
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description = "A node's API, instead of one of the directory.",
+      converter = AddressConverter.class,
+      defaultValue = "${env:MYCELIUM_URL}")
+  private @Nullable URI url;
+
+  @Option(
+      names = "--node",
+      paramLabel = "NAME",
+      description = "The node of the directory to speak to, for example node-2.")
+  private @Nullable String node;
+
+  /**
+   * Reads the address of a node's API; an empty one, as of a variable that was cleared, is none.
+   */
+  static final class AddressConverter implements ITypeConverter<URI> {
+    private static final int MAX_PORT = 65_535;
+
+    @Override
+    public @Nullable URI convert(String value) {
+      if (value.isBlank()) {
+        return null;
+      }
+      if (!isAddress(value)) {
+        throw new TypeConversionException(
+            "'%s' is not like http://127.0.0.1:PORT".formatted(value));
+      }
+      return URI.create(value);
+    }
+
+    private static boolean isAddress(String value) {
+      try {
+        URI address = HttpRequest.newBuilder(URI.create(value)).build().uri();
+        return address.getPort() <= MAX_PORT;
+      } catch (IllegalArgumentException e) {
+        return false;
+      }
+    }
+  }
+
+  /** The fleet's directory, absolute. */
+  public Path data() {
+    return data.toAbsolutePath().normalize();
+  }
+
+  /** The warden that looks after the nodes of the directory. */
+  public WardenClient warden() {
+    return WardenClient.find(data())
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    OrphanNodes.of(data()).nodes().isEmpty()
+                        ? "no fleet runs in " + data()
+                        : "the warden has died; give the nodes a new one with 'mycelium up --data %s'"
+                            .formatted(data())));
+  }
+
+  /** A client of the API; the token comes from MYCELIUM_TOKEN or the directory. */
+  public ApiClient client() {
+    return new ApiClient(address(), token());
+  }
+
+  /** A client of one node of the directory. */
+  public ApiClient clientOf(WardenState.NodeState ready) {
+    return new ApiClient(URI.create(ready.http()), token());
+  }
+
+  /**
+   * The same for what belongs to one node: that must be named where there are several.
+   *
+   * @param what for the refusal
+   */
+  public ApiClient clientOfOneNode(String what) {
+    List<String> names = running().stream().map(WardenState.NodeState::name).toList();
+    if (url == null && node == null && names.size() > 1) {
+      throw new RefusedException(
+          "%s belongs to one node: say which with --node, one of %s"
+              .formatted(what, String.join(", ", names)));
+    }
+    return client();
+  }
+
+  /** Clients of all nodes of the directory that are ready, by name, or of the one that is meant. */
+  public Map<String, ApiClient> clientsOfEachNode() {
+    Map<String, ApiClient> clients = new TreeMap<>();
+    if (url == null) {
+      running().stream()
+          .filter(each -> each.isReady() && (node == null || each.name().equals(node)))
+          .forEach(each -> clients.put(each.name(), clientOf(each)));
+    }
+    return clients.isEmpty() ? Map.of(address().toString(), client()) : clients;
+  }
+
+  private List<WardenState.NodeState> running() {
+    return WardenState.read(data()).stream()
+        .flatMap(state -> state.nodes().stream())
+        .filter(WardenState.NodeState::isRunning)
+        .toList();
+  }
+
+  private String token() {
+    String fromEnvironment = System.getenv("MYCELIUM_TOKEN");
+    if (fromEnvironment != null && !fromEnvironment.isBlank()) {
+      String token = fromEnvironment.strip();
+      if (token.chars().anyMatch(Character::isWhitespace)) {
+        throw new RefusedException(
+            "MYCELIUM_TOKEN has %d characters with blanks or line ends among them; a token has none"
+                .formatted(token.length()));
+      }
+      return token;
+    }
+    return FleetDirectory.open(data())
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "a token is needed: set MYCELIUM_TOKEN; there is no fleet in %s to take one from"
+                        .formatted(data())))
+        .client()
+        .token();
+  }
+
+  private URI address() {
+    if (url != null) {
+      return url;
+    }
+    // Nodes answer without their warden too, so what counts is the nodes.
+    List<WardenState.NodeState> running = running();
+    if (running.isEmpty()) {
+      throw new RefusedException(
+          "no fleet runs in %s; start one with 'mycelium up --data %s'".formatted(data(), data()));
+    }
+    Optional<WardenState.NodeState> ready =
+        running.stream()
+            .filter(each -> each.isReady() && (node == null || each.name().equals(node)))
+            .findFirst();
+    return ready
+        .map(each -> URI.create(each.http()))
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    (node == null ? "no node" : "no node named " + node)
+                        + " is ready in "
+                        + data()));
+  }
+}

@@ -1,0 +1,264 @@
+package io.mycelium.node.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.bundle.BundleCopy;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.release.LogEntry;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.source.BundleTarget;
+import io.mycelium.distribution.source.DirectorySource;
+import io.mycelium.distribution.source.Source;
+import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.source.SourceSession;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.node.cli.output.ProgressBar;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.UndecidedException;
+import io.mycelium.node.release.FleetSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The releases of a fleet with their bundles, to be copied in and out. */
+public final class FleetReleases {
+  private final ApiClient client;
+  private final FleetDirectory directory;
+  private final Consumer<String> status;
+
+  /**
+   * @param status is told what is being done
+   */
+  public FleetReleases(ApiClient client, FleetDirectory directory, Consumer<String> status) {
+    this.client = client;
+    this.directory = directory;
+    this.status = status;
+  }
+
+  /** The release log as a node has it, judged again here. */
+  public ReleaseLog log() {
+    status.accept("reading the release log");
+    return log(client, directory.rootPublicKey());
+  }
+
+  /** The release log as a node has it, judged again from the first root key of the fleet on. */
+  public static ReleaseLog log(ApiClient client, PublicKeySet first) {
+    ReleaseLog log = ReleaseLog.replay(first.id(), first, List.of());
+    try {
+      while (true) {
+        JsonNode items = client.get("/v1/statements?after=" + log.head().lastIndex()).path("items");
+        if (items.isEmpty()) {
+          return log;
+        }
+        for (JsonNode item : items) {
+          log = log.replayed(new SignedStatement(bytes(item.path("facts").path("statement"))));
+        }
+      }
+    } catch (IOException e) {
+      throw new UndecidedException("the node did not answer with statements: " + e, e);
+    }
+  }
+
+  private static byte[] bytes(JsonNode statement) throws IOException {
+    // Null if it is no text.
+    byte[] bytes = statement.binaryValue();
+    if (bytes == null) {
+      throw new IOException("one of them is %s".formatted(statement.getNodeType()));
+    }
+    return bytes;
+  }
+
+  /**
+   * The first root key of a fleet, from a file or the directory of the fleet.
+   *
+   * @param file null for the directory
+   */
+  public static PublicKeySet firstKey(FleetOptions fleet, @Nullable Path file) {
+    if (file != null) {
+      return PublicKeys.read(file);
+    }
+    return FleetDirectory.open(fleet.data())
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "there is no fleet in %s; name its first root key with --root"
+                        .formatted(fleet.data())))
+        .rootPublicKey();
+  }
+
+  /**
+   * The releases that may be used, in the order of the log.
+   *
+   * @param components which; all if there is none
+   */
+  public static List<Release> usable(ReleaseLog log, Set<String> components) {
+    for (String component : components) {
+      if (log.releases(new ComponentId(component)).isEmpty()) {
+        throw new RefusedException("there is no release of '%s'".formatted(component));
+      }
+    }
+    return log.components().stream()
+        .filter(each -> components.isEmpty() || components.contains(each.value()))
+        .flatMap(each -> log.releases(each).stream())
+        .filter(Release::isUsable)
+        .sorted(Comparator.comparingLong(Release::index))
+        .toList();
+  }
+
+  /** Whether a folder has the bundle of a release. */
+  public static boolean isIn(Path folder, Release release) {
+    return Files.exists(
+        folder.resolve(ContentLayout.of(release.verified().manifest()).name() + ".bundle"));
+  }
+
+  /**
+   * Whether the fleet's own folder has the bundle of a release; an import may have brought none.
+   *
+   * @param why hears the reason if not
+   */
+  public boolean has(Release release, Consumer<String> why) {
+    ContentLayout layout = ContentLayout.of(release.verified().manifest());
+    try (SourceSession session = new DirectorySource(directory.source()).session(layout)) {
+      session.available();
+      return true;
+    } catch (SourceException e) {
+      why.accept(
+          "%s is left out: %s; import its bundle, or name the components that are wanted"
+              .formatted(layout.name(), e.getMessage()));
+      return false;
+    }
+  }
+
+  /**
+   * Copies bundles from the fleet's own folder, each checked against its release.
+   *
+   * @return how many were not there yet
+   */
+  public int copyTo(BundleTarget target, List<Release> releases) {
+    return copy(new DirectorySource(directory.source()), releases, target::put);
+  }
+
+  /** Copies bundles into the fleet's own folder, each checked against its release. */
+  public void copyFrom(Source source, List<Release> releases) {
+    FleetSource own = new FleetSource(directory.source());
+    try {
+      copy(source, releases, (layout, bundle) -> own.put(bundle, layout.root()).added());
+    } catch (RefusedException e) {
+      throw new RefusedException(
+          e.getMessage()
+              + "; no statement was imported, and no revocation: without that bundle's file the rest can be",
+          e);
+    }
+  }
+
+  /** Takes a bundle file, and says whether it is new there. */
+  private interface Sink {
+    boolean put(ContentLayout layout, Path bundle) throws IOException;
+  }
+
+  private int copy(Source source, List<Release> releases, Sink sink) {
+    int done = 0;
+    int added = 0;
+    for (Release release : releases) {
+      ContentLayout layout = ContentLayout.of(release.verified().manifest());
+      status.accept(
+          "%s %s, %d bytes"
+              .formatted(
+                  ProgressBar.of((double) done / releases.size()),
+                  layout.name(),
+                  layout.contentBytes()));
+      added += copy(source, release.verified(), layout, sink) ? 1 : 0;
+      done++;
+    }
+    return added;
+  }
+
+  private static boolean copy(
+      Source source, VerifiedManifest manifest, ContentLayout layout, Sink sink) {
+    try {
+      Path folder = Files.createTempDirectory("mycelium-copy");
+      Path bundle = folder.resolve(layout.name() + ".bundle");
+      try (SourceSession session = source.session(layout)) {
+        session.available();
+        BundleCopy.write(manifest, session::fetch, bundle);
+        return sink.put(layout, bundle);
+      } finally {
+        FileTree.delete(folder);
+      }
+    } catch (IOException e) {
+      throw notCopied(layout, RefusedException.reason(e), e);
+    } catch (SourceException | VerificationException e) {
+      throw notCopied(layout, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static RefusedException notCopied(ContentLayout layout, String why, Exception cause) {
+    return new RefusedException("%s can't be copied: %s".formatted(layout.name(), why), cause);
+  }
+
+  /**
+   * Says to the fleet what a log says and the fleet does not know yet. What the fleet refuses keeps
+   * nothing back that comes after it, which may be a revocation.
+   *
+   * @param refused hears the index of a statement, and why it was refused
+   * @return how many were taken
+   */
+  public int append(ReleaseLog log, BiConsumer<Long, String> refused) {
+    Set<SignedStatement> known =
+        Set.copyOf(log().entriesFrom(1).stream().map(entry -> entry.signed()).toList());
+    Deque<LogEntry> bounds = new ArrayDeque<>();
+    int added = 0;
+    for (LogEntry entry : log.entriesFrom(1)) {
+      if (known.contains(entry.signed())) {
+        continue;
+      }
+      Optional<String> refusal = refusal(entry);
+      if (refusal.isEmpty()) {
+        added++;
+      } else if (entry.statement() instanceof ReleaseStatement.Bound) {
+        bounds.push(entry);
+      } else {
+        refused.accept(entry.index(), refusal.get());
+      }
+    }
+    // A log that lacks refused publications is shorter: until all is there, a bound can come from
+    // its future. The last one first, which replaces those before.
+    for (LogEntry entry : bounds) {
+      Optional<String> refusal = refusal(entry);
+      refusal.ifPresent(why -> refused.accept(entry.index(), why));
+      added += refusal.isEmpty() ? 1 : 0;
+    }
+    return added;
+  }
+
+  /** Says a statement to the fleet; why that refused it, or nothing. */
+  private Optional<String> refusal(LogEntry entry) {
+    status.accept("adding statement %d".formatted(entry.index()));
+    try {
+      client.post("/v1/releases", "application/octet-stream", entry.signed().cose());
+      return Optional.empty();
+    } catch (RefusedException e) {
+      // Without an answer it is not the statement that is to blame.
+      if (e instanceof UndecidedException || e.getCause() != null) {
+        throw e;
+      }
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.mycelium.node.cli.fleet;
+
+import io.mycelium.node.cli.client.ApiClient;
+import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.LocalNames;
+import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.output.ExitCodes;
+import io.mycelium.node.cli.output.OutputOptions;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Shows all that is known of one thing. */
+@Command(
+    name = "describe",
+    description = "Shows all that is known of one thing, the reason for its state included.",
+    mixinStandardHelpOptions = true)
+public final class DescribeCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Mixin private final KindParameter what = new KindParameter();
+
+  @Parameters(index = "1", paramLabel = "NAME", description = "Its name, or how it begins.")
+  private String name = "";
+
+  @Override
+  public Integer call() {
+    ApiClient client = fleet.client();
+    String shown =
+        output.one(
+            client.get(
+                Names.path(
+                    client, what.kind(), LocalNames.inTheFleet(fleet.data(), what.kind(), name))));
+    spec.commandLine().getOut().println(shown);
+    return ExitCodes.DONE;
+  }
+}

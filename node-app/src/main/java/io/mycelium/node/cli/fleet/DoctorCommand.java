@@ -1,0 +1,263 @@
+package io.mycelium.node.cli.fleet;
+
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.FleetReleases;
+import io.mycelium.node.cli.output.ExitCodes;
+import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.WardenException;
+import io.mycelium.node.release.LoneKeys;
+import io.mycelium.node.release.ReleaseAdvice;
+import io.mycelium.node.warden.OrphanNodes;
+import io.mycelium.node.warden.WardenClient;
+import io.mycelium.node.warden.WardenState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** Checks this machine and the fleet on it, and says what to do. */
+@Command(
+    name = "doctor",
+    description = "Checks this machine and the fleet on it, and says what to do.",
+    mixinStandardHelpOptions = true)
+public final class DoctorCommand implements Callable<Integer> {
+  private static final List<String> COLUMNS = List.of("state", "check", "says");
+  private static final int JAVA = 25;
+  private static final long MIN_FREE_BYTES = 512L * 1024 * 1024;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  private record Check(String what, Finding finding, String says) {
+    Check(String what, boolean good, String says) {
+      this(what, good ? Finding.OK : Finding.BAD, says);
+    }
+
+    Resource resource() {
+      return new Resource(what, Map.of("state", finding.text, "check", what, "says", says));
+    }
+  }
+
+  /** A hint says what may be meant so, and is no failure. */
+  private enum Finding {
+    OK("ok"),
+    HINT("hint"),
+    BAD("BAD");
+
+    private final String text;
+
+    Finding(String text) {
+      this.text = text;
+    }
+  }
+
+  @Override
+  public Integer call() {
+    List<Check> checks = new ArrayList<>();
+    checks.add(java());
+    checks.add(disk());
+    checks.add(directory());
+    checks.add(root());
+    checks.add(keys());
+    checks.add(certificates());
+    checks.add(nodes());
+    checks.add(releases());
+    List<Resource> items = checks.stream().map(Check::resource).toList();
+    spec.commandLine().getOut().println(output.list(Json.MAPPER.valueToTree(items), COLUMNS));
+    return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
+        ? ExitCodes.FAILED
+        : ExitCodes.DONE;
+  }
+
+  private static Check java() {
+    int feature = Runtime.version().feature();
+    return new Check(
+        "java", feature == JAVA, "runs on %s, needs %d".formatted(Runtime.version(), JAVA));
+  }
+
+  private Check disk() {
+    Path there = fleet.data();
+    while (there != null && !Files.exists(there)) {
+      there = there.getParent();
+    }
+    try {
+      long free = there == null ? 0 : Files.getFileStore(there).getUsableSpace();
+      return new Check(
+          "disk",
+          free >= MIN_FREE_BYTES,
+          "%d MiB free, needs %d".formatted(free >> 20, MIN_FREE_BYTES >> 20));
+    } catch (IOException e) {
+      return new Check("disk", false, RefusedException.reason(e));
+    }
+  }
+
+  private Check directory() {
+    try {
+      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
+      if (found.isEmpty()) {
+        return new Check("fleet", true, "none in %s yet".formatted(fleet.data()));
+      }
+      int count = found.get().nodeIds().size();
+      return new Check("fleet", true, "%s, %d nodes".formatted(found.get().fleet(), count));
+    } catch (WardenException e) {
+      return new Check("fleet", false, OperatorWords.of(e));
+    }
+  }
+
+  /** Whether each node still has the root key that it was admitted under. */
+  private Check root() {
+    try {
+      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
+      if (found.isEmpty()) {
+        return new Check("root", true, "none yet");
+      }
+      FleetDirectory directory = found.get();
+      directory.nodeIds().keySet().forEach(directory::rootPublicKeyFor);
+      return new Check("root", true, directory.rootPublicKey().id().shortForm());
+    } catch (WardenException e) {
+      return new Check("root", false, OperatorWords.of(e));
+    }
+  }
+
+  /** Where one key is enough to make the nodes run something. */
+  private Check keys() {
+    try {
+      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
+      if (found.isEmpty()) {
+        return new Check("keys", true, "none yet");
+      }
+      FleetDirectory directory = found.get();
+      List<String> alone =
+          LoneKeys.in(
+              FleetReleases.log(fleet.client(), directory.rootPublicKey()), directory.rootKey());
+      return alone.isEmpty()
+          ? new Check("keys", true, "none can make nodes run something alone")
+          : new Check("keys", Finding.HINT, String.join("; ", alone));
+    } catch (RefusedException e) {
+      // What is the matter with the nodes has a check of its own.
+      return new Check("keys", true, "not known: " + OperatorWords.of(e));
+    } catch (WardenException | VerificationException e) {
+      return new Check("keys", false, OperatorWords.of(e));
+    }
+  }
+
+  /** Until when the nodes of this machine can show who they are. */
+  private Check certificates() {
+    try {
+      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
+      List<NodeIdentity> nodes =
+          found.stream()
+              .flatMap(directory -> directory.nodeIds().keySet().stream().map(directory::identity))
+              .sorted(Comparator.comparing(NodeIdentity::end))
+              .toList();
+      if (nodes.isEmpty()) {
+        return new Check("certificates", true, "none yet");
+      }
+      NodeIdentity first = nodes.getFirst();
+      boolean due = first.isDue(InstantSource.system().instant());
+      return new Check(
+          "certificates",
+          !due,
+          "the first of a node ends at %s, that of the authority at %s%s"
+              .formatted(
+                  first.end(),
+                  first.authority().getNotAfter().toInstant(),
+                  due ? "; a start renews those of nodes: 'mycelium down', 'mycelium up'" : ""));
+    } catch (WardenException e) {
+      return new Check("certificates", false, OperatorWords.of(e));
+    }
+  }
+
+  /** Why what is new in the release log is not used, on any node of this machine. */
+  private Check releases() {
+    List<WardenState.NodeState> ready =
+        WardenState.read(fleet.data()).stream()
+            .flatMap(state -> state.nodes().stream())
+            .filter(node -> node.isRunning() && node.isReady())
+            .toList();
+    // Most often all nodes say the same.
+    Map<String, List<String>> waiting = new LinkedHashMap<>();
+    for (WardenState.NodeState node : ready) {
+      try {
+        String why =
+            fleet.clientOf(node).get("/v1/witnesses").path("facts").path("waits-for").asText();
+        if (!why.isEmpty()) {
+          waiting.computeIfAbsent(withAdvice(why), text -> new ArrayList<>()).add(node.name());
+        }
+      } catch (RefusedException e) {
+        waiting.computeIfAbsent(OperatorWords.of(e), text -> new ArrayList<>()).add(node.name());
+      }
+    }
+    return new Check(
+        "releases",
+        waiting.isEmpty(),
+        waiting.isEmpty()
+            ? "nothing waits"
+            : waiting.entrySet().stream()
+                .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
+                .collect(Collectors.joining("; ")));
+  }
+
+  private static String withAdvice(String why) {
+    return ReleaseAdvice.in(why).map(advice -> why + " -> " + advice).orElse(why);
+  }
+
+  /** Why a node takes no requests, and what to do. */
+  public static String standing(WardenState.NodeState node) {
+    String why = "%s is %s %s".formatted(node.name(), node.phase(), withAdvice(node.problem()));
+    return node.isHeld()
+        ? "%s; 'mycelium node-process release %s' lets it run".formatted(why.strip(), node.name())
+        : why.strip();
+  }
+
+  private Check nodes() {
+    Optional<WardenClient> warden = WardenClient.find(fleet.data());
+    List<WardenState.NodeState> orphans = OrphanNodes.of(fleet.data()).nodes();
+    if (!orphans.isEmpty()) {
+      return new Check(
+          "nodes",
+          false,
+          "the warden has died and %d nodes run without it and refuse what is to be kept; 'mycelium"
+                  .formatted(orphans.size())
+              + " up' gives them a new one");
+    }
+    if (warden.isEmpty()) {
+      return new Check("nodes", true, "the fleet is down; start it with 'mycelium up'");
+    }
+    List<String> notReady =
+        warden.get().state().nodes().stream()
+            .filter(node -> !node.isReady())
+            .map(DoctorCommand::standing)
+            .toList();
+    int all = warden.get().state().nodes().size();
+    String says =
+        notReady.isEmpty()
+            ? "all %d of at most %d are ready".formatted(all, FleetDirectory.MAX_NODES)
+            : String.join(", ", notReady);
+    return new Check("nodes", notReady.isEmpty(), says);
+  }
+}

@@ -1,0 +1,82 @@
+package io.mycelium.node.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.node.api.ResourceKind;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.cli.client.ApiClient;
+import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.LocalNames;
+import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.output.ExitCodes;
+import io.mycelium.node.cli.output.OutputOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Lists all of a kind. */
+@Command(name = "get", description = "Lists all of a kind.", mixinStandardHelpOptions = true)
+public final class GetCommand implements Callable<Integer> {
+  private static final int WATCH_SECONDS = 1;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Mixin private final KindParameter what = new KindParameter();
+
+  @Option(names = "--watch", description = "Shows it again whenever it changes, until interrupted.")
+  private boolean watch;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    // A node knows of its own downloads only.
+    Map<String, ApiClient> clients =
+        what.kind() == ResourceKind.SWARMS ? fleet.clientsOfEachNode() : Map.of("", fleet.client());
+    String shown = show(clients);
+    spec.commandLine().getOut().println(shown);
+    CountDownLatch never = new CountDownLatch(1);
+    while (watch && !never.await(WATCH_SECONDS, TimeUnit.SECONDS)) {
+      String now = show(clients);
+      if (!now.equals(shown)) {
+        spec.commandLine().getOut().println("\n" + now);
+        shown = now;
+      }
+    }
+    return ExitCodes.DONE;
+  }
+
+  private String show(Map<String, ApiClient> clients) {
+    ArrayNode items = Json.MAPPER.createArrayNode();
+    clients.forEach(
+        (node, client) -> {
+          for (JsonNode item : client.get(Names.path(what.kind())).path("items")) {
+            if (what.kind() == ResourceKind.SWARMS
+                && item.path("facts") instanceof ObjectNode facts) {
+              facts.put("node", node);
+            }
+            items.add(item);
+          }
+        });
+    List<String> columns = new ArrayList<>(what.kind().columns());
+    if (what.kind() == ResourceKind.NODES) {
+      LocalNames.of(fleet.data()).addTo(items);
+      columns.addFirst("name");
+    } else if (what.kind() == ResourceKind.SWARMS) {
+      columns.add(1, "node");
+    }
+    return output.list(items, columns);
+  }
+}

@@ -1,0 +1,183 @@
+package io.mycelium.node.cli.keys;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.StatementDraft;
+import io.mycelium.distribution.trust.KeyGroup;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.distribution.trust.RootOfTrust;
+import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.LocalNames;
+import io.mycelium.node.cli.client.PublicKeys;
+import io.mycelium.node.cli.output.ExitCodes;
+import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.release.StatementWords;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs by which people decide together whose keys count. */
+abstract sealed class KeyStatementsCommand permits KeysCommand {
+  private static final String THRESHOLD = "--threshold";
+
+  final PrivateKeys keys;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  CommandSpec spec;
+
+  KeyStatementsCommand(PrivateKeys keys) {
+    this.keys = keys;
+  }
+
+  @Command(
+      name = "sign",
+      description =
+          "Shows what a file of --draft says and who is still to sign it, and adds a signature.",
+      mixinStandardHelpOptions = true)
+  public int sign(
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "FILE") Path file,
+      @Option(names = "--key", paramLabel = "KEY", required = true) Path key,
+      @Option(names = "--yes", description = "Doesn't ask; for who has read 'keys show FILE'.")
+          boolean yes) {
+    StatementDraft draft = Statements.read(file);
+    PrintWriter err = spec.commandLine().getErr();
+    StatementWords.of(draft).forEach(err::println);
+    err.flush();
+    if (!yes && !keys.agrees("sign this? type yes:")) {
+      throw new RefusedException("not signed; say --yes where nobody can be asked");
+    }
+    StatementDraft signed = draft.signedBy(keys.read(key));
+    Statements.write(file, signed);
+    String next =
+        signed.isComplete()
+            ? "signed; enough have: mycelium keys submit " + file
+            : "signed; hand %s to the next\n%s"
+                .formatted(file, String.join("\n", StatementWords.missing(signed)));
+    return print(output.done(SigningOptions.resource(signed, file), next));
+  }
+
+  @Command(
+      name = "submit",
+      description = "Sends a file that enough people have signed to the release log.",
+      mixinStandardHelpOptions = true)
+  public int submit(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "FILE") Path file) {
+    StatementDraft draft = Statements.read(file);
+    if (!draft.isComplete()) {
+      throw new RefusedException(
+          "%s needs more signatures: %s"
+              .formatted(file, String.join("; ", StatementWords.missing(draft))));
+    }
+    return print(output.one(Statements.send(fleet, draft.signed())));
+  }
+
+  @Command(
+      name = "revoke",
+      description =
+          "A publisher's key is in the wrong hands: it signs nothing any more, and what only it has"
+              + " published ends at once. Signed by the fleet's root.",
+      mixinStandardHelpOptions = true)
+  public int revoke(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Mixin SigningOptions by,
+      @Parameters(paramLabel = "KEY", description = "Its id, or the file with its public half.")
+          String revoked,
+      @Option(names = "--reason", required = true) String reason) {
+    try {
+      var statement = new ReleaseStatement.RevokeKey(PublicKeys.id(revoked), reason);
+      return print(by.tell(fleet, output, statement, keys, rootKey(fleet)));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Command(
+      name = "revoke-node",
+      description =
+          "The key of a node is in the wrong hands: the node takes no part in the fleet any more,"
+              + " for ever. Signed by the fleet's root.",
+      mixinStandardHelpOptions = true)
+  public int revokeNode(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Mixin SigningOptions by,
+      @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
+      @Option(names = "--reason", required = true) String reason) {
+    try {
+      NodeId id = LocalNames.node(fleet.data(), node);
+      var statement = new ReleaseStatement.RevokeNode(id, reason);
+      return print(by.tell(fleet, output, statement, keys, rootKey(fleet)));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Command(
+      name = "rotate",
+      description =
+          "Lets other keys decide for the fleet. Writes FILE, which enough of the keys of now and"
+              + " enough of the new ones have to sign.",
+      mixinStandardHelpOptions = true)
+  public int rotate(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(
+              paramLabel = "PUB",
+              arity = "1..*",
+              description = "The public keys of the new root, old ones that stay among them.")
+          List<Path> root,
+      @Option(names = "--draft", paramLabel = "FILE", required = true) Path file,
+      @Option(
+              names = THRESHOLD,
+              paramLabel = "N",
+              description = "How many of them must sign together (default: as many as now).")
+          @Nullable Integer threshold,
+      @Mixin DirectorOptions directors,
+      @Mixin WitnessOptions witnesses) {
+    try {
+      List<PublicKeySet> people = root.stream().map(PublicKeys::read).toList();
+      ReleaseLog log = Statements.log(fleet);
+      RootOfTrust now = log.root();
+      KeyGroup next = NextGroup.of(THRESHOLD, threshold, now.root().threshold(), people);
+      RootOfTrust named =
+          new RootOfTrust(
+              now.version() + 1,
+              next,
+              directors.next(now, next, PublicKeys::read),
+              witnesses.next(now.witnesses(), PublicKeys::read));
+      // Before anybody signs: directors who stay can have been revoked.
+      named.keys().forEach(log.trust()::requireNotRevoked);
+      StatementDraft draft = Statements.draft(log, new ReleaseStatement.Rotate(named), file);
+      List<String> words = new ArrayList<>(StatementWords.of(draft));
+      words.add("Each signs with: mycelium keys sign %s --key KEY".formatted(file));
+      return print(output.done(SigningOptions.resource(draft, file), String.join("\n", words)));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  static @Nullable Path rootKey(FleetOptions fleet) {
+    return FleetDirectory.open(fleet.data()).map(FleetDirectory::rootKey).orElse(null);
+  }
+
+  final int print(String text) {
+    spec.commandLine().getOut().println(text);
+    return ExitCodes.DONE;
+  }
+}

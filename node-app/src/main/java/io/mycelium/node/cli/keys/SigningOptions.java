@@ -1,0 +1,126 @@
+package io.mycelium.node.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.StatementDraft;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.UndecidedException;
+import io.mycelium.node.release.StatementWords;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Who signs a statement: one key, here and now, or several people one after the other. */
+public final class SigningOptions {
+  @Option(names = "--key", paramLabel = "KEY", description = "The private key that signs.")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--draft",
+      paramLabel = "FILE",
+      description =
+          "Signs and sends nothing, but writes FILE for 'keys sign', where several people have to"
+              + " sign.")
+  private @Nullable Path draft;
+
+  /**
+   * Sends a statement, or writes it to be signed.
+   *
+   * @param usual the key that signs if none is named; null if one must be
+   * @return what to show
+   */
+  public String tell(
+      FleetOptions fleet,
+      OutputOptions output,
+      ReleaseStatement statement,
+      PrivateKeys keys,
+      @Nullable Path usual) {
+    if (draft != null) {
+      return drafted(output, Statements.draft(Statements.log(fleet), statement, draft), draft);
+    }
+    Path signing = key == null ? usual : key;
+    if (signing == null) {
+      throw new RefusedException(
+          "who signs? name a key with --key, or write a file for several people with --draft");
+    }
+    if (key == null && Files.notExists(signing)) {
+      String absent =
+          "%s is not here: name a key with --key, or write a file with --draft FILE, and let 'mycelium keys sign' sign it where the key is"
+              .formatted(signing);
+      throw advised(fleet, statement, new RefusedException(absent));
+    }
+    SigningKey signer = keys.read(signing);
+    try {
+      return output.one(Statements.say(fleet, statement, signer));
+    } catch (UndecidedException e) {
+      throw e;
+    } catch (RefusedException e) {
+      throw advised(fleet, statement, e);
+    }
+  }
+
+  /** The refusal of one signature, in words that help where that one could not be enough. */
+  private RefusedException advised(
+      FleetOptions fleet, ReleaseStatement statement, RefusedException refused) {
+    try {
+      return advice(StatementDraft.of(statement, Statements.log(fleet)), key == null)
+          .map(advice -> new RefusedException(advice, refused))
+          .orElse(refused);
+    } catch (RefusedException | VerificationException e) {
+      // Who has to sign is not known without the fleet, or nobody may; the first refusal counts.
+      return refused;
+    }
+  }
+
+  /**
+   * What to do where one key has signed in vain.
+   *
+   * @param asked says who has to sign
+   * @param byFounder whether it was the key that the fleet was founded with
+   */
+  private static Optional<String> advice(StatementDraft asked, boolean byFounder) {
+    if (asked.groups().stream().allMatch(group -> group.threshold() > 1)) {
+      return Optional.of(
+          "several people decide this: write a file for them with --draft FILE. %s"
+              .formatted(String.join("; ", StatementWords.missing(asked))));
+    }
+    return byFounder
+            && asked.groups().stream().noneMatch(each -> each.key(asked.fleet()).isPresent())
+        ? Optional.of(
+            "root.key does not count here: name a key that does with --key. %s"
+                .formatted(String.join("; ", StatementWords.missing(asked))))
+        : Optional.empty();
+  }
+
+  private static String drafted(OutputOptions output, StatementDraft draft, Path file) {
+    List<String> lines = new ArrayList<>(StatementWords.of(draft));
+    lines.add(
+        "Nothing is sent yet. Each signs with: mycelium keys sign %s --key KEY".formatted(file));
+    return output.done(resource(draft, file), String.join("\n", lines));
+  }
+
+  /** A draft for programs. */
+  static JsonNode resource(StatementDraft draft, Path file) {
+    return Json.MAPPER.valueToTree(
+        new Resource(
+            file.toString(),
+            Map.of(
+                "says",
+                StatementWords.of(draft),
+                "signers",
+                draft.signers().stream().map(Object::toString).toList(),
+                "complete",
+                draft.isComplete())));
+  }
+}

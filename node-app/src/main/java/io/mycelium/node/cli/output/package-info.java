@@ -1,0 +1,5 @@
+/** How commands answer: tables, JSON, YAML, progress bars and exit codes. */
+@NullMarked
+package io.mycelium.node.cli.output;
+
+import org.jspecify.annotations.NullMarked;

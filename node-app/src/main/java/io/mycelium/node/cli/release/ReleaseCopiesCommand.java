@@ -1,0 +1,295 @@
+package io.mycelium.node.cli.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.source.BundleTarget;
+import io.mycelium.distribution.source.DirectorySource;
+import io.mycelium.distribution.source.DirectoryTarget;
+import io.mycelium.distribution.source.MavenCoordinates;
+import io.mycelium.distribution.source.SourceSettings;
+import io.mycelium.distribution.source.Sources;
+import io.mycelium.distribution.source.StatementFile;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.cli.client.ApiClient;
+import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.FleetReleases;
+import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.output.ExitCodes;
+import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.task.TaskWaiting;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.Ticker;
+import io.mycelium.node.release.MavenTarget;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs of {@code release} that copy releases as they are; they need no key. */
+abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
+  private static final String WHICH = "Only the bundles of these components.";
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec copiesSpec;
+
+  @Command(
+      name = "mirror",
+      description = "Copies the bundles of the releases to a trusted source.",
+      mixinStandardHelpOptions = true)
+  public int mirror(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Mixin SourceOptions source,
+      @Option(
+              names = "--to",
+              paramLabel = "ADDRESS",
+              required = true,
+              description = "For example oci://registry.example/fleet/bundles.")
+          URI address,
+      @Parameters(paramLabel = "COMPONENT", arity = "0..*", description = WHICH)
+          @Nullable Set<String> components) {
+    List<String> leftOut = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
+    try (BundleTarget target = target(source.of(address))) {
+      int done =
+          with(
+              fleet,
+              output,
+              releases -> {
+                List<Release> chosen =
+                    FleetReleases.usable(releases.log(), chosen(components)).stream()
+                        .filter(release -> isFoundIn(address, release, leftOut::add))
+                        .filter(release -> releases.has(release, missing::add))
+                        .toList();
+                int added = releases.copyTo(target, chosen);
+                return Map.of(
+                    "to", address.toString(), "bundles", chosen.size(), "new-bundles", added);
+              });
+      leftOut.forEach(copiesSpec.commandLine().getErr()::println);
+      return exitCode(missing, done);
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Command(
+      name = "export",
+      description = "Writes the release log and the bundles into a folder, to be carried away.",
+      mixinStandardHelpOptions = true)
+  public int export(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "FOLDER") Path folder,
+      @Parameters(paramLabel = "COMPONENT", arity = "0..*", description = WHICH)
+          @Nullable Set<String> components) {
+    List<String> missing = new ArrayList<>();
+    int done =
+        with(
+            fleet,
+            output,
+            releases -> {
+              ReleaseLog log = releases.log();
+              List<Release> chosen =
+                  FleetReleases.usable(log, chosen(components)).stream()
+                      .filter(release -> releases.has(release, missing::add))
+                      .toList();
+              try (DirectoryTarget target = new DirectoryTarget(folder)) {
+                Files.createDirectories(folder);
+                releases.copyTo(target, chosen);
+                StatementFile.write(log, folder.resolve(StatementFile.NAME));
+              } catch (IOException e) {
+                throw new RefusedException("%s can't be written: %s".formatted(folder, e), e);
+              }
+              return Map.of(
+                  "to",
+                  folder.toString(),
+                  "statements",
+                  log.head().lastIndex(),
+                  "bundles",
+                  chosen.size());
+            });
+    return exitCode(missing, done);
+  }
+
+  @Command(
+      name = "import",
+      description = "Takes over what 'export' wrote in another part of the same fleet.",
+      mixinStandardHelpOptions = true)
+  public int importFrom(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "FOLDER") Path folder) {
+    List<String> refused = new ArrayList<>();
+    int done =
+        with(
+            fleet,
+            output,
+            releases -> {
+              ReleaseLog log = read(folder, directory(fleet));
+              List<Release> brought =
+                  FleetReleases.usable(log, Set.of()).stream()
+                      .filter(release -> FleetReleases.isIn(folder, release))
+                      .toList();
+              // The bytes are there before anybody can ask for them.
+              releases.copyFrom(new DirectorySource(folder), brought);
+              int added =
+                  releases.append(
+                      log,
+                      (index, why) ->
+                          refused.add("statement %d is refused: %s".formatted(index, why)));
+              return Map.of(
+                  "from",
+                  folder.toString(),
+                  "new-statements",
+                  added,
+                  "refused-statements",
+                  refused.size(),
+                  "bundles",
+                  brought.size());
+            });
+    return exitCode(refused, done);
+  }
+
+  /** The exit code of a verb that has gone on after failures, which are said now. */
+  private int exitCode(List<String> failures, int done) {
+    failures.forEach(copiesSpec.commandLine().getErr()::println);
+    return failures.isEmpty() ? done : ExitCodes.FAILED;
+  }
+
+  @Command(
+      name = "preheat",
+      description =
+          "Puts the bundle of a release on nodes of each zone before anybody needs it; none of them"
+              + " loads it.",
+      mixinStandardHelpOptions = true)
+  public int preheat(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "COMPONENT") String component,
+      @Parameters(paramLabel = "VERSION") String version,
+      @Option(
+              names = "--zones",
+              paramLabel = "ZONE",
+              split = ",",
+              description = "In these zones only, separated by commas.")
+          @Nullable List<String> zones,
+      @Option(
+              names = "--copies",
+              paramLabel = "N",
+              defaultValue = "1",
+              description = "On how many nodes of each zone (default: ${DEFAULT-VALUE}).")
+          int copies,
+      @Mixin TaskWaiting waiting)
+      throws InterruptedException {
+    ApiClient client = fleet.client();
+    byte[] order =
+        Json.write(
+                Map.of(
+                    "version",
+                    version,
+                    "zones",
+                    zones == null ? List.of() : zones,
+                    "copies",
+                    copies))
+            .getBytes(StandardCharsets.UTF_8);
+    JsonNode ordered =
+        client.post(
+            "/v1/components/%s/preheat".formatted(Names.part(component)),
+            "application/json",
+            order);
+    PrintWriter err = copiesSpec.commandLine().getErr();
+    ordered.path("facts").path("shortages").forEach(shortage -> err.println(shortage.asText()));
+    Preheat preheat = new Preheat(client, ordered);
+    if (waiting.isWanted()) {
+      preheat.await(
+          waiting.limit(),
+          text -> {
+            err.println(text);
+            err.flush();
+          });
+    }
+    copiesSpec.commandLine().getOut().println(output.list(preheat.items(), Preheat.COLUMNS));
+    return !waiting.isWanted() || preheat.isDone() ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+
+  private static BundleTarget target(SourceSettings source) {
+    return MavenCoordinates.isMaven(source.address())
+        ? new MavenTarget(source)
+        : Sources.target(source);
+  }
+
+  /** Whether nodes will find a release there; if not, says why. */
+  private static boolean isFoundIn(URI address, Release release, Consumer<String> why) {
+    Manifest manifest = release.verified().manifest();
+    if (!MavenCoordinates.isMaven(address) || !MavenTarget.renames(manifest.version())) {
+      return true;
+    }
+    why.accept(
+        ("%s is left out: Maven renames snapshots, so that no node finds them; publish it under"
+                + " another version")
+            .formatted(ContentLayout.of(manifest).name()));
+    return false;
+  }
+
+  private static ReleaseLog read(Path folder, FleetDirectory directory) {
+    Path file = folder.resolve(StatementFile.NAME);
+    try {
+      return StatementFile.read(file, directory.rootPublicKey().id());
+    } catch (VerificationException e) {
+      throw new RefusedException(
+          ("%s is not of this fleet: %s; releases of another fleet are published anew, by a key"
+                  + " that 'release delegate' lets sign here")
+              .formatted(file, e.getMessage()),
+          e);
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+  }
+
+  private static Set<String> chosen(@Nullable Set<String> components) {
+    return components == null ? Set.of() : components;
+  }
+
+  private static FleetDirectory directory(FleetOptions fleet) {
+    return FleetDirectory.open(fleet.data())
+        .orElseThrow(() -> new RefusedException("there is no fleet in " + fleet.data()));
+  }
+
+  private int with(
+      FleetOptions fleet, OutputOptions output, Function<FleetReleases, Map<String, Object>> work) {
+    PrintWriter err = copiesSpec.commandLine().getErr();
+    Map<String, Object> done =
+        Ticker.during(
+            status -> work.apply(new FleetReleases(fleet.client(), directory(fleet), status)),
+            text -> {
+              err.println(text);
+              err.flush();
+            });
+    JsonNode answer = Json.MAPPER.valueToTree(new Resource("copies", done));
+    copiesSpec.commandLine().getOut().println(output.one(answer));
+    return ExitCodes.DONE;
+  }
+}

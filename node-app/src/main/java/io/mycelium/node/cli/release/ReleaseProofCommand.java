@@ -1,0 +1,142 @@
+package io.mycelium.node.cli.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseProof;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.cli.client.ApiClient;
+import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.FleetReleases;
+import io.mycelium.node.cli.client.PublicKeys;
+import io.mycelium.node.cli.output.ExitCodes;
+import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.release.ProofFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Shows that a release is in the release log, to people who do not have the log. */
+@Command(
+    name = "proof",
+    description =
+        "Proves that a release is in the release log, and who has witnessed it. With -o json the"
+            + " answer is a file that anybody can check by --verify, without the fleet.",
+    mixinStandardHelpOptions = true)
+final class ReleaseProofCommand implements Callable<Integer> {
+  /** A proof with a release of the largest size and as many delegations as one may have. */
+  private static final long MAX_BYTES = 64L << 20;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(paramLabel = "COMPONENT", index = "0", arity = "0..1")
+  private @Nullable String component;
+
+  @Parameters(paramLabel = "VERSION", index = "1", arity = "0..1")
+  private @Nullable String version;
+
+  @Option(
+      names = "--verify",
+      paramLabel = "FILE",
+      description = "Checks a proof instead; asks nobody.")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--root",
+      paramLabel = "PUB",
+      description =
+          "The first root key of the fleet, its root.pub (default: that of the directory).")
+  private @Nullable Path root;
+
+  @Option(
+      names = "--witness",
+      paramLabel = "WHO",
+      description =
+          "With --verify: who must have signed the log with the release, as somebody told you whom"
+              + " you trust. The id of a node, or the public key of a witness outside of the fleet;"
+              + " may be repeated, and each must have signed.")
+  private @Nullable List<String> witnesses;
+
+  @Override
+  public Integer call() {
+    PublicKeySet first = FleetReleases.firstKey(fleet, root);
+    JsonNode proof = file == null ? made(first) : read(file);
+    Resource checked = ProofFile.check(proof, first.id(), trusted());
+    // Whoever wants the file gets the file; people get what it is worth.
+    boolean isFile = file == null && output.isForPrograms();
+    spec.commandLine()
+        .getOut()
+        .println(output.one(isFile ? proof : Json.MAPPER.valueToTree(checked)));
+    return ExitCodes.DONE;
+  }
+
+  private Set<String> trusted() {
+    if (witnesses == null) {
+      if (file != null) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "whom do you trust to have seen the release log? name a node or a witness outside of"
+                + " the fleet with --witness: any publisher can make up a log");
+      }
+      return Set.of();
+    }
+    try {
+      return witnesses.stream()
+          .map(witness -> PublicKeys.id(witness).hex())
+          .collect(Collectors.toSet());
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private JsonNode made(PublicKeySet first) {
+    if (component == null || version == null) {
+      throw new ParameterException(
+          spec.commandLine(), "of which release? name COMPONENT and VERSION, or --verify FILE");
+    }
+    ApiClient client = fleet.client();
+    ReleaseLog log = FleetReleases.log(client, first);
+    try {
+      ReleaseProof proof = ReleaseProof.of(log, new ComponentId(component), Version.parse(version));
+      JsonNode witnesses = client.get("/v1/witnesses").path("items");
+      return ProofFile.of(component + "@" + version, proof, log, witnesses);
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static JsonNode read(Path file) {
+    try {
+      long size = Files.size(file);
+      if (size > MAX_BYTES) {
+        throw new RefusedException(
+            "%s has %d bytes; a proof has at most %d".formatted(file, size, MAX_BYTES));
+      }
+      return Json.MAPPER.readTree(Files.readAllBytes(file));
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+  }
+}

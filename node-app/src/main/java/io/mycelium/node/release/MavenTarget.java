@@ -1,0 +1,180 @@
+package io.mycelium.node.release;
+
+import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.delta.PieceList;
+import io.mycelium.distribution.source.BundleTarget;
+import io.mycelium.distribution.source.MavenCoordinates;
+import io.mycelium.distribution.source.PieceFile;
+import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.source.SourceSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.eclipse.aether.RepositoryException;
+import org.eclipse.aether.RepositorySystem;
+import org.eclipse.aether.RepositorySystemSession.CloseableSession;
+import org.eclipse.aether.artifact.Artifact;
+import org.eclipse.aether.artifact.DefaultArtifact;
+import org.eclipse.aether.deployment.DeployRequest;
+import org.eclipse.aether.repository.RemoteRepository;
+import org.eclipse.aether.repository.RepositoryPolicy;
+import org.eclipse.aether.spi.connector.ArtifactDownload;
+import org.eclipse.aether.spi.connector.RepositoryConnector;
+import org.eclipse.aether.spi.connector.checksum.ChecksumAlgorithmFactory;
+import org.eclipse.aether.spi.connector.checksum.ChecksumAlgorithmHelper;
+import org.eclipse.aether.supplier.RepositorySystemSupplier;
+import org.eclipse.aether.supplier.SessionBuilderSupplier;
+import org.eclipse.aether.transfer.ArtifactNotFoundException;
+import org.eclipse.aether.transfer.ArtifactTransferException;
+import org.eclipse.aether.util.repository.AuthenticationBuilder;
+
+/**
+ * Puts bundles, and the lists of their pieces, into a Maven repository as Maven does: with
+ * checksums and the list of versions.
+ */
+public final class MavenTarget implements BundleTarget {
+  private static final String CHECKSUM_EXTENSION = MavenCoordinates.EXTENSION + ".sha1";
+
+  private final String group;
+  private final RemoteRepository repository;
+
+  /** A target that contacts nobody yet. */
+  public MavenTarget(SourceSettings source) {
+    if (source.ca().isPresent()) {
+      throw new IllegalArgumentException(
+          "--ca does not hold for Maven repositories: name a key store with the certificates in"
+              + " JAVA_TOOL_OPTIONS=-Djavax.net.ssl.trustStore=FILE");
+    }
+    if (!source.hosts().isEmpty()) {
+      throw new IllegalArgumentException(
+          "--host does not hold for Maven repositories (%s); leave it out"
+              .formatted(String.join(", ", source.hosts())));
+    }
+    this.group = MavenCoordinates.group(source.address());
+    RemoteRepository.Builder builder =
+        new RemoteRepository.Builder(
+            "mirror", "default", MavenCoordinates.repository(source.address()).toString());
+    source.login().ifPresent(file -> authenticate(builder, file));
+    this.repository = builder.build();
+  }
+
+  /** Whether Maven gives a version another name when it comes, by which no node asks for it. */
+  public static boolean renames(Version version) {
+    return new DefaultArtifact("", "", "", version.toString()).isSnapshot();
+  }
+
+  private static void authenticate(RemoteRepository.Builder builder, Path file) {
+    try {
+      String[] login = Files.readString(file).strip().split(":", 2);
+      builder.setAuthentication(
+          new AuthenticationBuilder()
+              .addUsername(login[0])
+              .addPassword(login.length > 1 ? login[1] : "")
+              .build());
+    } catch (IOException e) {
+      throw new IllegalArgumentException("the login file can't be read: " + e, e);
+    }
+  }
+
+  @Override
+  public boolean put(ContentLayout layout, Path file) {
+    // What Maven keeps of a repository is of no use here: it goes with the file that is copied.
+    Path local = file.resolveSibling("maven");
+    RepositorySystemSupplier maven = new RepositorySystemSupplier();
+    try (RepositorySystem system = maven.get();
+        CloseableSession session =
+            new SessionBuilderSupplier(system)
+                .get()
+                .withLocalRepositoryBaseDirectories(local)
+                .build();
+        RepositoryConnector there =
+            maven.getRepositoryConnectorProvider().newRepositoryConnector(session, repository)) {
+      Artifact bundle = artifact(layout, MavenCoordinates.EXTENSION, file);
+      List<Artifact> missing = missing(there, layout, bundle);
+      if (!missing.isEmpty()) {
+        system.deploy(session, new DeployRequest().setRepository(repository).setArtifacts(missing));
+      }
+      return missing.contains(bundle);
+    } catch (RepositoryException e) {
+      throw new SourceException(
+          "%s is not taken by %s: %s".formatted(layout.name(), repository.getUrl(), e.getMessage()),
+          e);
+    } catch (IOException | UncheckedIOException e) {
+      throw new SourceException("cannot put %s there: %s".formatted(layout.name(), e), e);
+    }
+  }
+
+  /** Each file for itself, for an earlier attempt may have ended between them. */
+  private List<Artifact> missing(RepositoryConnector there, ContentLayout layout, Artifact bundle)
+      throws IOException, ArtifactTransferException {
+    List<Artifact> missing = new ArrayList<>();
+    if (!exists(there, bundle)) {
+      missing.add(bundle);
+    } else if (!isSame(there, bundle, artifact(layout, CHECKSUM_EXTENSION, bundle.getPath()))) {
+      throw new SourceException(
+          "%s is in %s with other content: delete it there, or name another group in '--to'"
+              .formatted(bundle, repository.getUrl()));
+    }
+    Path list = PieceFile.of(bundle.getPath());
+    Artifact pieces = artifact(layout, PieceList.ENDING.substring(1), list);
+    if (!exists(there, pieces)) {
+      PieceFile.write(bundle.getPath());
+      if (Files.exists(list)) {
+        missing.add(pieces);
+      }
+    }
+    return missing;
+  }
+
+  private static boolean exists(RepositoryConnector there, Artifact file)
+      throws ArtifactTransferException {
+    return isFound(there, download(file).setExistenceCheck(true));
+  }
+
+  /** Compares a bundle by the checksum that Maven puts beside it, or whole if there is none. */
+  private static boolean isSame(RepositoryConnector there, Artifact bundle, Artifact checksum)
+      throws IOException, ArtifactTransferException {
+    Path file = bundle.getPath();
+    Path found = file.resolveSibling("found");
+    if (isFound(there, download(checksum).setPath(found))) {
+      String said = Files.readString(found).toLowerCase(Locale.ROOT);
+      List<ChecksumAlgorithmFactory> sha1 =
+          new RepositorySystemSupplier()
+              .getChecksumAlgorithmFactorySelector()
+              .selectList(List.of("SHA-1"));
+      return ChecksumAlgorithmHelper.calculate(file, sha1).values().stream()
+          .allMatch(said::contains);
+    }
+    return isFound(there, download(bundle).setPath(found)) && Files.mismatch(found, file) < 0;
+  }
+
+  private static ArtifactDownload download(Artifact file) {
+    return new ArtifactDownload()
+        .setArtifact(file)
+        .setChecksumPolicy(RepositoryPolicy.CHECKSUM_POLICY_IGNORE);
+  }
+
+  private static boolean isFound(RepositoryConnector there, ArtifactDownload download)
+      throws ArtifactTransferException {
+    there.get(List.of(download), null);
+    ArtifactTransferException failure = download.getException();
+    if (failure != null && !(failure instanceof ArtifactNotFoundException)) {
+      throw failure;
+    }
+    return failure == null;
+  }
+
+  private Artifact artifact(ContentLayout layout, String extension, Path file) {
+    MavenCoordinates names = MavenCoordinates.of(group, layout);
+    return new DefaultArtifact(names.group(), names.artifact(), extension, names.version())
+        .setPath(file);
+  }
+
+  @Override
+  public void close() {}
+}

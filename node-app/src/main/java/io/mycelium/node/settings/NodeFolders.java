@@ -1,0 +1,67 @@
+package io.mycelium.node.settings;
+
+import io.mycelium.actors.agent.slot.RuntimeSlots;
+import java.nio.file.Path;
+
+/**
+ * Where one node keeps what is its own, below its directory.
+ *
+ * @param root the directory of the node
+ */
+public record NodeFolders(Path root) {
+  /** The most that one slot may keep while it is loaded. */
+  private static final long SCRATCH_QUOTA_BYTES = 256L << 20;
+
+  /** The most that one component may keep on a node. */
+  private static final long DATA_QUOTA_BYTES = 1L << 30;
+
+  /** The bundles. */
+  public Path cache() {
+    return root.resolve("cache");
+  }
+
+  /** Heap dumps, while they are searched. */
+  public Path dumps() {
+    return root.resolve("dumps");
+  }
+
+  /** What the JVM leaves when it lacks memory. */
+  public Path fullHeap() {
+    return root.resolve("full-heap");
+  }
+
+  /** Sockets and working folders of components in processes of their own. */
+  public Path processes() {
+    return root.resolve("process");
+  }
+
+  /** How far the node has ever read the release log. */
+  public Path seenReleases() {
+    return root.resolve("releases.seen");
+  }
+
+  /** What the node thinks of its peers. */
+  public Path reputation() {
+    return root.resolve("reputation");
+  }
+
+  /** What came over metered links. */
+  public Path budgets() {
+    return root.resolve("budgets");
+  }
+
+  /** Which component ended the JVM of the node the last time. */
+  public Path endedBy() {
+    return root.resolve("ended.by");
+  }
+
+  public RuntimeSlots.Folders slots() {
+    return new RuntimeSlots.Folders(
+        root.resolve("unpacked"),
+        root.resolve("scratch"),
+        root.resolve("data"),
+        root.resolve("groups"),
+        SCRATCH_QUOTA_BYTES,
+        DATA_QUOTA_BYTES);
+  }
+}
