@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -80,12 +79,9 @@ public final class IdentityFiles {
     save(identity.authority(), directory.resolve(AUTHORITY_CERTIFICATE));
   }
 
-  /** Gives a node another certificate for the key that it has; a reader sees one or the other. */
-  public static void renew(X509Certificate certificate, Path directory) throws IOException {
-    Path next = directory.resolve(NODE_CERTIFICATE + ".next");
-    Files.deleteIfExists(next);
-    save(certificate, next);
-    Files.move(next, directory.resolve(NODE_CERTIFICATE), StandardCopyOption.ATOMIC_MOVE);
+  /** The file with the certificate of the node that has this directory. */
+  public static Path nodeCertificate(Path directory) {
+    return directory.resolve(NODE_CERTIFICATE);
   }
 
   /** Reads a node's identity. */
@@ -107,7 +103,8 @@ public final class IdentityFiles {
     return Files.exists(directory.resolve(AUTHORITY_KEY));
   }
 
-  private static void save(X509Certificate certificate, Path file) throws IOException {
+  /** Writes a certificate into a new file. */
+  public static void save(X509Certificate certificate, Path file) throws IOException {
     try {
       write(file, "CERTIFICATE", certificate.getEncoded(), false);
     } catch (CertificateEncodingException e) {

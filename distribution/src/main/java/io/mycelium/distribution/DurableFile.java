@@ -3,15 +3,18 @@ package io.mycelium.distribution;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Small files that outlive a power loss once they were written. */
 public final class DurableFile {
+  /** Makes a file readable and writable by its owner only. */
+  public static final FileAttribute<?> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
   private static final Set<StandardOpenOption> NEW =
       Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
   private static final Set<StandardOpenOption> ANY =
@@ -23,13 +26,13 @@ public final class DurableFile {
   private DurableFile() {}
 
   /**
-   * Writes a file beside the old one and moves it into place. Whoever reads finds one or the other
-   * as a whole; when this returns, the old one can't come back.
+   * Replaces a file atomically; when this returns, the old content can't come back.
+   *
+   * @param attributes what the file has from its first byte on
    */
-  public static void replace(Path file, byte[] content) throws IOException {
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
-    write(draft, content);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  public static void replace(Path file, byte[] content, FileAttribute<?>... attributes)
+      throws IOException {
+    AtomicFile.replace(file, draft -> write(draft, content, NEW, attributes));
     // The name is in the folder, and only there.
     force(file.toAbsolutePath().resolveSibling(""));
   }

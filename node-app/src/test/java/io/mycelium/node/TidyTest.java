@@ -101,6 +101,17 @@ class TidyTest {
     assertThat(wrong).isEmpty();
   }
 
+  // Components see only the API, so they can't use the class.
+  @Test
+  void atomicReplacement_isImplementedOnce() {
+    assertThat(allSources())
+        .filteredOn(file -> file.toString().contains("/src/main/"))
+        .filteredOn(file -> !file.startsWith(ROOT.resolve("components")))
+        .filteredOn(file -> lines(file).anyMatch(line -> line.contains("ATOMIC_MOVE")))
+        .extracting(file -> file.getFileName().toString())
+        .containsExactly("AtomicFile.java");
+  }
+
   @Test
   void sources_areShortEnoughToRead() {
     assertThat(allSources().stream().filter(file -> lines(file).count() > MAX_FILE_LINES).toList())

@@ -1,5 +1,6 @@
 package io.mycelium.distribution.bundle;
 
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cose.CoseSign;
 import io.mycelium.distribution.trust.SigningKey;
@@ -10,7 +11,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -81,19 +81,16 @@ public final class BundleWriter {
 
   /** The target appears when it is complete, or stays as it was. */
   private static void replace(Path target, byte[] envelope, Content content) throws IOException {
-    Path partial = Path.of(target + ".partial");
-    try {
-      try (OutputStream out = Files.newOutputStream(partial)) {
-        out.write(BundleFile.MAGIC);
-        out.write(ByteBuffer.allocate(Integer.BYTES).putInt(envelope.length).array());
-        out.write(envelope);
-        content.writeTo(out);
-      }
-      Files.move(
-          partial, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } finally {
-      Files.deleteIfExists(partial);
-    }
+    AtomicFile.replaceShared(
+        target,
+        draft -> {
+          try (OutputStream out = Files.newOutputStream(draft)) {
+            out.write(BundleFile.MAGIC);
+            out.write(ByteBuffer.allocate(Integer.BYTES).putInt(envelope.length).array());
+            out.write(envelope);
+            content.writeTo(out);
+          }
+        });
   }
 
   private static Layout layout(Map<String, Path> files) throws IOException {

@@ -1,5 +1,6 @@
 package io.mycelium.distribution.bundle;
 
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.cbor.CborReader;
@@ -14,7 +15,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -108,7 +108,7 @@ public final class ConfidentialFiles {
         Path file = folder.resolve(entry.path());
         // A new file, under a name that no entry has: the encrypted one is also that of the cache.
         crypt(Cipher.DECRYPT_MODE, key, number, file, wrapped);
-        Files.move(wrapped, file, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.rename(wrapped, file);
         number++;
       }
     }

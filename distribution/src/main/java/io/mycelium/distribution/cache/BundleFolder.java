@@ -2,6 +2,7 @@ package io.mycelium.distribution.cache;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -103,10 +103,12 @@ record BundleFolder(Path path, DiskStep step) {
       Files.deleteIfExists(cleanup());
       return;
     }
-    Path draft = path.resolve("cleanup.new");
-    writeForced(draft, (time.get().toEpochMilli() + "\n").getBytes(UTF_8));
-    step.before("note when to remove");
-    Files.move(draft, cleanup(), StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.replace(
+        cleanup(),
+        draft -> {
+          writeForced(draft, (time.get().toEpochMilli() + "\n").getBytes(UTF_8));
+          step.before("note when to remove");
+        });
   }
 
   /**
@@ -132,12 +134,14 @@ record BundleFolder(Path path, DiskStep step) {
 
   /** Notes the times. They are not forced: what a crash takes of them costs an order, no bytes. */
   void writeTimes(Times both) throws IOException {
-    Path draft = path.resolve("times.new");
-    step.before("write times");
-    Files.writeString(
-        draft, both.since().toEpochMilli() + " " + both.lastUsed().toEpochMilli() + "\n");
-    step.before("move times");
-    Files.move(draft, times(), StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.replace(
+        times(),
+        draft -> {
+          step.before("write times");
+          Files.writeString(
+              draft, both.since().toEpochMilli() + " " + both.lastUsed().toEpochMilli() + "\n");
+          step.before("move times");
+        });
   }
 
   /** The same folder before anybody sees it; a start deletes what is left of one. */
@@ -160,10 +164,7 @@ record BundleFolder(Path path, DiskStep step) {
   /** Has a file of the draft in the place of the same one here. */
   void replace(ContentLayout layout, int file) throws IOException {
     step.before("replace file " + file);
-    Files.move(
-        draft().content(layout).file(file),
-        content(layout).file(file),
-        StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.rename(draft().content(layout).file(file), content(layout).file(file));
   }
 
   /** Deletes what was begun and is not wanted. */
@@ -190,7 +191,7 @@ record BundleFolder(Path path, DiskStep step) {
     draft.content(layout).create();
     forceFolder(draft.path());
     step.before("show the download");
-    Files.move(draft.path(), path, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.rename(draft.path(), path);
     forceFolder(parent());
   }
 
@@ -219,7 +220,7 @@ record BundleFolder(Path path, DiskStep step) {
     Path doomed = path.resolveSibling(path.getFileName() + ".removing");
     FileTree.delete(doomed);
     step.before("hide what goes");
-    Files.move(path, doomed, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.rename(path, doomed);
     // INVARIANT: the name is gone from the disk before a file is, else a bundle without its log
     // and half of its files could come back and pass for a complete one.
     forceFolder(parent());

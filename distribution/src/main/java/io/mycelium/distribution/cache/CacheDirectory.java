@@ -12,7 +12,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +82,7 @@ final class CacheDirectory implements AutoCloseable {
   private static void checkLayout(Path folder) throws IOException {
     Path file = folder.resolve("layout");
     if (!Files.exists(file)) {
-      writeLayout(folder, file);
+      writeLayout(file);
       return;
     }
     String line = Files.readString(file).strip();
@@ -104,16 +103,13 @@ final class CacheDirectory implements AutoCloseable {
       // All of it can be fetched again, so what an older program wrote is not read.
       LOG.warn("the cache {} has layout {}: its bundles are fetched again", folder, found);
       FileTree.delete(folder.resolve("bundles"));
-      writeLayout(folder, file);
+      writeLayout(file);
     }
   }
 
-  private static void writeLayout(Path folder, Path file) throws IOException {
+  private static void writeLayout(Path file) throws IOException {
     // A file that is there says its version: it must not be seen empty after a crash.
-    Path draft = folder.resolve("layout.new");
-    DurableFile.write(draft, ("mycelium-cache " + LAYOUT + "\n").getBytes(UTF_8));
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    DurableFile.force(folder);
+    DurableFile.replace(file, ("mycelium-cache " + LAYOUT + "\n").getBytes(UTF_8));
   }
 
   /** Deletes what a crash left between two states. */

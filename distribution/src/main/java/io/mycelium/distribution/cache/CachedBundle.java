@@ -1,5 +1,6 @@
 package io.mycelium.distribution.cache;
 
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Entry;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -106,7 +106,7 @@ public final class CachedBundle {
       } else {
         copy(entries, draft);
       }
-      Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFile.rename(draft, target);
     } catch (IOException e) {
       throw new CacheException(
           Reason.IO, "cannot extract %s to %s: %s".formatted(layout.name(), target, e), e);

@@ -1,11 +1,10 @@
 package io.mycelium.distribution.cache;
 
+import io.mycelium.distribution.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -90,17 +89,18 @@ final class CrashLog implements AutoCloseable {
 
   /** Writes a log of these chunks, none of them forced, in place of any that is there. */
   static void replace(Path file, BitSet chunks, DiskStep step) throws IOException {
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
     step.before("write a new log");
-    Files.deleteIfExists(draft);
-    try (CrashLog fresh = open(draft, step)) {
-      for (int index : chunks.stream().toArray()) {
-        fresh.append(index);
-      }
-      fresh.channel.force(true);
-    }
-    step.before("show the new log");
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.replace(
+        file,
+        draft -> {
+          try (CrashLog fresh = open(draft, step)) {
+            for (int index : chunks.stream().toArray()) {
+              fresh.append(index);
+            }
+            fresh.channel.force(true);
+          }
+          step.before("show the new log");
+        });
   }
 
   /** Notes a chunk whose data was written. */

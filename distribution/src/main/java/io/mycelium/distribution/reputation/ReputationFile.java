@@ -1,6 +1,7 @@
 package io.mycelium.distribution.reputation;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.cbor.CborReader;
@@ -8,7 +9,6 @@ import io.mycelium.distribution.cbor.CborWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -49,10 +49,8 @@ public final class ReputationFile {
 
   /** Writes what is known now; when that fails, the file stays as it was. */
   public synchronized void keep() {
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
     try {
-      Files.write(draft, encode(reputation.records()));
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      AtomicFile.replace(file, draft -> Files.write(draft, encode(reputation.records())));
     } catch (IOException e) {
       LOG.warn("{} can't be written, a restart will forget the latest: {}", file, e.toString());
     }

@@ -1,12 +1,11 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /** Puts bundle files into a folder, where a {@link DirectorySource} or a web server finds them. */
 public final class DirectoryTarget implements BundleTarget {
@@ -37,16 +36,12 @@ public final class DirectoryTarget implements BundleTarget {
 
   /** Copies a file so that it appears whole and forced to disk, or not at all. */
   public static void copy(Path file, Path target) throws IOException {
-    Path partial = Path.of("%s.%d.partial".formatted(target, ProcessHandle.current().pid()));
-    try {
-      Files.copy(file, partial, StandardCopyOption.REPLACE_EXISTING);
-      try (FileChannel copied = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-        copied.force(true);
-      }
-      Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(partial);
-    }
+    AtomicFile.replaceShared(
+        target,
+        draft -> {
+          Files.copy(file, draft);
+          DurableFile.force(draft);
+        });
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.bundle.ContentLayout;
@@ -7,7 +8,6 @@ import io.mycelium.distribution.delta.PieceList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /** The list of a bundle's pieces, in a file beside it, for nodes that have an older version. */
@@ -43,13 +43,6 @@ public final class PieceFile {
     if (list.isEmpty()) {
       return;
     }
-    Path file = of(bundle);
-    Path partial = Path.of("%s.%d.partial".formatted(file, ProcessHandle.current().pid()));
-    try {
-      Files.write(partial, list.get());
-      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(partial);
-    }
+    AtomicFile.replaceShared(of(bundle), draft -> Files.write(draft, list.get()));
   }
 }

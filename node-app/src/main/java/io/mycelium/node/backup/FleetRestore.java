@@ -1,5 +1,6 @@
 package io.mycelium.node.backup;
 
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.node.api.http.Json;
@@ -14,7 +15,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
@@ -62,7 +62,7 @@ public final class FleetRestore {
       try {
         String restored = new FleetRestore(staging, progress).fill(zip, contents);
         // Moving replaces an empty directory and no other.
-        Files.move(staging, root, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.rename(staging, root);
         return restored + " in " + root;
       } finally {
         FileTree.delete(staging);

@@ -5,6 +5,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.PublicKeySet;
@@ -12,9 +13,9 @@ import io.mycelium.node.operator.WardenException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.KeyPair;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -327,11 +328,12 @@ public final class FleetDirectory {
       return;
     }
     try {
-      IdentityFiles.renew(
+      X509Certificate renewed =
           IdentityFiles.loadAuthority(fleet.fleet(), authority())
               .admit(
-                  identity.certificate().getPublicKey(), identity.host(), clock.instant(), random),
-          node(name));
+                  identity.certificate().getPublicKey(), identity.host(), clock.instant(), random);
+      AtomicFile.replace(
+          IdentityFiles.nodeCertificate(node(name)), draft -> IdentityFiles.save(renewed, draft));
     } catch (IOException e) {
       throw new WardenException(
           "the certificate of node %s, which ends at %s, can't be renewed: %s"
@@ -351,7 +353,7 @@ public final class FleetDirectory {
       var _ = IdentityFiles.loadAuthority(fleet.fleet(), authority());
       FileTree.delete(old);
       // At once, so that no crash leaves half a node in its place.
-      Files.move(node(name), old, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFile.rename(node(name), old);
       admit(name, clock, random);
       for (String kept : KEPT) {
         if (Files.exists(old.resolve(kept))) {

@@ -2,6 +2,7 @@ package io.mycelium.node.identity;
 
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.SigningKey;
@@ -111,8 +112,8 @@ final class FleetFounding {
 
   private static boolean isOwn(String file) {
     String name =
-        file.endsWith(PrivateFiles.UNFINISHED)
-            ? file.substring(0, file.length() - PrivateFiles.UNFINISHED.length())
+        file.endsWith(AtomicFile.DRAFT_SUFFIX)
+            ? file.substring(0, file.length() - AtomicFile.DRAFT_SUFFIX.length())
             : file;
     return OWN.contains(name) || IDENTITY_FILES.contains(name);
   }

@@ -1,19 +1,14 @@
 package io.mycelium.persistence.h2;
 
+import io.mycelium.distribution.DurableFile;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
-import java.util.Set;
 
 /**
  * Where the journal of this machine listens and how a node logs in. The server writes it to the
@@ -73,24 +68,8 @@ public record JournalEndpoint(int port, String user, String password) {
 
   /** Replaces a file in one step, on disk when it returns, readable by its owner only. */
   public static void writePrivate(Path file, String content) {
-    Path next = file.resolveSibling(file.getFileName() + ".next");
     try {
-      Files.deleteIfExists(next);
-      try (FileChannel channel =
-          FileChannel.open(
-              next,
-              Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(content);
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
-        channel.force(true);
-      }
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      try (FileChannel directory = FileChannel.open(next.resolveSibling("."))) {
-        directory.force(true);
-      }
+      DurableFile.replace(file, content.getBytes(StandardCharsets.UTF_8), DurableFile.OWNER_ONLY);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
