@@ -106,7 +106,7 @@ public final class BootstrapAgent {
         };
     LiveNode node =
         LiveNode.start(
-            new LiveNode.Setup(
+            new NodeSetup(
                 networking.system(),
                 identity,
                 networking.tls(),

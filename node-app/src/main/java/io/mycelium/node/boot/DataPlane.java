@@ -1,7 +1,7 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.registry.ComponentRegistry;
-import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.api.NodeId;
+import io.mycelium.cluster.MutualTls;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.peer.PeerLimits;
 import io.mycelium.distribution.peer.PeerServer;
@@ -25,27 +25,30 @@ final class DataPlane implements AutoCloseable {
   private final PeerServer server;
 
   /** Listens at once. */
-  DataPlane(NodeHands.Place place, NodeCache cache, ComponentRegistry registry, SporeBoard spores) {
-    DataPlaneSettings settings = place.settings().dataPlane();
-    this.transport = place.transport();
+  DataPlane(NodeContext context, NodeSetup setup, NodeCache cache) {
+    DataPlaneSettings settings = context.settings().dataPlane();
+    this.transport = transport(setup.tls(), settings);
     this.access =
-        place
+        setup
             .expulsion()
             .revoked()
             .before(
                 new EntitledNodes(
                     settings.entitled(),
                     root ->
-                        registry.firstManifest(root).map(known -> known.manifest().declaration()),
+                        context
+                            .registry()
+                            .firstManifest(root)
+                            .map(known -> known.manifest().declaration()),
                     // Its own card may not be out yet.
                     asker ->
-                        asker.equals(place.node())
-                            ? Optional.of(place.settings().zone())
-                            : Optional.ofNullable(spores.current().cards().get(asker))
+                        asker.equals(context.node())
+                            ? Optional.of(context.settings().zone())
+                            : Optional.ofNullable(context.spores().current().cards().get(asker))
                                 .map(card -> card.facts().zone())));
     this.server =
         new PeerServer(
-            new InetSocketAddress(place.host(), 0),
+            new InetSocketAddress(setup.identity().host(), 0),
             tickets,
             cache.disk()::share,
             new PeerServerSettings(
@@ -53,6 +56,16 @@ final class DataPlane implements AutoCloseable {
                 PeerLimits.defaults().withMaxBytesPerSecond(settings.maxBytesPerSecond()),
                 access),
             System::nanoTime);
+  }
+
+  private static Transport transport(MutualTls tls, DataPlaneSettings settings) {
+    Transport transport =
+        switch (settings.protection()) {
+          case TICKET -> Transport.plain();
+          case TLS ->
+              Transport.tls(tls.context(), certificate -> new NodeId(tls.nodeOf(certificate)));
+        };
+    return settings.compression() ? Transport.packing(transport) : transport;
   }
 
   int port() {

@@ -104,11 +104,10 @@ final class FleetEntities {
   }
 
   /** Starts them; the node must be a member. */
-  static Entities start(ActorSystem<?> system, Ports ports) {
+  static void start(ActorSystem<?> system, Ports ports) {
     FleetEntities started = new FleetEntities(system, ports);
     started.homeBound();
     started.spread();
-    return started.entities;
   }
 
   private void homeBound() {

@@ -27,7 +27,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 
 /** How this node follows the release log: whom it asks, who vouches, and what it obeys at once. */
@@ -43,14 +42,13 @@ final class FollowedReleases {
   private final Expulsion expulsion;
   private final CountDownLatch caughtUp = new CountDownLatch(1);
 
-  FollowedReleases(
-      ActorSystem<?> system, SporeBoard spores, ComponentRegistry registry, NodeHands.Place place) {
-    this.reach = new ClusterReach(system);
-    this.spores = spores;
-    this.registry = registry;
-    this.seen = SeenHeadFile.open(place.folders().seenReleases(), registry.log().head());
-    this.outside = new OutsideWitnesses(place.settings().witnesses());
-    this.expulsion = place.expulsion();
+  FollowedReleases(NodeContext context, Expulsion expulsion) {
+    this.reach = context.reach();
+    this.spores = context.spores();
+    this.registry = context.registry();
+    this.seen = SeenHeadFile.open(context.folders().seenReleases(), registry.log().head());
+    this.outside = new OutsideWitnesses(context.settings().witnesses());
+    this.expulsion = expulsion;
   }
 
   /**

@@ -9,6 +9,7 @@ import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.distribution.source.Sources;
 import io.mycelium.node.api.Metric;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +28,16 @@ record TrustedSources(List<Source> all, List<ByteBudget> budgets) {
    *
    * @param disk what this node has already is not asked for
    */
-  static TrustedSources open(NodeHands.Place place, ComponentDiskCache disk, InstantSource clock) {
+  static TrustedSources open(
+      NodeContext context, Path fleetFolder, ComponentDiskCache disk, InstantSource clock) {
     List<Source> all = new ArrayList<>();
     List<ByteBudget> budgets = new ArrayList<>();
-    all.add(new DirectorySource(place.source()));
-    for (SourceSettings each : place.settings().sources()) {
+    all.add(new DirectorySource(fleetFolder));
+    for (SourceSettings each : context.settings().sources()) {
       Source source = Sources.open(each);
       if (each.budget().isPresent()) {
         ByteBudget budget =
-            new ByteBudget(source.id(), each.budget().get(), place.folders().budgets(), clock);
+            new ByteBudget(source.id(), each.budget().get(), context.folders().budgets(), clock);
         budgets.add(budget);
         source = new MeteredSource(source, budget);
       }

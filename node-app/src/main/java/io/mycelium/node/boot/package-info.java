@@ -1,6 +1,10 @@
 /**
- * One node's process: it reads its settings, starts the actor system, the shards, the hands, the
- * data plane and the HTTP API, joins the fleet that its warden names, and says READY.
+ * Turns a process into a node. {@code BootstrapAgent} joins the cluster, and {@code LiveNode}
+ * starts the features, the entities and the HTTP API, and reports READY.
+ *
+ * <p>Each feature has one wiring class that builds its objects from a {@code NodeContext} and from
+ * the features before it; {@code NodeFeatures} opens, starts and closes them in order. Wiring holds
+ * no policy.
  */
 @NullMarked
 package io.mycelium.node.boot;

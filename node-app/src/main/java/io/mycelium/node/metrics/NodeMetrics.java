@@ -1,4 +1,4 @@
-package io.mycelium.node.boot;
+package io.mycelium.node.metrics;
 
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.view.ClusterReach;
@@ -22,23 +22,22 @@ import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** What a node measures of itself. */
-final class NodeMetrics {
+public final class NodeMetrics {
   private final ClusterReach reach;
   private final SporeBoard spores;
   private final SporeDrops drops;
   private final ComponentRegistry registry;
-  private final NodeHands hands;
 
-  NodeMetrics(
-      ActorSystem<?> system, SporeBoard spores, ComponentRegistry registry, NodeHands hands) {
+  /** Reads the cluster, gossip and release log of this node. */
+  public NodeMetrics(ActorSystem<?> system, SporeBoard spores, ComponentRegistry registry) {
     this.reach = new ClusterReach(system);
     this.spores = spores;
     this.drops = SporeDrops.ID.get(system.classicSystem());
     this.registry = registry;
-    this.hands = hands;
   }
 
-  List<Metric> all() {
+  /** The JVM, the cluster, gossip and the release log. */
+  public List<Metric> all() {
     List<Metric> all = new ArrayList<>();
     var heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     all.add(gauge("heap_used_bytes", "Java heap in use", heap.getUsed()));
@@ -64,21 +63,13 @@ final class NodeMetrics {
             "Last statement that was verified here; what is beyond the one that is used waits for"
                 + " witnesses",
             registry.verified().head().lastIndex()));
-    all.addAll(ofTheCache(hands.cache()));
-    all.addAll(of(hands.swarms().totals()));
-    all.addAll(ofPeers(hands.opinions()));
-    all.addAll(of(hands.memory()));
-    all.addAll(ofSlots(hands.memory().slots()));
-    all.add(leakedLoaders(hands.leaked()));
-    all.addAll(hands.budgets());
-    all.addAll(hands.metrics().all());
     return all;
   }
 
   /**
    * Who is not asked for chunks, by name: there are few of them, or the fleet has worse trouble.
    */
-  static List<Metric> ofPeers(Reputation opinions) {
+  public static List<Metric> ofPeers(Reputation opinions) {
     List<Metric> all = new ArrayList<>();
     for (NodeId peer : opinions.known()) {
       if (opinions.of(peer).standing() == SourceStanding.QUARANTINED) {
@@ -95,7 +86,7 @@ final class NodeMetrics {
     return all;
   }
 
-  private static List<Metric> of(Swarms.Totals totals) {
+  public static List<Metric> of(Swarms.Totals totals) {
     List<Metric> all = new ArrayList<>();
     for (SourceKind kind : SourceKind.values()) {
       all.add(
@@ -139,7 +130,7 @@ final class NodeMetrics {
     return all;
   }
 
-  static List<Metric> of(MemoryReading memory) {
+  public static List<Metric> of(MemoryReading memory) {
     return List.of(
         gauge("component_memory_bytes", "Memory that components hold", memory.usedBytes()),
         gauge("component_memory_idle_bytes", "Its part that nobody uses", memory.idleBytes()),
@@ -167,7 +158,7 @@ final class NodeMetrics {
   }
 
   /** Of one component all slots together: generations would be a new series for each load. */
-  private static List<Metric> ofSlots(List<MemoryReading.SlotMemory> slots) {
+  public static List<Metric> ofSlots(List<MemoryReading.SlotMemory> slots) {
     Map<String, Long> bytes = new TreeMap<>();
     slots.forEach(slot -> bytes.merge(slot.slot().component().value(), slot.bytes(), Long::sum));
     return bytes.entrySet().stream()
@@ -183,16 +174,15 @@ final class NodeMetrics {
   }
 
   /** What must be 0 on a node that is as light as on its first day. */
-  static Metric leakedLoaders(List<String> slots) {
+  public static Metric leakedLoaders(List<String> slots) {
     return gauge(
         "leaked_loaders_count",
         "Slots whose unload is not proven although its time is over",
         slots.size());
   }
 
-  private static List<Metric> ofTheCache(NodeCache cache) {
-    DiskUsage usage = cache.usage().measure();
-    CacheCounters done = cache.disk().counters();
+  /** The state of the disk cache. */
+  public static List<Metric> ofCache(DiskUsage usage, CacheCounters done) {
     return List.of(
         gauge("cached_bundles_count", "Complete bundles on disk", usage.bundles()),
         gauge(

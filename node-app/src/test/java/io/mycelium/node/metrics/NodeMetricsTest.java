@@ -1,4 +1,4 @@
-package io.mycelium.node.boot;
+package io.mycelium.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;

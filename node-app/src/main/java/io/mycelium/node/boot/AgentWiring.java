@@ -1,0 +1,109 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.DynamicComponentManager;
+import io.mycelium.actors.agent.NodeAgent;
+import io.mycelium.actors.agent.fetch.Bundles;
+import io.mycelium.actors.agent.resource.ResourceMonitor;
+import io.mycelium.actors.agent.resource.SystemResources;
+import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.ComponentSettings;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.ShardedInstances;
+import io.mycelium.actors.release.ObservationSigner;
+import io.mycelium.actors.spore.BasicSporeClient;
+import io.mycelium.actors.spore.CardFacts;
+import io.mycelium.actors.spore.CardSigner;
+import io.mycelium.actors.spore.PublishPace;
+import io.mycelium.actors.spore.SporeDrops;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Wires the node agent: gossip, the release reader, the resource monitor and the manager. */
+final class AgentWiring {
+  private static final Duration RESOURCES_EVERY = Duration.ofSeconds(5);
+  private static final int RENEWALS_PER_LEASE = 3;
+
+  private final NodeContext context;
+  private final CardSigner signer;
+  private final RuntimeWiring runtime;
+  private final FollowedReleases releases;
+  private final AtomicLong incarnation = new AtomicLong();
+  private final AgentLine line;
+
+  AgentWiring(
+      NodeContext context, CardSigner signer, RuntimeWiring runtime, FollowedReleases releases) {
+    this.context = context;
+    this.signer = signer;
+    this.runtime = runtime;
+    this.releases = releases;
+    this.line = new AgentLine(context.node(), incarnation, context.settings().components());
+  }
+
+  /** The port to the agent; it can be used before the agent has started. */
+  AgentLine line() {
+    return line;
+  }
+
+  /** Starts the agent; {@code facts} is the first content of the node's card. */
+  ActorRef<NodeAgent.Command> start(
+      CardFacts facts, Bundles bundles, Slots slots, ObservationSigner observations) {
+    NodeAgent.Parts parts =
+        new NodeAgent.Parts(
+            context.spores(),
+            BasicSporeClient.create(gossip(), facts),
+            announce -> releases.reader(context.entities(), context.blocking(), announce),
+            changed ->
+                ResourceMonitor.create(
+                    new ResourceMonitor.Ports(
+                        new SystemResources(context.folders().cache(), runtime::memory),
+                        context.blocking(),
+                        RESOURCES_EVERY,
+                        changed)),
+            started ->
+                DynamicComponentManager.create(
+                    new DynamicComponentManager.Settings(
+                        bundles,
+                        slots,
+                        context.blocking(),
+                        started,
+                        renewInterval(),
+                        this::renew,
+                        observations::tell,
+                        runtime.memoryPorts(),
+                        runtime.lastEnd(),
+                        component ->
+                            context.instances().tell(component, new ComponentCommand.Stocked())),
+                    System::nanoTime));
+    ActorRef<NodeAgent.Command> agent =
+        context.spawn("node-agent", NodeAgent.create(incarnation, parts));
+    line.connect(agent);
+    return agent;
+  }
+
+  private BasicSporeClient.Ports gossip() {
+    ClusterReach reach = context.reach();
+    return new BasicSporeClient.Ports(
+        signer,
+        context.spores(),
+        SporeDrops.ID.get(context.system().classicSystem()),
+        () -> reach.get().members(),
+        InstantSource.system(),
+        System::nanoTime,
+        PublishPace.DEFAULT);
+  }
+
+  private Duration renewInterval() {
+    return ComponentSettings.from(context.system().settings().config())
+        .leaseTtl()
+        .dividedBy(RENEWALS_PER_LEASE);
+  }
+
+  private void renew(Lease lease) {
+    new ShardedInstances(lease.node(), context.entities())
+        .tell(lease.component(), new ComponentCommand.Renew(lease, null));
+  }
+}

@@ -1,0 +1,115 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.agent.view.SporeFleetViews;
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.fleet.ClusterMembership;
+import io.mycelium.actors.fleet.FleetWaker;
+import io.mycelium.actors.instance.AgentPort;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.registry.PolicedReleaseView;
+import io.mycelium.actors.release.ObservationSigner;
+import io.mycelium.actors.release.PolicyCache;
+import io.mycelium.actors.release.ReleaseActor;
+import io.mycelium.actors.release.RolloutWaker;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskWaker;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
+import io.mycelium.cluster.NodeCertificates;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.node.identity.FleetCertificates;
+import io.mycelium.persistence.h2.JournalReader;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
+/** Wires the sharded entities, and the actors that wake those with unfinished work. */
+final class EntityWiring {
+  private static final Duration WAKE_EVERY = Duration.ofSeconds(1);
+  private static final Duration ROLLOUTS_EVERY = Duration.ofSeconds(5);
+
+  private final NodeContext context;
+  private final JournalReader journal;
+
+  EntityWiring(NodeContext context, JournalReader journal) {
+    this.context = context;
+    this.journal = journal;
+  }
+
+  /** Starts the shard regions. */
+  void start(
+      AgentPort agent, NodeIdentity identity, PublicKeySet root, ObservationSigner observations) {
+    ComponentRegistry registry = context.registry();
+    ClusterReach reach = context.reach();
+    PolicyCache policies = new PolicyCache(context.entities(), System::nanoTime);
+    FleetEntities.start(
+        context.system(),
+        new FleetEntities.Ports(
+            agent,
+            registry,
+            policies,
+            new SporeFleetViews(
+                context.spores(),
+                registry,
+                new PolicedReleaseView(registry, policies),
+                reach,
+                Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("fleet-views").factory())),
+            root,
+            new FleetCertificates(
+                new NodeCertificates(identity.fleet(), identity.authority()),
+                () -> reach.get().members()),
+            observations,
+            this::sclerotia,
+            InstantSource.system(),
+            System::nanoTime,
+            journal::nanos));
+  }
+
+  /** Starts to wake the fleet supervisor, open tasks and open rollouts. */
+  void startWakers() {
+    Entities entities = context.entities();
+    context.spawn("fleet-waker", FleetWaker.create(entities, ClusterMembership::new, WAKE_EVERY));
+    context.spawn(
+        "task-waker",
+        TaskWaker.create(
+            context.node(), entities, this::openTasks, ClusterMembership::new, WAKE_EVERY));
+    context.spawn(
+        "rollout-waker", RolloutWaker.create(entities, this::openRollouts, ROLLOUTS_EVERY));
+  }
+
+  private Set<String> sclerotia() {
+    return context.spores().current().cards().values().stream()
+        .filter(card -> card.facts().kind().isSclerotium())
+        .map(card -> card.node().value())
+        .collect(Collectors.toSet());
+  }
+
+  private CompletionStage<List<ComponentId>> openRollouts() {
+    String prefix = ReleaseActor.KEY.name() + PersistenceId.DefaultSeparator();
+    return CompletableFuture.supplyAsync(
+        () ->
+            journal.openIds(prefix, prefix, RolloutWaker.MAX_WOKEN).stream()
+                .map(id -> new ComponentId(id.substring(prefix.length())))
+                .toList(),
+        Thread::startVirtualThread);
+  }
+
+  private CompletionStage<List<TaskId>> openTasks(String after, int limit) {
+    String prefix = TaskActor.KEY.name() + PersistenceId.DefaultSeparator();
+    return CompletableFuture.supplyAsync(
+        () ->
+            journal.openIds(prefix, prefix + after, limit).stream()
+                .map(id -> new TaskId(id.substring(prefix.length())))
+                .toList(),
+        Thread::startVirtualThread);
+  }
+}

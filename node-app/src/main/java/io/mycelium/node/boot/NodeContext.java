@@ -1,0 +1,73 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.instance.ShardedInstances;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.node.settings.NodeFolders;
+import io.mycelium.node.settings.NodeSettings;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+
+/**
+ * What the wiring of every feature starts from.
+ *
+ * @param system the actor system, already a member of the cluster
+ * @param node the id of this node
+ * @param settings what the operator has set
+ * @param folders where the node keeps its files
+ * @param spores the cards of the nodes, from gossip
+ * @param registry the release log as this node has verified it
+ * @param blocking runs work that must not run on an actor's thread
+ */
+record NodeContext(
+    ActorSystem<?> system,
+    NodeId node,
+    NodeSettings settings,
+    NodeFolders folders,
+    SporeBoard spores,
+    ComponentRegistry registry,
+    ExecutorService blocking) {
+
+  /** The members of the cluster, and which of them can be reached. */
+  ClusterReach reach() {
+    return new ClusterReach(system);
+  }
+
+  /** The sharded entities of the fleet. */
+  Entities entities() {
+    return Entities.of(system);
+  }
+
+  /** The component instances of this node. */
+  ShardedInstances instances() {
+    return new ShardedInstances(node, entities());
+  }
+
+  /** The verified manifest of a release that the node was told to load. */
+  Optional<VerifiedManifest> manifest(Wanted wanted) {
+    return registry.manifest(wanted.component(), wanted.version());
+  }
+
+  /** Starts a top-level actor. */
+  <T> ActorRef<T> spawn(String name, Behavior<T> behavior) {
+    return system.systemActorOf(behavior, name, Props.empty());
+  }
+
+  /** Runs a short action periodically, until the actor system ends. */
+  void repeat(Duration first, Duration interval, Runnable action) {
+    var _ =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(first, interval, action, system.executionContext());
+  }
+}

@@ -1,0 +1,134 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.NodeAgent;
+import io.mycelium.actors.agent.memory.MemoryReading;
+import io.mycelium.actors.agent.peer.PeerEndpoints;
+import io.mycelium.actors.instance.AgentPort;
+import io.mycelium.actors.release.ObservationSigner;
+import io.mycelium.actors.spore.CardFacts;
+import io.mycelium.actors.spore.CardSigner;
+import io.mycelium.node.api.Metric;
+import io.mycelium.node.api.Readiness;
+import io.mycelium.node.api.actors.LiveFleet;
+import io.mycelium.node.api.actors.MemoryOrders;
+import io.mycelium.node.identity.Expulsion;
+import io.mycelium.node.metrics.ComponentMetrics;
+import io.mycelium.node.metrics.NodeMetrics;
+import io.mycelium.persistence.h2.JournalReader;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The features of a node, opened in the order in which they depend on each other. A new feature
+ * gets a wiring class of its own, and a line here to open, start and close it.
+ */
+final class NodeFeatures implements AutoCloseable {
+  private final NodeContext context;
+  private final FollowedReleases releases;
+  private final RuntimeWiring runtime;
+  private final AgentWiring agent;
+  private final CacheWiring cache;
+  private final DataPlane dataPlane;
+  private final PeerWiring peers;
+  private final DownloadWiring downloads;
+  private final ComponentMetrics componentMetrics = new ComponentMetrics();
+
+  /** Opens the cache and the data plane; starts no actor yet. */
+  NodeFeatures(NodeContext context, NodeSetup setup, CardSigner signer) {
+    this.context = context;
+    this.releases = new FollowedReleases(context, setup.expulsion());
+    this.runtime = new RuntimeWiring(context);
+    this.agent = new AgentWiring(context, signer, runtime, releases);
+    PeerEndpoints endpoints = new PeerEndpoints(context.system(), context.reach()::home);
+    this.cache = new CacheWiring(context, endpoints);
+    this.dataPlane = new DataPlane(context, setup, cache.cache());
+    this.peers = new PeerWiring(context, endpoints, cache.cache(), dataPlane, signer);
+    this.downloads = new DownloadWiring(context, cache.cache(), setup.source());
+  }
+
+  /** Starts the actors and timers; {@code facts} is the first content of the node's card. */
+  ActorRef<NodeAgent.Command> start(CardFacts facts, ObservationSigner observations) {
+    HeldBundles bundles = downloads.bundles(peers.search(), dataPlane.access(), agent.line());
+    FacilityWiring facilities =
+        new FacilityWiring(
+            context, agent.line(), componentMetrics, peers.opinions(), runtime.programs());
+    ActorRef<NodeAgent.Command> started =
+        agent.start(facts, bundles, runtime.slots(cache.cache(), facilities), observations);
+    peers.start(facts.host(), bundles);
+    cache.start(bundles);
+    runtime.start();
+    return started;
+  }
+
+  /** What the HTTP API reads and commands. */
+  LiveFleet.Parts api(JournalReader journal, Expulsion expulsion, Supplier<Readiness> readiness) {
+    NodeMetrics node = new NodeMetrics(context.system(), context.spores(), context.registry());
+    return new LiveFleet.Parts(
+        context.system(),
+        context.entities(),
+        journal,
+        context.spores(),
+        peers.opinions(),
+        context.registry(),
+        dataPlane.access(),
+        readiness,
+        () -> metrics(node),
+        downloads.swarms(),
+        releases::witnesses,
+        expulsion::obeyOfOthers,
+        agent.line()::settings,
+        cache.api(),
+        new MemoryOrders(context.node(), runtime::memory, runtime::measureHeap),
+        System::nanoTime);
+  }
+
+  private List<Metric> metrics(NodeMetrics node) {
+    MemoryReading memory = runtime.memory();
+    return Stream.of(
+            node.all(),
+            NodeMetrics.ofCache(cache.cache().usage().measure(), cache.cache().disk().counters()),
+            NodeMetrics.of(downloads.swarms().totals()),
+            NodeMetrics.ofPeers(peers.opinions()),
+            NodeMetrics.of(memory),
+            NodeMetrics.ofSlots(memory.slots()),
+            List.of(NodeMetrics.leakedLoaders(runtime.leaked())),
+            downloads.budgets(),
+            componentMetrics.all())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** The port to the agent; it can be used before {@link #start}. */
+  AgentPort agent() {
+    return agent.line();
+  }
+
+  /** The release log as this node follows it. */
+  FollowedReleases releases() {
+    return releases;
+  }
+
+  /** The most memory that components may hold. */
+  long memoryLimitBytes() {
+    return runtime.memory().limits().hardBytes();
+  }
+
+  /** The port of the data plane. */
+  int dataPort() {
+    return dataPlane.port();
+  }
+
+  @Override
+  public void close() {
+    CompletableFuture<Void> programsEnd = runtime.programs().end();
+    dataPlane.close();
+    cache.close();
+    runtime.close();
+    // Within their limit; what is left then is ended by whoever has started this process.
+    programsEnd.join();
+    context.blocking().shutdownNow();
+  }
+}

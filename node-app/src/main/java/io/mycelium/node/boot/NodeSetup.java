@@ -1,0 +1,37 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.cluster.MutualTls;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.node.api.http.HttpSettings;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.identity.Expulsion;
+import io.mycelium.node.settings.NodeFolders;
+import java.nio.file.Path;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * What a node is made of.
+ *
+ * @param system the actor system, already a member
+ * @param identity who the node is
+ * @param tls how it proves that to others, and they to it
+ * @param expulsion what it does about revoked nodes
+ * @param folders where it keeps things
+ * @param source the fleet's own folder of bundles
+ * @param journal the connection file of the journal
+ * @param root the fleet's root key
+ * @param tokens who may use the API
+ * @param http how the API is served
+ */
+record NodeSetup(
+    ActorSystem<?> system,
+    NodeIdentity identity,
+    MutualTls tls,
+    Expulsion expulsion,
+    NodeFolders folders,
+    Path source,
+    Path journal,
+    PublicKeySet root,
+    Tokens tokens,
+    HttpSettings http) {}

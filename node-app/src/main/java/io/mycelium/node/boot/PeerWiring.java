@@ -1,0 +1,94 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.peer.DeliveryNotes;
+import io.mycelium.actors.agent.peer.PeerEndpoint;
+import io.mycelium.actors.agent.peer.PeerEndpoints;
+import io.mycelium.actors.agent.peer.PeerReputation;
+import io.mycelium.actors.agent.peer.PeerSearch;
+import io.mycelium.actors.agent.peer.RecentRequesters;
+import io.mycelium.actors.spore.CardSigner;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.cache.ChunkRecheck;
+import io.mycelium.distribution.reputation.Reputation;
+import io.mycelium.distribution.reputation.ReputationFile;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+
+/** Wires the exchange of bundles with other nodes: search, tickets, data plane and reputation. */
+final class PeerWiring {
+  private final NodeContext context;
+  private final PeerEndpoints endpoints;
+  private final NodeCache cache;
+  private final DataPlane dataPlane;
+  private final CardSigner signer;
+  private final Reputation opinions;
+  private final PeerReputation reputation;
+  private final RecentRequesters requesters = new RecentRequesters(System::nanoTime);
+
+  PeerWiring(
+      NodeContext context,
+      PeerEndpoints endpoints,
+      NodeCache cache,
+      DataPlane dataPlane,
+      CardSigner signer) {
+    this.context = context;
+    this.endpoints = endpoints;
+    this.cache = cache;
+    this.dataPlane = dataPlane;
+    this.signer = signer;
+    this.opinions = new Reputation(context.node(), InstantSource.system(), new SecureRandom());
+    this.reputation =
+        new PeerReputation(
+            endpoints,
+            new PeerReputation.Ports(
+                opinions,
+                new ReputationFile(context.folders().reputation(), opinions),
+                context.registry()::chunk,
+                signer,
+                InstantSource.system()));
+  }
+
+  /** How this node rates its peers as sources. */
+  Reputation opinions() {
+    return opinions;
+  }
+
+  /** Finds the peers that have a bundle. */
+  PeerSearch search() {
+    return new PeerSearch(
+        endpoints,
+        context.node(),
+        PeerSights.of(
+            context.node(), context.spores(), context.reach(), requesters, this::replacesRevoked),
+        dataPlane.transport(),
+        reputation,
+        new SecureRandom());
+  }
+
+  private boolean replacesRevoked(Digest root) {
+    return context
+        .registry()
+        .replacesRevoked(root, revoked -> cache.disk().open(revoked).isPresent());
+  }
+
+  /** Starts to answer peers that ask for bundles. */
+  void start(String host, HeldBundles bundles) {
+    context.spawn(
+        "peer-door",
+        PeerEndpoint.create(
+            new PeerEndpoint.Address(context.node(), host, dataPlane.port()),
+            dataPlane.tickets(),
+            new PeerEndpoint.Terms(
+                bundles::share,
+                bundles::complete,
+                dataPlane.access(),
+                context.reach()::home,
+                reputation,
+                requesters),
+            new DeliveryNotes(
+                new ChunkRecheck(cache.disk()),
+                signer,
+                InstantSource.system(),
+                context.blocking())));
+  }
+}

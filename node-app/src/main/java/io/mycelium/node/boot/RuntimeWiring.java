@@ -1,0 +1,151 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.LastEnd;
+import io.mycelium.actors.agent.memory.MemoryPorts;
+import io.mycelium.actors.agent.memory.MemoryReading;
+import io.mycelium.actors.agent.memory.MemorySettings;
+import io.mycelium.actors.agent.slot.RuntimeSlots;
+import io.mycelium.actors.agent.slot.Tiers;
+import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.node.settings.NodeFolders;
+import io.mycelium.node.settings.NodeSettings;
+import io.mycelium.runtime.RuntimeLimits;
+import io.mycelium.runtime.confinement.CgroupConfinement;
+import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.layer.ComponentRuntime;
+import io.mycelium.runtime.layer.ExitWitness;
+import io.mycelium.runtime.leak.FullHeap;
+import io.mycelium.runtime.leak.HeapDumps;
+import io.mycelium.runtime.leak.LeakLimits;
+import io.mycelium.runtime.leak.RetainedHeap;
+import io.mycelium.runtime.program.Programs;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the component runtime: isolation tiers, external programs and the watch on memory. */
+final class RuntimeWiring implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RuntimeWiring.class);
+
+  private final NodeContext context;
+  private final MemorySettings memorySettings;
+  private final AtomicReference<MemoryReading> memory;
+  private final EndedByFile endedBy;
+  private final HeapDumps dumps;
+  private final ComponentRuntime runtime;
+  private final Programs programs;
+  private final Tiers tiers;
+
+  RuntimeWiring(NodeContext context) {
+    this.context = context;
+    NodeSettings settings = context.settings();
+    NodeFolders folders = context.folders();
+    this.memorySettings = MemorySettings.from(context.system().settings().config());
+    this.memory = new AtomicReference<>(MemoryReading.nothingHeld(memorySettings.limits()));
+    this.endedBy = recordEnds(folders);
+    this.dumps = new HeapDumps(folders.dumps(), LeakLimits.DEFAULTS, System::nanoTime);
+    this.runtime =
+        ComponentRuntime.create(
+            RuntimeLimits.DEFAULTS.withCollectionInterval(settings.collectionInterval()), dumps);
+    Confinement confinement = CgroupConfinement.ofThisProcess();
+    this.programs =
+        new Programs(
+            context.node().value(),
+            Programs.Limits.DEFAULTS.within(settings.processes()),
+            confinement,
+            (after, action) ->
+                CompletableFuture.delayedExecutor(
+                        after.toMillis(), TimeUnit.MILLISECONDS, context.blocking())
+                    .execute(action),
+            System::nanoTime);
+    this.tiers =
+        NodeTiers.of(
+            context.node(),
+            runtime,
+            confinement,
+            folders.processes(),
+            settings,
+            context.blocking());
+  }
+
+  /** Records which component ends the JVM, by an exit or by filling the heap. */
+  private static EndedByFile recordEnds(NodeFolders folders) {
+    EndedByFile endedBy = new EndedByFile(folders.endedBy());
+    ExitWitness.install(endedBy::write);
+    FullHeap fullHeap =
+        new FullHeap(
+            folders.fullHeap(),
+            Runtime.getRuntime().maxMemory(),
+            LeakLimits.DEFAULTS.keepFreeBytes(),
+            FullHeap.WALK_LIMIT);
+    endedBy.write(fullHeap.last());
+    fullHeap.arm().ifPresent(why -> LOG.warn("a full heap would not be explained: {}", why));
+    return endedBy;
+  }
+
+  /** Starts to measure the heap of components periodically, if that is turned on. */
+  void start() {
+    Duration interval = context.settings().heapInterval();
+    if (!interval.isZero()) {
+      // Not in step with the other nodes: each pauses while it writes its dump.
+      Duration first = interval.plusMillis(new SecureRandom().nextLong(interval.toMillis() + 1));
+      context.repeat(first, interval, new HeapMeasurements(this::memory, this::measureHeap)::look);
+    }
+  }
+
+  /** Loads bundles of this cache into slots. */
+  RuntimeSlots slots(NodeCache cache, FacilityWiring facilities) {
+    return new RuntimeSlots(
+        context.node(),
+        tiers,
+        cache.disk(),
+        context::manifest,
+        facilities::of,
+        context.folders().slots());
+  }
+
+  /** How the agent keeps components within their memory limits. */
+  MemoryPorts memoryPorts() {
+    return new MemoryPorts(
+        memorySettings,
+        (component, generation, reason) ->
+            context.instances().tell(component, new ComponentCommand.Evict(generation, reason)),
+        memory::set);
+  }
+
+  /** The memory that components held when it was last measured. */
+  MemoryReading memory() {
+    return memory.get();
+  }
+
+  /** Measures the heap that each slot retains. */
+  CompletableFuture<RetainedHeap.Answer> measureHeap() {
+    return runtime.measureHeap(dumps);
+  }
+
+  /** The names of the slots whose unload was not proven in time. */
+  List<String> leaked() {
+    return runtime.leaked();
+  }
+
+  /** The component that ended the previous JVM of this node, if one did. */
+  LastEnd lastEnd() {
+    return endedBy;
+  }
+
+  /** The external programs of components. */
+  Programs programs() {
+    return programs;
+  }
+
+  @Override
+  public void close() {
+    runtime.close();
+    dumps.close();
+  }
+}
