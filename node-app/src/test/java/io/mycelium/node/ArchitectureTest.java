@@ -1,5 +1,6 @@
 package io.mycelium.node;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.ArchConfiguration;
@@ -144,6 +145,11 @@ class ArchitectureTest {
                         assertThat(owners.put(name, module))
                             .as("package %s of %s is also in", name, module)
                             .isNull()));
+  }
+
+  @Test
+  void packages_formNoCycle() {
+    MODULES.values().forEach(slices().matching("(**)").should().beFreeOfCycles()::check);
   }
 
   @Test

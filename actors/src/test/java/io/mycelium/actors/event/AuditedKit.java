@@ -1,6 +1,7 @@
 package io.mycelium.actors.event;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
@@ -20,7 +21,17 @@ public final class AuditedKit {
 
   /** The journal of the test kit over the configuration of this module. */
   public static Config config() {
-    return EventSourcedBehaviorTestKit.config();
+    return EventSourcedBehaviorTestKit.config()
+        .withFallback(
+            ConfigFactory.parseString(
+                """
+        pekko.serialization.mycelium-wire.protocols {
+          tally-command = "io.mycelium.actors.event.Tally$Command"
+          tally-total = "io.mycelium.actors.event.Tally$Total"
+          sent = "io.mycelium.actors.event.WireMessageTest$Sent"
+          derived = "io.mycelium.actors.event.WireMessageTest$Derived"
+        }
+        """));
   }
 
   /** A kit that runs the entity and verifies that its events can be stored. */

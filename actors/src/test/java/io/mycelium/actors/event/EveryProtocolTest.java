@@ -2,6 +2,7 @@ package io.mycelium.actors.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /** A protocol of which nobody has stored the form can change unseen between two builds. */
 class EveryProtocolTest {
   private static final Path CLASSES = Path.of("target/classes");
+  private static final WireNames NAMES = WireNames.from(ConfigFactory.defaultReference());
 
   @Test
   void everyProtocolOfTheWire_hasItsStoredForm() throws IOException {
@@ -30,6 +32,16 @@ class EveryProtocolTest {
     assertThat(protocols)
         .allSatisfy(
             type -> assertThat(covered(type)).as("stored form of %s", type.getName()).isTrue());
+    assertThat(protocols)
+        .flatMap(SealedTypes::leavesOf)
+        .allSatisfy(type -> assertThat(NAMES.of((Class<?>) type)).doesNotContain("."));
+  }
+
+  @Test
+  void everyMessage_keepsItsNameOnTheWire() throws IOException {
+    assertThat(NAMES.all())
+        .containsExactlyElementsOf(
+            Files.readAllLines(Path.of("src/test/resources/messages/names.txt")));
   }
 
   /** By a file of its own, or by one for each kind of its messages. */

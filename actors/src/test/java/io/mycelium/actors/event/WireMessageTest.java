@@ -7,11 +7,13 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import java.io.IOException;
+import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,19 @@ class WireMessageTest {
                 Cause.of("ada", "send"),
                 ACTORS.<Report>createTestProbe().ref()),
             true);
+  }
+
+  @Test
+  void manifest_thatIsAClassName_isRefusedAsUnknown() {
+    Serialization serialization = SerializationExtension.get(ACTORS.system());
+    int serializer = serialization.findSerializerFor(new Tally.Total(1)).identifier();
+    byte[] wire = serialization.serialize(new Tally.Total(1)).get();
+
+    assertThat(serialization.deserialize(wire, serializer, "tally-total").get())
+        .isEqualTo(new Tally.Total(1));
+    assertThat(
+            serialization.deserialize(wire, serializer, Tally.Total.class.getName()).failed().get())
+        .isInstanceOf(NotSerializableException.class);
   }
 
   @Test
