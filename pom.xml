@@ -54,7 +54,7 @@
     <jetty.version>12.1.4</jetty.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>6.1.3</junit.version>
+    <junit.version>5.14.5</junit.version>
     <logback.version>1.5.21</logback.version>
     <lucene.version>10.3.2</lucene.version>
     <!-- The oldest Maven that is supported: the plugin says that it needs this one. -->
