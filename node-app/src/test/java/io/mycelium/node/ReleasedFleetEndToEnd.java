@@ -3,8 +3,8 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.audit.ChainVerifier;
+import io.mycelium.persistence.h2.JournalReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,9 @@
-package io.mycelium.node;
+package io.mycelium.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.benchmarks.cli.BenchCommands;
+import io.mycelium.node.cli.RootCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,11 +11,12 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Every released bench and flag still exists. Uses no other test class, so it can be moved. */
+/** Every released bench and flag still exists. */
 final class ReleasedBenchTest {
   @Test
   void benches_ofTheRelease_stillExist() throws IOException {
-    CommandLine program = Mycelium.commandLine();
+    CommandLine program = RootCommand.commandLine();
+    new BenchCommands().commands(RootCommand::commandLine).forEach(program::addSubcommand);
 
     assertThat(Files.readAllLines(Path.of("../compatibility/0.1.0/bench.txt")))
         .isNotEmpty()
