@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The verbs by which people decide together whose keys count. */
-abstract sealed class KeyStatementsCommand permits KeysCommand {
+public abstract sealed class KeyStatementsCommand permits KeysCommand {
   private static final String THRESHOLD = "--threshold";
 
   final PrivateKeys keys;
