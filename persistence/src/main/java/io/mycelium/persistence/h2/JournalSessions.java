@@ -1,7 +1,6 @@
 package io.mycelium.persistence.h2;
 
 import java.nio.file.Path;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -61,7 +60,7 @@ final class JournalSessions implements AutoCloseable {
     }
     JournalEndpoint endpoint = JournalEndpoint.read(connectionFile);
     return new JournalSession(
-        DriverManager.getConnection(endpoint.url(), endpoint.user(), endpoint.password()));
+        H2Driver.connect(endpoint.url(), endpoint.user(), endpoint.password()));
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.mycelium.persistence.h2.server;
 
+import io.mycelium.persistence.h2.H2Driver;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 
@@ -27,7 +27,7 @@ final class JournalDatabase {
   }
 
   static Connection open(Path directory, Secrets secrets) throws SQLException {
-    return DriverManager.getConnection(
+    return H2Driver.connect(
         url(directory) + ";DB_CLOSE_DELAY=-1;DB_CLOSE_ON_EXIT=FALSE",
         Secrets.ADMINISTRATOR_USER,
         secrets.administrator());

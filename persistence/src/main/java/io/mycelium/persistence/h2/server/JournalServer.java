@@ -1,5 +1,6 @@
 package io.mycelium.persistence.h2.server;
 
+import io.mycelium.persistence.h2.H2Driver;
 import io.mycelium.persistence.h2.JournalEndpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.UUID;
 import org.h2.tools.Server;
@@ -19,11 +19,6 @@ import org.h2.tools.Server;
 public final class JournalServer implements AutoCloseable {
   /** The name of the connection file in the directory of the journal. */
   public static final String CONNECTION_FILE = "journal.connection";
-
-  static {
-    // Read once by H2, when its first class is loaded; without it H2 listens on every interface.
-    System.setProperty("h2.bindAddress", "127.0.0.1");
-  }
 
   private final Path directory;
   private final DirectoryLock lock;
@@ -85,6 +80,7 @@ public final class JournalServer implements AutoCloseable {
     String serverId = UUID.randomUUID().toString();
     Connection administrator = JournalDatabase.open(home, secrets);
     try {
+      H2Driver.requireLoopback();
       JournalSchema.prepare(administrator, serverId, secrets);
       EventAppender appender = new EventAppender(JournalDatabase.open(home, secrets));
       Server tcp = Server.createTcpServer(arguments(home, port)).start();
@@ -147,7 +143,7 @@ public final class JournalServer implements AutoCloseable {
   /** Writes everything committed so far to a new file, while nodes go on writing. */
   public synchronized void backup(Path file) {
     try (Connection connection =
-        DriverManager.getConnection(
+        H2Driver.connect(
             JournalDatabase.url(directory),
             Secrets.ADMINISTRATOR_USER,
             Files.readString(directory.resolve(Secrets.ADMINISTRATOR_FILE)))) {
