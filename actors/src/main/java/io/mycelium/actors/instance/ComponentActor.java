@@ -73,7 +73,8 @@ public final class ComponentActor
     this.aftermath =
         new InstanceEffects(
             id, settings, ports, context.getSelf().narrow(), this::writer, deferring);
-    this.reporting = new ReportDecisions(settings, ports, leasing, aftermath, deferring);
+    this.reporting =
+        new ReportDecisions(settings, ports.clock()::millis, leasing, aftermath, deferring);
     this.atHome = ports.hands().node().equals(id.node());
     this.busyAtNanos = ports.nanos().getAsLong();
   }

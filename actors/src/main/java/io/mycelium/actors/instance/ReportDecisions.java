@@ -6,11 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** What an instance makes of what its hands report, other than of their inventory. */
 final class ReportDecisions {
   private final ComponentSettings settings;
-  private final ComponentPorts ports;
+  private final LongSupplier nowMs;
   private final LeaseDecisions leasing;
   private final InstanceEffects aftermath;
   private final Deferring deferring;
@@ -20,12 +21,12 @@ final class ReportDecisions {
 
   ReportDecisions(
       ComponentSettings settings,
-      ComponentPorts ports,
+      LongSupplier nowMs,
       LeaseDecisions leasing,
       InstanceEffects aftermath,
       Deferring deferring) {
     this.settings = settings;
-    this.ports = ports;
+    this.nowMs = nowMs;
     this.leasing = leasing;
     this.aftermath = aftermath;
     this.deferring = deferring;
@@ -92,7 +93,7 @@ final class ReportDecisions {
           IsolationDecisions.stalled(draft, generation, evidence);
       case AgentReport.EndedNode ended -> IsolationDecisions.endedNode(draft, ended);
       case AgentReport.Died died ->
-          IsolationDecisions.died(draft, died, ports.clock().millis(), settings::retryAfter);
+          IsolationDecisions.died(draft, died, nowMs.getAsLong(), settings::retryAfter);
       case AgentReport.Unloaded unloaded -> LoadDecisions.unloaded(draft, unloaded);
       case AgentReport.Leaked(long generation, var path) ->
           LoadDecisions.leaked(draft, generation, path);
@@ -133,9 +134,9 @@ final class ReportDecisions {
         || failed.stage() == AgentReport.Stage.UNENTITLED) {
       // Nothing is wrong with the bundle: who asks when memory is free, or a key is here, shall not
       // wait.
-      return ports.clock().millis() + settings.retryMin().toMillis();
+      return nowMs.getAsLong() + settings.retryMin().toMillis();
     }
-    return ports.clock().millis()
+    return nowMs.getAsLong()
         + (failed.retryable() ? settings.retryAfter(failures + 1) : settings.retryMax()).toMillis();
   }
 
@@ -184,9 +185,7 @@ final class ReportDecisions {
 
   private List<Answer> decideAgain(PendingEvents draft, long generation) {
     return aftermath.waiting().take(generation).stream()
-        .map(
-            entry ->
-                new Answer(entry, leasing.acquire(draft, entry.request(), ports.clock().millis())))
+        .map(entry -> new Answer(entry, leasing.acquire(draft, entry.request(), nowMs.getAsLong())))
         .toList();
   }
 

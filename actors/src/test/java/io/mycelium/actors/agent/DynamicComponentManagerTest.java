@@ -3,94 +3,18 @@ package io.mycelium.actors.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.fetch.BundleException;
-import io.mycelium.actors.agent.memory.MemoryPorts;
 import io.mycelium.actors.agent.memory.MemoryReading;
-import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.actors.agent.slot.IsolationPolicy;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
-import io.mycelium.api.ComponentId;
-import io.mycelium.api.Version;
-import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Isolation;
-import io.mycelium.runtime.memory.MemoryLimits;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-public class DynamicComponentManagerTest {
-  private static final ActorTestKit KIT = ActorTestKit.create(ManualTime.config());
-  private static final ManualTime TIME = ManualTime.get(KIT.system());
-  private static final ComponentId COUNTER = new ComponentId("counter");
-  public static final Version ONE = Version.parse("1.0.0");
-  public static final Digest ROOT = Digest.ofHex("ab".repeat(32));
-  static final Duration RETENTION = Duration.ofMinutes(10);
-  private static final Duration LOOK = Duration.ofMinutes(10);
-
-  /** Two slots of 77 bytes are more than the soft limit, three are more than the hard one. */
-  private static final MemoryLimits LIMITS = new MemoryLimits(100, 150, 200, Duration.ZERO);
-
-  private final FakeBundles bundles = new FakeBundles();
-  private final FakeSlots slots = new FakeSlots();
-  private final Queue<String> evicted = new ConcurrentLinkedQueue<>();
-  private final AtomicReference<@Nullable MemoryReading> reading = new AtomicReference<>();
-  private final AtomicLong nanos = new AtomicLong();
-  private final TestProbe<AgentReport> brain = KIT.createTestProbe(AgentReport.class);
-  private final List<ActorRef<DynamicComponentManager.Message>> managers = new ArrayList<>();
-  private final ActorRef<DynamicComponentManager.Message> manager = manager(Runnable::run);
-
-  private ActorRef<DynamicComponentManager.Message> manager(Executor blocking) {
-    ActorRef<DynamicComponentManager.Message> manager =
-        KIT.spawn(
-            DynamicComponentManager.create(
-                new DynamicComponentManager.Settings(
-                    bundles,
-                    slots,
-                    blocking,
-                    () -> 1,
-                    Duration.ofSeconds(5),
-                    lease -> {},
-                    seen -> {},
-                    new MemoryPorts(
-                        new MemorySettings(LIMITS, Map.of("p", 100L), LOOK, Duration.ofSeconds(60)),
-                        (component, generation, reason) ->
-                            evicted.add(component + "#" + generation + " " + reason),
-                        reading::set),
-                    LastEnd.NONE,
-                    component -> {}),
-                nanos::get));
-    managers.add(manager);
-    return manager;
-  }
-
-  // The time of all tests is one: timers of an earlier test would run in each later one.
-  @AfterEach
-  void stopManagers() {
-    managers.forEach(KIT::stop);
-  }
-
-  @AfterAll
-  static void stop() {
-    KIT.shutdownTestKit();
-  }
-
+class DynamicComponentManagerTest extends ManagerFixture {
   @Test
   void ensure_ofWhatIsNowhere_fetchesAndLoadsWithEvidence() {
     ensure(1, 1);
@@ -226,13 +150,13 @@ public class DynamicComponentManagerTest {
     unload(1);
     slots.proof(1).complete(new Slots.Proof.Leaked("thread x"));
     brain.expectMessageClass(AgentReport.Leaked.class);
-    TIME.timePasses(LOOK);
+    time.timePasses(LOOK);
     Awaitility.await().until(() -> held().leakedBytes() == 77);
     assertThat(held().usedBytes()).isEqualTo(154);
     assertThat(held().slots()).extracting(slot -> slot.state()).contains("leaked");
 
     slots.gone.complete(null);
-    TIME.timePasses(LOOK);
+    time.timePasses(LOOK);
     Awaitility.await().until(() -> held().leakedBytes() == 0);
     assertThat(held().usedBytes()).isEqualTo(77);
   }
@@ -272,7 +196,7 @@ public class DynamicComponentManagerTest {
   @Test
   void memory_aboveTheSoftLimit_asksForOneIdleSlotAlone() {
     loadTwo();
-    TIME.timePasses(LOOK);
+    time.timePasses(LOOK);
 
     Awaitility.await().until(() -> evicted.size() == 1);
     assertThat(evicted.peek())
@@ -284,14 +208,14 @@ public class DynamicComponentManagerTest {
   void memory_inUse_isNotEvicted() {
     loadTwo();
     leaseEverything();
-    TIME.timePasses(LOOK);
+    time.timePasses(LOOK);
 
     Awaitility.await().until(() -> reading.get() != null);
     assertThat(reading.get()).extracting(MemoryReading::idleBytes).isEqualTo(0L);
     assertThat(evicted).isEmpty();
 
     hold(2, 0);
-    TIME.timePasses(LOOK);
+    time.timePasses(LOOK);
     Awaitility.await().until(() -> evicted.size() == 1);
     assertThat(evicted.peek()).startsWith("counter#2 memory: 154 bytes used");
   }
@@ -319,7 +243,7 @@ public class DynamicComponentManagerTest {
     ensure(3, 1);
     Awaitility.await().until(() -> evicted.size() == 1);
     nanos.set(Duration.ofSeconds(61).toNanos());
-    TIME.timePasses(LOOK);
+    time.timePasses(LOOK);
 
     AgentReport.LoadFailed failed = brain.expectMessageClass(AgentReport.LoadFailed.class);
     assertThat(failed.stage()).isEqualTo(AgentReport.Stage.MEMORY);
@@ -383,8 +307,8 @@ public class DynamicComponentManagerTest {
   @Test
   void reload_soonAfterAnEviction_isCountedAsRegretted_howeverOftenItWasAskedFor() {
     loadTwo();
-    TIME.timePasses(LOOK);
-    TIME.timePasses(LOOK);
+    time.timePasses(LOOK);
+    time.timePasses(LOOK);
     Awaitility.await().until(() -> evicted.size() == 2);
     assertThat(reading.get()).extracting(MemoryReading::evictions).isEqualTo(0L);
     unload(1);
@@ -396,111 +320,11 @@ public class DynamicComponentManagerTest {
     unload(2);
     slots.proof(2).complete(new Slots.Proof.Unloaded(1, 77, 1));
     brain.expectMessageClass(AgentReport.Unloaded.class);
-    TIME.timePasses(LOOK);
+    time.timePasses(LOOK);
 
     Awaitility.await()
         .untilAsserted(
             () -> assertThat(reading.get()).extracting(MemoryReading::regretted).isEqualTo(1L));
     assertThat(reading.get()).extracting(MemoryReading::evictions).isEqualTo(1L);
-  }
-
-  @Test
-  void remove_waitsForTheRetention() {
-    bundles.cached = true;
-    remove();
-    TIME.timePasses(RETENTION.minusSeconds(1));
-    brain.expectNoMessage();
-    TIME.timePasses(Duration.ofSeconds(1));
-    brain.expectMessage(new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
-  }
-
-  @Test
-  void remove_withMoreTimeThanATimerCanCount_asksAgainEachDay() {
-    bundles.cached = true;
-    bundles.left = Duration.ofDays(3_650);
-    remove();
-    TIME.timePasses(Duration.ofDays(1));
-    brain.expectNoMessage();
-    bundles.left = Duration.ofHours(1);
-    TIME.timePasses(Duration.ofDays(1));
-    brain.expectNoMessage();
-    TIME.timePasses(Duration.ofHours(1));
-    brain.expectMessage(new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
-  }
-
-  @Test
-  void remove_whenTheTimeLeftIsNotKnown_isTriedAgain() {
-    bundles.cached = true;
-    bundles.failure = new BundleException(BundleException.Kind.UNAVAILABLE, "the disk is gone");
-    remove();
-    TIME.timePasses(RETENTION);
-    brain.expectNoMessage();
-    assertThat(bundles.cached).isTrue();
-    bundles.failure = null;
-    TIME.timePasses(Duration.ofSeconds(30));
-    TIME.timePasses(RETENTION);
-    brain.expectMessage(new AgentReport.Removed(ONE, ROOT, 10, Removals.RETENTION_IS_OVER));
-  }
-
-  @Test
-  void ensure_beforeTheTimeLeftIsKnown_callsOffTheRemoval() {
-    Queue<Runnable> work = new ConcurrentLinkedQueue<>();
-    ActorRef<DynamicComponentManager.Message> slow = manager(work::add);
-    bundles.cached = true;
-    slow.tell(new DynamicComponentManager.Order(removal()));
-    slow.tell(
-        new DynamicComponentManager.Order(
-            new AgentCommand.Ensure(COUNTER, ONE, ROOT, 1, Isolation.LAYER, 1, brain.ref())));
-
-    brain.awaitAssert(
-        () -> {
-          Runnable next = work.poll();
-          if (next != null) {
-            next.run();
-          }
-          return brain.expectMessageClass(AgentReport.Loaded.class, Duration.ofMillis(50));
-        });
-    TIME.timePasses(RETENTION.multipliedBy(2));
-    brain.expectNoMessage();
-    assertThat(bundles.cached).isTrue();
-    assertThat(bundles.asked).containsExactly("retention", "fetch");
-  }
-
-  @Test
-  void ensure_callsOffTheRemoval() {
-    bundles.cached = true;
-    remove();
-    ensure(1, 1);
-    brain.expectMessageClass(AgentReport.Loaded.class);
-    TIME.timePasses(RETENTION.multipliedBy(2));
-    brain.expectNoMessage();
-    assertThat(bundles.cached).isTrue();
-  }
-
-  private void ensure(long generation, long writer) {
-    manager.tell(
-        new DynamicComponentManager.Order(
-            new AgentCommand.Ensure(
-                COUNTER, ONE, ROOT, generation, Isolation.LAYER, writer, brain.ref())));
-  }
-
-  private void unload(long generation) {
-    manager.tell(
-        new DynamicComponentManager.Order(
-            new AgentCommand.Unload(COUNTER, generation, Duration.ofSeconds(1), 1, brain.ref())));
-  }
-
-  private void remove() {
-    manager.tell(new DynamicComponentManager.Order(removal()));
-    // The second answer comes after the timer is set: time may pass then.
-    for (int i = 0; i < 2; i++) {
-      AgentCommand question = new AgentCommand.AskDefer(COUNTER, 9, ONE, 1, brain.ref());
-      manager.tell(new DynamicComponentManager.Order(question));
-      brain.expectMessageClass(AgentReport.DeferAnswered.class);
-    }
-  }
-
-  private AgentCommand.Remove removal() {
-    return new AgentCommand.Remove(COUNTER, ONE, ROOT, 1, brain.ref());
   }
 }

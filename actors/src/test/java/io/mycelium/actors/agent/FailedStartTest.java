@@ -49,8 +49,8 @@ class FailedStartTest {
         new DynamicComponentManager.Order(
             new AgentCommand.Ensure(
                 new ComponentId("counter"),
-                DynamicComponentManagerTest.ONE,
-                DynamicComponentManagerTest.ROOT,
+                ManagerFixture.ONE,
+                ManagerFixture.ROOT,
                 1,
                 Isolation.LAYER,
                 1,

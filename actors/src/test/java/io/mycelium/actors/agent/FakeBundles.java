@@ -1,8 +1,8 @@
 package io.mycelium.actors.agent;
 
-import static io.mycelium.actors.agent.DynamicComponentManagerTest.ONE;
-import static io.mycelium.actors.agent.DynamicComponentManagerTest.RETENTION;
-import static io.mycelium.actors.agent.DynamicComponentManagerTest.ROOT;
+import static io.mycelium.actors.agent.ManagerFixture.ONE;
+import static io.mycelium.actors.agent.ManagerFixture.RETENTION;
+import static io.mycelium.actors.agent.ManagerFixture.ROOT;
 
 import io.mycelium.actors.agent.fetch.BundleException;
 import io.mycelium.actors.agent.fetch.BundleUses;
