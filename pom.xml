@@ -74,6 +74,8 @@
     <test.jvm.modules/>
     <!-- Whether the test classes of a module run in one JVM, one after the other. -->
     <test.jvm.shared>true</test.jvm.shared>
+    <!-- The JUnit tags of the tests to run. The quick tests have none; scripts/suites lists the others. -->
+    <test.tags>none()</test.tags>
     <!-- How many JVMs test a module at once. -->
     <test.jvm.count>1</test.jvm.count>
     <!-- MYCELIUM_STARTUP_CACHE of the programs that tests start; with "wait" they share one cache in build/cache. -->
@@ -273,6 +275,7 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <groups>${test.tags}</groups>
             <forkCount>${test.jvm.count}</forkCount>
             <reuseForks>${test.jvm.shared}</reuseForks>
             <!-- A test that hangs says where and fails; a JVM that can't even do that is ended. -->
@@ -378,6 +381,12 @@
   </build>
 
   <profiles>
+    <!-- A test that is named with -Dtest runs whatever its suite is. -->
+    <profile>
+      <id>named-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><test.tags>any() | none()</test.tags></properties>
+    </profile>
     <!-- -Dlint.skip compiles without Error Prone and NullAway, which take most of a build's time. -->
     <profile>
       <id>without-lint</id>

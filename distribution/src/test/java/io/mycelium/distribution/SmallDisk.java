@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A disk of {@value #MEGABYTES} MB, where this process may mount one; else an ordinary folder. */
+/** A small file system for a test; mounting one needs root, and fails without. */
 public final class SmallDisk implements AutoCloseable {
   /** How large it is at first. */
   public static final int MEGABYTES = 8;
@@ -25,13 +25,15 @@ public final class SmallDisk implements AutoCloseable {
     this.mounted = mounted;
   }
 
-  /** Mounts it over a folder. */
+  /** Mounts a disk of {@value #MEGABYTES} MB over a folder. */
   public static SmallDisk at(Path folder) throws IOException {
-    boolean mounted =
-        System.getProperty("os.name").equals("Linux")
-            && "root".equals(System.getProperty("user.name"))
-            && run("mount", "-t", "tmpfs", "-o", size(MEGABYTES), "tmpfs", folder.toString()) == 0;
-    return new SmallDisk(folder, mounted);
+    require("mount", "-t", "tmpfs", "-o", size(MEGABYTES), "tmpfs", folder.toString());
+    return new SmallDisk(folder, true);
+  }
+
+  /** An ordinary folder, for a test that reports the lack of space through a port. */
+  public static SmallDisk unmounted(Path folder) {
+    return new SmallDisk(folder, false);
   }
 
   /**
@@ -47,8 +49,8 @@ public final class SmallDisk implements AutoCloseable {
     List<String> command = new ArrayList<>(format);
     command.add(image.toString());
     require(command.toArray(String[]::new));
-    return new SmallDisk(
-        folder, run("mount", "-o", "loop", image.toString(), folder.toString()) == 0);
+    require("mount", "-o", "loop", image.toString(), folder.toString());
+    return new SmallDisk(folder, true);
   }
 
   /** Cuts the power of an xfs, which forgets what was not forced, and turns it on again. */

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A component that ends the node it runs on, until it is kept in a process of its own. */
+@Tag("fleet")
 final class ExitEndToEnd {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Five real nodes: a backbone of three, and a majority that goes on. */
+@Tag("fleet")
 final class FiveNodesEndToEnd {
   private static final int MANY = 12;
   private static final String SERVICES = "network-services";

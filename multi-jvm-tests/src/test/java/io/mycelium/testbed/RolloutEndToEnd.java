@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A version that goes to a canary first: one that does well, and one that fails there. */
+@Tag("fleet")
 final class RolloutEndToEnd {
   private static final String COMPONENT = "teller";
   private static final String GOOD =

@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three real nodes: what they refuse, and what they survive. */
+@Tag("fleet")
 final class ThreeNodesEndToEnd {
   private static final Duration ADOPTION_LIMIT = Duration.ofSeconds(45);
   private static final Duration FROZEN_LIMIT = Duration.ofSeconds(60);

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Bundles on their way between real nodes, over TLS, that lie, and die. */
+@Tag("fleet")
 final class TransfersEndToEnd {
   private static final String SERVICES = "network-services";
   private static final String SEARCH = "text-search";

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Does what the tutorial of authors says, word by word, with the packaged program. */
+@Tag("fleet")
 final class TutorialEndToEnd {
   private static final Path HOME =
       Path.of(System.getProperty("mycelium.home", "..")).toAbsolutePath().normalize();

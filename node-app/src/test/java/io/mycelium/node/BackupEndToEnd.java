@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A fleet that is backed up while it runs lives on elsewhere as the same fleet. */
+@Tag("fleet")
 final class BackupEndToEnd {
   private static final int MAX_ROWS = JournalReader.MAX_LIMIT;
 

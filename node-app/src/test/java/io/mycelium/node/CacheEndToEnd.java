@@ -11,10 +11,12 @@ import java.util.SplittableRandom;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node whose cache has room for one of two components. */
+@Tag("fleet")
 final class CacheEndToEnd {
   private static final int EXTRA_BYTES = 4_000;
   private static final String COMPONENT = "empty";

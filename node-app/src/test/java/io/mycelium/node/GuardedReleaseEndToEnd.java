@@ -8,10 +8,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A confidential release on a real node, with a witness outside and sources that cost. */
+@Tag("fleet")
 final class GuardedReleaseEndToEnd {
   private static final String COMPONENT = "empty";
   private static final String VERSION = "0.1.0";

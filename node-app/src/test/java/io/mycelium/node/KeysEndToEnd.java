@@ -10,10 +10,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys that are lost and stolen: what the pages for operators say, word by word. */
+@Tag("fleet")
 final class KeysEndToEnd {
   private static final String COMPONENT = "empty";
 

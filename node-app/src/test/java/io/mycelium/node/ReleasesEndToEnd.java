@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A release reaches the nodes before it is needed, and a part of the fleet that is cut off. */
+@Tag("fleet")
 final class ReleasesEndToEnd {
   private static final String COMPONENT = "empty";
   private static final String VERSION = "0.1.0";

@@ -47,8 +47,8 @@ class TidyTest {
           "use SLF4J",
           "\\b(TODO|FIXME|XXX)\\b",
           "open an issue",
-          "@Disabled",
-          "mend the test");
+          "@Disabled|@Enabled|\\bAssumptions\\b",
+          "no test is skipped: mend it, or tag it for a suite that checks what it needs");
 
   @Test
   void sources_importOnlyWhatTheirModuleMayUse() {

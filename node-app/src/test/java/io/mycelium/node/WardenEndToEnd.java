@@ -25,10 +25,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The death of the warden, and its orderly end, with real processes. */
+@Tag("fleet")
 final class WardenEndToEnd {
   @TempDir private Path temp;
 

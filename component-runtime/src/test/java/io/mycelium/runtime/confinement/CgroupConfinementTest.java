@@ -9,6 +9,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,12 +23,18 @@ class CgroupConfinementTest {
   }
 
   @Test
-  void processThatHides_endsWithItsGroup_whereTheKernelHasGroups() throws Exception {
+  void system_withoutGroupsOfVersionTwo_stillLetsProcessesRun(@TempDir Path mount) {
+    assertThat(
+            CgroupConfinement.of(mount, "1:name=systemd:/x\n")
+                .hold("x", 1, new Confinement.Limits(1, 1)))
+        .isNotNull();
+  }
+
+  @Test
+  @Tag("cgroups")
+  void processThatHides_endsWithItsGroup() throws Exception {
     Confinement kernel = CgroupConfinement.ofThisProcess();
-    if (kernel.describe().startsWith("not held")) {
-      assertThat(kernel.hold("x", 1, new Confinement.Limits(1, 1))).isNotNull();
-      return;
-    }
+    assertThat(kernel.describe()).doesNotStartWith("not held");
     String name = "test-" + ProcessHandle.current().pid();
     Confinement part = kernel.within(name, new Confinement.Limits(1L << 30, 100));
     // What it starts has another parent, another session and an empty environment.

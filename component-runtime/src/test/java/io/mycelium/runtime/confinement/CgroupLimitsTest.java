@@ -1,7 +1,6 @@
 package io.mycelium.runtime.confinement;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * controllers in version 2 wherever the machine has them. What is tested in it is in {@link
  * CgroupScenarios}.
  */
+@Tag("cgroups")
 class CgroupLimitsTest {
   private static final Path KERNEL = Path.of("/usr/bin/linux.uml");
   private static final String REMEDY =
@@ -32,10 +33,7 @@ class CgroupLimitsTest {
 
   @TestFactory
   Stream<DynamicTest> limits_ofAKernel_hold() throws Exception {
-    if (System.getenv("CI") != null) {
-      assertThat(KERNEL).as(REMEDY).exists();
-    }
-    assumeTrue(Files.exists(KERNEL), REMEDY);
+    assertThat(KERNEL).as(REMEDY).exists();
     String said = boot();
     return CgroupScenarios.names()
         .map(

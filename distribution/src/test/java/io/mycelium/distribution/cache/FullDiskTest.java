@@ -18,10 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A disk of 8 MB that fills up: a real file system where this process may mount one, else an
- * ordinary folder with a failing file and the port that says how much is left.
- */
+/** A disk that fills up, simulated by a failing file and the port for free space. */
 class FullDiskTest {
   private static final int DISK_BYTES = SmallDisk.MEGABYTES << 20;
   private static final int CHUNK_BYTES = 64 << 10;
@@ -39,7 +36,11 @@ class FullDiskTest {
 
   @BeforeEach
   void mount() throws IOException, InterruptedException {
-    disk = SmallDisk.at(folder);
+    disk = diskAt(folder);
+  }
+
+  SmallDisk diskAt(Path folder) throws IOException {
+    return SmallDisk.unmounted(folder);
   }
 
   @AfterEach

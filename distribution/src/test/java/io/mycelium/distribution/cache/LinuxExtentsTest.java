@@ -3,7 +3,6 @@ package io.mycelium.distribution.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mycelium.distribution.SmallDisk;
 import io.mycelium.distribution.TestContent;
@@ -13,12 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two versions of a file of which a part in the middle changed, on real file systems. */
+@Tag("disks")
 class LinuxExtentsTest {
   private static final int MIB = 1 << 20;
   private static final int CHUNK = 64 << 10;
@@ -46,7 +47,6 @@ class LinuxExtentsTest {
                 Stream.of(options.split(" ")))
             .toList();
     SmallDisk disk = SmallDisk.formatted(format, folder.resolve("image"), where);
-    assumeTrue(disk.isMounted(), "it takes root, %s and a loop device".formatted(type));
     return disk;
   }
 

@@ -54,10 +54,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Downloads of a new version by a node that has the old one. */
+@Tag("servers")
 class DeltaDownloadTest {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int HEAD_BYTES = 77;

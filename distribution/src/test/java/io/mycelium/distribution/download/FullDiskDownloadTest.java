@@ -13,6 +13,7 @@ import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.distribution.cache.RetentionPorts;
 import io.mycelium.distribution.source.DirectorySource;
 import io.mycelium.distribution.swarm.TransferLimits;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -22,9 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A download whose disk gets full: in the middle where a disk can be mounted, else at its begin.
- */
+/** A download whose disk is full at its start, by the port for free space. */
 class FullDiskDownloadTest {
   private static final CacheLimits LIMITS =
       new CacheLimits(1L << 30, 0, 10, 1 << 20, 1 << 20, Duration.ofHours(1));
@@ -39,7 +38,7 @@ class FullDiskDownloadTest {
   void download_whenTheDiskGetsFull_isTheDisksFaultAndNotThatOfItsSource_andGoesOnLater()
       throws Exception {
     content.writeBundle(store, 200);
-    try (SmallDisk disk = SmallDisk.at(mine)) {
+    try (SmallDisk disk = diskAt(mine)) {
       try (ComponentDiskCache cache = new ComponentDiskCache(mine, LIMITS, ports(disk))) {
         assertThatExceptionOfType(TransferException.class)
             .isThrownBy(() -> download(cache))
@@ -57,6 +56,10 @@ class FullDiskDownloadTest {
         assertThat(cache.open(content.layout().root())).isPresent();
       }
     }
+  }
+
+  SmallDisk diskAt(Path folder) throws IOException {
+    return SmallDisk.unmounted(folder);
   }
 
   private DownloadReport download(ComponentDiskCache cache) {

@@ -2,7 +2,6 @@ package io.mycelium.distribution.download;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.SmallDisk;
@@ -20,10 +19,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A download from a peer to a disk that takes nothing more in the middle of it. */
+@Tag("disks")
 class ReadOnlyDiskTest {
   private static final int CONTENT_BYTES = 12 << 20;
   private static final int SYNC_BYTES = 1 << 20;
@@ -43,7 +44,6 @@ class ReadOnlyDiskTest {
         List.of(Software.program("mkfs.ext4", "e2fsprogs"), "-q", "-e", "remount-ro");
     try (TestPeer peer = new TestPeer(1, folder);
         SmallDisk disk = SmallDisk.formatted(format, image, mine)) {
-      assumeTrue(disk.isMounted(), "it takes root and a loop device");
       content.storeIn(peer.cache());
 
       TransferException stopped = downloadUntilItFails(peer, disk, mine);

@@ -1,7 +1,6 @@
 package io.mycelium.distribution.software;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,10 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * Programs of Debian that tests speak to. Where one is not installed the test is aborted with what
- * to install, and fails on a build server, which has the environment variable {@code CI}.
- */
+/** Outside programs that tests run; a missing one fails the test and names its Debian package. */
 public final class Software {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int START_ATTEMPTS = 3;
@@ -34,12 +30,8 @@ public final class Software {
         return program.toString();
       }
     }
-    String advice =
-        "there is no %s here: install it with 'apt-get install %s'".formatted(name, debianPackage);
-    if (System.getenv("CI") != null) {
-      throw new AssertionError(advice);
-    }
-    return abort(advice);
+    throw new AssertionError(
+        "%s is missing: install it with 'apt-get install %s'".formatted(name, debianPackage));
   }
 
   /** Runs a program to its end and returns what it said; fails if it fails. */

@@ -19,10 +19,12 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bundles on a real web server. */
+@Tag("servers")
 class NginxSourceTest {
   @TempDir Path folder;
   private Path files;

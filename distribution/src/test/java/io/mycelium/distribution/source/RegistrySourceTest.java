@@ -28,10 +28,12 @@ import java.util.Set;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bundles in a real registry. */
+@Tag("servers")
 class RegistrySourceTest {
   @TempDir Path folder;
   private SignedSample sample;

@@ -59,6 +59,7 @@ import org.eclipse.aether.supplier.RepositorySystemSupplier;
 import org.eclipse.aether.supplier.SessionBuilderSupplier;
 import org.eclipse.aether.util.repository.AuthenticationBuilder;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -314,6 +315,7 @@ final class ReleaseCopiesTest {
   }
 
   @Test
+  @Tag("servers")
   void mirror_toAMavenRepositoryOnAWebServer_isResolvedAsAMavenBuildDoes() throws Exception {
     Path work = Files.createDirectory(temp.resolve("work"));
     Path files = Files.createDirectory(temp.resolve("repository"));
@@ -340,6 +342,7 @@ final class ReleaseCopiesTest {
   }
 
   @Test
+  @Tag("servers")
   void mirror_againToARepositoryThatRefusesToOverwrite_putsOnlyWhatIsMissing() throws Exception {
     Path work = Files.createDirectory(temp.resolve("work"));
     Path files = Files.createDirectory(temp.resolve("repository"));

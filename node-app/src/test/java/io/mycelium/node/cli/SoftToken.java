@@ -3,7 +3,6 @@ package io.mycelium.node.cli;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -34,10 +33,7 @@ final class SoftToken {
             .map(Path::of)
             .filter(Files::exists)
             .findFirst();
-    if (System.getenv("CI") != null) {
-      assertThat(library).as(REMEDY).isPresent();
-    }
-    assumeTrue(library.isPresent(), REMEDY);
+    assertThat(library).as(REMEDY).isPresent();
     Path tokens = Files.createDirectories(directory.resolve("tokens"));
     Path settings =
         Files.writeString(

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Keys whose files only a PKCS #11 token opens. */
+@Tag("pkcs11")
 class TokenKeysTest {
   @TempDir private static Path device;
   private static Path configuration = Path.of("");

@@ -10,8 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 final class ProcessMarkTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -33,7 +31,6 @@ final class ProcessMarkTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
   void mark_onLinux_doesNotGoByTheClock() throws IOException {
     // Ticks since the start of the system, as proc_pid_stat(5) has them; the clock may be set.
     String stat = Files.readString(Path.of("/proc/self/stat"));

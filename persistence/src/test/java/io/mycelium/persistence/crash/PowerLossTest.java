@@ -1,16 +1,18 @@
 package io.mycelium.persistence.crash;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mycelium.persistence.h2.Ledgers;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("disks")
 class PowerLossTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int ENOUGH = 500;
@@ -20,10 +22,9 @@ class PowerLossTest {
   @Test
   void acknowledgedEvents_afterPowerLoss_areAllStored() throws IOException {
     CutDisk.Made made = CutDisk.create(directory);
-    assumeTrue(
-        made.disk().isPresent(),
-        () ->
-            "no power can be cut here; it takes root, ext4 and a loop device: " + made.obstacle());
+    assertThat(made.disk())
+        .as("cutting the power needs root, ext4 and a loop device: %s", made.obstacle())
+        .isPresent();
     try (CutDisk disk = made.disk().orElseThrow()) {
       loseAndCompare(disk);
     }
