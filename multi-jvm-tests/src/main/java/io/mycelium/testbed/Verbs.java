@@ -1,6 +1,8 @@
 package io.mycelium.testbed;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,13 +11,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.spi.ToolProvider;
 
-/** The command line of the packaged program, each verb a process of its own. */
+/**
+ * The command line of the packaged program. Each command is a process of its own, unless the class
+ * path has a {@link ToolProvider} named {@code mycelium}, which then runs the short ones faster.
+ */
 public final class Verbs {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Set<String> WITHOUT_FLEET = Set.of("keys", "bundle");
+  private static final Optional<ToolProvider> IN_PROCESS = ToolProvider.findFirst("mycelium");
 
   private final Path home;
   private final Path work;
@@ -48,6 +56,22 @@ public final class Verbs {
 
   /** Runs a verb to its end. */
   public Ended run(String... verb) {
+    // The processes of a fleet inherit the flags and class path of "up".
+    boolean needsProcess = verb[0].equals("up") || !environment.isEmpty();
+    return IN_PROCESS
+        .filter(tool -> !needsProcess)
+        .map(tool -> runWith(tool, verb))
+        .orElseGet(() -> runAsProcess(verb));
+  }
+
+  private Ended runWith(ToolProvider tool, String... verb) {
+    StringWriter output = new StringWriter();
+    PrintWriter both = new PrintWriter(output, true);
+    int code = tool.run(both, both, arguments(verb).toArray(String[]::new));
+    return new Ended(code, output.toString());
+  }
+
+  private Ended runAsProcess(String... verb) {
     try {
       Path output = Files.createTempFile(work, "output", ".txt");
       Process process = start(output, verb);
@@ -68,15 +92,20 @@ public final class Verbs {
   /** Starts a verb that goes on until it is ended; all that it prints goes to the file. */
   public Process start(Path output, String... verb) throws IOException {
     List<String> command = new ArrayList<>(List.of(launcher().toString()));
-    command.addAll(List.of(verb));
-    if (!WITHOUT_FLEET.contains(verb[0])) {
-      command.addAll(List.of("--data", data.toString()));
-    }
+    command.addAll(arguments(verb));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
     builder.environment().putAll(environment);
     builder.environment().put("MYCELIUM_SKIP_BUILD", "1");
     return builder.start();
+  }
+
+  private List<String> arguments(String... verb) {
+    List<String> arguments = new ArrayList<>(List.of(verb));
+    if (!WITHOUT_FLEET.contains(verb[0])) {
+      arguments.addAll(List.of("--data", data.toString()));
+    }
+    return arguments;
   }
 
   /** The launcher of an installation, or else of a checkout. */

@@ -7,12 +7,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.warden.WardenState;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** The packaged program on one fleet directory, as its users run it. */
@@ -67,14 +70,26 @@ final class Program {
   }
 
   /** Runs a verb that knows no fleet, and must be done. */
-  void doneAlone(String... arguments) throws IOException, InterruptedException {
-    Path output = Files.createTempFile(temp, "output", ".txt");
-    int code = start(output, List.of(arguments)).waitFor();
-    assertThat(code).as(Files.readString(output)).isZero();
+  String doneAlone(String... arguments) {
+    Ended ended = inProcess(arguments);
+    assertThat(ended.code()).as(ended.output()).isZero();
+    return ended.output();
   }
 
-  /** Runs a verb to its end. */
+  private static Ended inProcess(String... arguments) {
+    StringWriter output = new StringWriter();
+    PrintWriter both = new PrintWriter(output, true);
+    int code = Mycelium.commandLineFor(arguments).setOut(both).setErr(both).execute(arguments);
+    return new Ended(code, output.toString());
+  }
+
+  /** Runs a command to its end. Only {@code up} pays for a JVM: its processes inherit from it. */
   Ended run(String... arguments) throws IOException, InterruptedException {
+    if (!arguments[0].equals("up")) {
+      return inProcess(
+          Stream.concat(Stream.of(arguments), Stream.of("--data", data.toString()))
+              .toArray(String[]::new));
+    }
     Path output = Files.createTempFile(temp, "output", ".txt");
     int code = start(output, arguments).waitFor();
     return new Ended(code, Files.readString(output, StandardCharsets.UTF_8));

@@ -7,8 +7,6 @@ import io.mycelium.node.api.http.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,11 +45,11 @@ final class WasmEndToEnd {
 
   @Test
   void module_ofARealToolchain_isSignedPublishedRunAndProvenGone() throws Exception {
-    run("keys", "generate", temp.resolve("publisher").toString());
+    program.doneAlone("keys", "generate", temp.resolve("publisher").toString());
     String key = temp.resolve("publisher.key").toString();
     String bundle = temp.resolve("word-count.bundle").toString();
     String folder = Program.HOME.resolve("components/word-count-wasm/bundle").toString();
-    assertThat(run("bundle", "create", folder, "--key", key, "-o", bundle))
+    assertThat(program.doneAlone("bundle", "create", folder, "--key", key, "-o", bundle))
         .containsPattern("isolation: +wasm");
     program.done("release", "delegate", COMPONENT, temp.resolve("publisher.pub").toString());
     program.done("release", "publish", bundle, "--key", key);
@@ -83,18 +81,5 @@ final class WasmEndToEnd {
     JsonNode instance =
         Json.MAPPER.readTree(program.done("describe", "instances", COMPONENT, "-o", "json"));
     return instance.path("facts").path("slots").path(0);
-  }
-
-  /** A verb that knows no fleet. */
-  private String run(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(Program.HOME.resolve("mycelium").toString());
-    command.addAll(List.of(arguments));
-    Path output = Files.createTempFile(temp, "output", ".txt");
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-    builder.environment().put("MYCELIUM_SKIP_BUILD", "1");
-    assertThat(builder.start().waitFor()).as(Files.readString(output)).isZero();
-    return Files.readString(output);
   }
 }

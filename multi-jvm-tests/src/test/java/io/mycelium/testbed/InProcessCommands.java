@@ -1,0 +1,22 @@
+package io.mycelium.testbed;
+
+import io.mycelium.node.cli.RootCommand;
+import java.io.PrintWriter;
+import java.util.spi.ToolProvider;
+
+/** Runs the commands of {@link Verbs} in the JVM of the tests, which saves a second for each. */
+public final class InProcessCommands implements ToolProvider {
+  @Override
+  public String name() {
+    return "mycelium";
+  }
+
+  @Override
+  public int run(PrintWriter out, PrintWriter err, String... arguments) {
+    return RootCommand.commandLineOf(arguments[0])
+        .orElseGet(RootCommand::commandLine)
+        .setOut(out)
+        .setErr(err)
+        .execute(arguments);
+  }
+}
