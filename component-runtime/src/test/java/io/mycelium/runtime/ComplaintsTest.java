@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What users of other systems have asked for in vain, one test each; {@code
- * docs/internals/complaints.md} lists these with the tests that are elsewhere.
+ * docs/internals/guarantees.md} lists these with the tests that are elsewhere.
  */
 class ComplaintsTest {
   private static final Path OPEN_FILES = Path.of("/proc/self/fd");

@@ -119,6 +119,24 @@ class TidyTest {
   }
 
   @Test
+  void tags_areExactlyTheListedSuites() {
+    Pattern tag = Pattern.compile("@Tag\\(\"([\\w-]+)\"\\)");
+    Stream<String> used =
+        allSources().stream()
+            .flatMap(TidyTest::lines)
+            .flatMap(line -> tag.matcher(line).results())
+            .map(found -> found.group(1));
+
+    // The fuzzers are no JUnit tests.
+    assertThat(Stream.concat(used, Stream.of("fuzz")).distinct())
+        .containsExactlyInAnyOrderElementsOf(
+            lines(ROOT.resolve("scripts/suites"))
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .toList());
+  }
+
+  @Test
   void apiVersion_isThatOfTheProject() throws IOException {
     assertThat(Files.readString(ROOT.resolve("pom.xml")))
         .containsPattern(
@@ -191,7 +209,9 @@ class TidyTest {
   @Test
   void documents_linkOnlyToFilesThatExist() {
     List<String> missing = new ArrayList<>();
-    for (Path document : files(ROOT.resolve("docs"), ".md")) {
+    List<Path> documents = new ArrayList<>(files(ROOT.resolve("docs"), ".md"));
+    documents.addAll(List.of(ROOT.resolve("README.md"), ROOT.resolve("CHANGELOG.md")));
+    for (Path document : documents) {
       LINK.matcher(String.join("\n", lines(document).toList()))
           .results()
           .filter(link -> !Files.exists(document.resolveSibling(link.group(1))))
