@@ -79,6 +79,8 @@ final class Attacks {
             .resolve("nodes/node-1/cache/bundles")
             .resolve(cached.path("root").asText())
             .resolve("content/0");
+    // The cache keeps its files read-only.
+    StepFailedException.require(content.toFile().setWritable(true), content + " stays read-only");
     flip(content, Files.size(content) / 2);
     use("node-2");
     JsonNode evidence = evidence(victim);
