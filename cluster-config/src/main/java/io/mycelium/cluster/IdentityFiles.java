@@ -139,14 +139,15 @@ public final class IdentityFiles {
     granted.retainAll(OTHERS);
     if (!granted.isEmpty()) {
       throw new IOException(
-          "private key %s is open to others (%s); make it 0600, and replace it if it was shared"
+          ("private key %s is accessible to other users (%s); make it 0600, and replace it"
+                  + " if it was shared")
               .formatted(file, granted));
     }
     try {
       return KeyFactory.getInstance("Ed25519")
           .generatePrivate(new PKCS8EncodedKeySpec(read(file, "PRIVATE KEY")));
     } catch (GeneralSecurityException e) {
-      throw new IOException(file + " is no Ed25519 private key in PKCS #8", e);
+      throw new IOException(file + " is not an Ed25519 private key in PKCS #8", e);
     }
   }
 
@@ -156,7 +157,7 @@ public final class IdentityFiles {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(read(file, "CERTIFICATE")));
     } catch (GeneralSecurityException e) {
-      throw new IOException(file + " is no X.509 certificate", e);
+      throw new IOException(file + " is not an X.509 certificate", e);
     }
   }
 

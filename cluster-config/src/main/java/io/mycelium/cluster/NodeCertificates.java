@@ -40,7 +40,7 @@ public record NodeCertificates(String fleet, X509Certificate authority) {
     X509Certificate certificate =
         (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(encoded));
     if (!Arrays.equals(certificate.getEncoded(), encoded)) {
-      throw new CertificateException("the certificate is not in its one form");
+      throw new CertificateException("the certificate is not in canonical form");
     }
     try {
       PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
@@ -50,7 +50,7 @@ public record NodeCertificates(String fleet, X509Certificate authority) {
           .validate(factory.generateCertPath(List.of(certificate)), parameters);
     } catch (GeneralSecurityException e) {
       throw new CertificateException(
-          "the authority of fleet %s does not vouch for it at %s: %s"
+          "the certificate authority of fleet %s does not validate it at %s: %s"
               .formatted(fleet, at, e.getMessage()),
           e);
     }

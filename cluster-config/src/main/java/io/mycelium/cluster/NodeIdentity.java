@@ -52,7 +52,7 @@ public record NodeIdentity(
               .orElseThrow(
                   () ->
                       new IllegalStateException(
-                          "the certificate of node %s names no address; admit the node anew"
+                          "the certificate of node %s names no address; admit the node again"
                               .formatted(nodeId())));
     } catch (CertificateParsingException e) {
       throw new IllegalStateException(

@@ -30,7 +30,7 @@ class NodeCertificatesTest {
   @Test
   void certificate_ofAnotherAuthorityWithTheSameName_isRefused() {
     NodeIdentity stranger = new TestFleet("home").newNode();
-    refuses(home, encoded(stranger.certificate()), NOW, "does not vouch");
+    refuses(home, encoded(stranger.certificate()), NOW, "does not validate");
   }
 
   @Test
@@ -43,15 +43,15 @@ class NodeCertificatesTest {
   @Test
   void certificate_beforeAndAfterItsTime_isRefused() {
     byte[] encoded = encoded(node.certificate());
-    refuses(home, encoded, NOW.plus(FleetAuthority.NODE_LIFE).plusSeconds(1), "does not vouch");
-    refuses(home, encoded, NOW.minus(Duration.ofDays(2)), "does not vouch");
+    refuses(home, encoded, NOW.plus(FleetAuthority.NODE_LIFE).plusSeconds(1), "does not validate");
+    refuses(home, encoded, NOW.minus(Duration.ofDays(2)), "does not validate");
   }
 
   @Test
   void certificate_thatIsNone_orIsFollowedByMore_isRefused() {
     byte[] encoded = encoded(node.certificate());
     refuses(home, new byte[] {1, 2, 3}, NOW, "");
-    refuses(home, Arrays.copyOf(encoded, encoded.length + 1), NOW, "one form");
+    refuses(home, Arrays.copyOf(encoded, encoded.length + 1), NOW, "canonical form");
   }
 
   private static void refuses(NodeCertificates by, byte[] encoded, Instant at, String text) {

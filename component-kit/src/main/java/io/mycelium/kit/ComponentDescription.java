@@ -65,18 +65,18 @@ record ComponentDescription(
     }
     if (isolation.equals(Isolation.WASM.text())) {
       throw new KitException(
-          "<isolation> is 'wasm', but this module is built to a jar: what is built to WebAssembly"
-              + " has a declaration.json of its own, see docs/reference/wasm-abi.md");
+          "<isolation> is 'wasm', but this module builds a jar: a WebAssembly component"
+              + " needs its own declaration.json, see docs/reference/wasm-abi.md");
     }
     if (api.isBlank()) {
       throw new KitException(
-          "<api> is missing, and this module has no dependency on io.mycelium:component-api that"
-              + " would say it: add it with <scope>provided, or write <api>[0.1.0,0.2.0)");
+          "<api> is missing, and this module has no dependency on io.mycelium:component-api"
+              + " to derive it from: add it with <scope>provided, or write <api>[0.1.0,0.2.0)");
     }
     String module = jars.moduleOf(mainClass);
     if (!moduleName.isBlank() && !moduleName.equals(module)) {
       throw new KitException(
-          "<moduleName> is '%s', but the main class lies in module '%s': leave it out"
+          "<moduleName> is '%s', but the main class is in module '%s': leave it out"
               .formatted(moduleName, module));
     }
     try {

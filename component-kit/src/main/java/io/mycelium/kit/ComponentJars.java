@@ -94,7 +94,8 @@ record ComponentJars(ModuleReference own, Map<String, Path> files) {
     for (String each : packages) {
       if (each.equals(API) || each.startsWith(API + ".")) {
         throw new KitException(
-            "%s brings the package %s, which the node gives: its dependency needs <scope>provided"
+            ("%s contains the package %s, which the node provides: its dependency needs"
+                    + " <scope>provided")
                 .formatted(jar, each));
       }
     }

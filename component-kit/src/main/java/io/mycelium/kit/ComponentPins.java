@@ -36,7 +36,7 @@ final class ComponentPins {
     if (!verdict.unused().isEmpty()) {
       AcceptedPins.Entry unused = verdict.unused().getFirst();
       throw new KitException(
-          "<acceptedPin> of %s in %s accepts nothing: leave it out"
+          "<acceptedPin> of %s in %s matches no finding: remove it"
               .formatted(unused.rule().id(), unused.where()));
     }
     return new PinReport(linted, verdict.accepted());
@@ -44,7 +44,8 @@ final class ComponentPins {
 
   private static String refusal(List<PinFinding> findings) {
     return PinFinding.listed(
-        "%d calls keep the component in memory or reach beyond it; mend each, or accept it with a"
+        ("%d calls prevent the component from unloading or affect the whole JVM; fix each,"
+                    + " or accept it with a")
                 .formatted(findings.size())
             + " reason in <acceptedPins><acceptedPin><rule/><where/><reason/>:",
         findings);

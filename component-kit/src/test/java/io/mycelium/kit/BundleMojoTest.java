@@ -255,7 +255,7 @@ class BundleMojoTest {
   @Test
   void isolation_ofWebAssembly_isRefusedForAJar() {
     mojo.isolation = "wasm";
-    assertRefused("<isolation> is 'wasm'", "declaration.json of its own");
+    assertRefused("<isolation> is 'wasm'", "its own declaration.json");
   }
 
   @Test
@@ -275,7 +275,7 @@ class BundleMojoTest {
   void api_amongTheJars_isRefused() throws IOException {
     Path jar = TestJars.plain(temp.resolve("api-1.jar"), "io.mycelium.api.json.Json");
     library(Artifact.SCOPE_COMPILE, jar);
-    assertRefused(jar + " brings the package io.mycelium.api.json", "<scope>provided");
+    assertRefused(jar + " contains the package io.mycelium.api.json", "<scope>provided");
   }
 
   @Test
@@ -334,7 +334,7 @@ class BundleMojoTest {
     mojo.acceptedPins.set(0, new AcceptedPin("exit", "acme.tool.*", "no"));
     assertRefused("<acceptedPin>", "<reason> 'no'");
     mojo.acceptedPins.set(0, new AcceptedPin("exit", "acme.tool.*", "Nothing here calls it."));
-    assertRefused("exit in acme.tool.* accepts nothing: leave it out");
+    assertRefused("exit in acme.tool.* matches no finding: remove it");
   }
 
   @Test

@@ -85,7 +85,8 @@ public record LoadRequest(
     if (!missing.isEmpty()) {
       throw new LoadException(
           LoadException.Reason.SERVICE_MISSING,
-          "%s requires %s %s, which nobody on this node offers: a component that provides it must be loaded first"
+          ("%s requires %s %s, which no component on this node offers: load a component that"
+                  + " provides it first")
               .formatted(slotName(), missing.getFirst().name(), missing.getFirst().range()));
     }
   }

@@ -57,8 +57,8 @@ public interface SlotPrograms extends AutoCloseable {
               new MemoryFigure(
                   MemoryFigure.Kind.PROGRAMS,
                   residentBytes,
-                  "resident memory of %d programs and what they have started".formatted(count),
-                  "looked at every %d s while somebody asks; what processes share is counted for each"
+                  "resident memory of %d programs and their child processes".formatted(count),
+                  "sampled every %d s on demand; shared memory is counted for each process"
                       .formatted(EVERY.toSeconds())));
     }
   }

@@ -93,10 +93,10 @@ final class FullHeapTest {
 
   @ParameterizedTest
   @CsvSource({
-    "field,alive when the heap was full",
-    "local,alive when the heap was full",
-    "thread,alive when the heap was full",
-    "one,its code asked for more than the heap has"
+    "field,MB when the heap was full",
+    "local,MB when the heap was full",
+    "thread,MB when the heap was full",
+    "one,its code requested more than the heap can hold"
   })
   void heap_thatAComponentFills_isPutDownToItsSlot(String how, String evidence) throws Exception {
     lackMemory(how);
@@ -166,7 +166,7 @@ final class FullHeapTest {
             Long.MAX_VALUE,
             WALK_LIMIT);
 
-    assertThat(full.arm()).hasValueSatisfying(why -> assertThat(why).contains("has room for 0"));
+    assertThat(full.arm()).hasValueSatisfying(why -> assertThat(why).contains("has 0 available"));
   }
 
   private void lackMemory(String how) throws Exception {

@@ -120,7 +120,7 @@ class LeakPathTest {
     try (ComponentRuntime runtime = ComponentRuntime.create(Fixture.LIMITS, small)) {
       assertThat(pathOfKept(runtime))
           .contains("is still reachable")
-          .matches(".*\\(no path: no heap dump: the heap may give \\d+ bytes, limit 1\\)");
+          .matches(".*\\(no path: no heap dump: the dump may have \\d+ bytes, limit 1\\)");
     }
   }
 
@@ -145,7 +145,7 @@ class LeakPathTest {
         new HeapDumps(
             directory.resolve("full"), limits(256L << 20, Long.MAX_VALUE, 60), System::nanoTime);
     try (ComponentRuntime runtime = ComponentRuntime.create(Fixture.LIMITS, full)) {
-      assertThat(pathOfKept(runtime)).contains("the disk has room for 0");
+      assertThat(pathOfKept(runtime)).contains("the disk has 0 available");
     }
   }
 
@@ -153,28 +153,28 @@ class LeakPathTest {
   void dump_withinTheIntervalOfTheLast_isNotMade() throws Exception {
     AtomicLong nanos = new AtomicLong();
     HeapDumps dumps = new HeapDumps(directory.resolve("rare"), limits(1, 0, 60), nanos::get);
-    assertThat(Fixture.await(dumps.find(List.of(1L))).toString()).contains("the heap may give");
+    assertThat(Fixture.await(dumps.find(List.of(1L))).toString()).contains("the dump may have");
     nanos.set(Duration.ofSeconds(59).toNanos());
 
     assertThat(Fixture.await(dumps.find(List.of(1L))).toString())
-        .contains("the last was 59 s ago, one is made in 60 s");
+        .contains("the last dump was 59 s ago, the limit is one every 60 s");
     nanos.set(Duration.ofSeconds(60).toNanos());
     await()
         .atMost(Duration.ofSeconds(10))
         .until(
-            () -> Fixture.await(dumps.find(List.of(1L))).toString().contains("the heap may give"));
+            () -> Fixture.await(dumps.find(List.of(1L))).toString().contains("the dump may have"));
   }
 
   @Test
   void measurement_takesNoDumpFromTheSearch() throws Exception {
     HeapDumps dumps = new HeapDumps(directory.resolve("both"), limits(1, 0, 60), () -> 0);
-    assertThat(Fixture.await(dumps.measure()).toString()).contains("the heap may give");
+    assertThat(Fixture.await(dumps.measure()).toString()).contains("the dump may have");
 
     await()
         .atMost(Duration.ofSeconds(10))
         .until(
-            () -> Fixture.await(dumps.find(List.of(1L))).toString().contains("the heap may give"));
-    assertThat(Fixture.await(dumps.measure()).toString()).contains("the last was 0 s ago");
+            () -> Fixture.await(dumps.find(List.of(1L))).toString().contains("the dump may have"));
+    assertThat(Fixture.await(dumps.measure()).toString()).contains("the last dump was 0 s ago");
   }
 
   @Test
@@ -185,7 +185,7 @@ class LeakPathTest {
             new LeakLimits(256L << 20, 0, Duration.ofSeconds(60), Duration.ofSeconds(60), 2),
             System::nanoTime);
     try (ComponentRuntime runtime = ComponentRuntime.create(Fixture.LIMITS, poor)) {
-      assertThat(pathOfKept(runtime)).contains("its walk has ended with 1").contains("2 MB");
+      assertThat(pathOfKept(runtime)).contains("its analysis exited with 1").contains("2 MB");
     }
     assertThat(directory.resolve("poor")).isEmptyDirectory();
   }

@@ -177,7 +177,7 @@ class LoadTest {
     assertRefused(
         Reason.JARS_UNREADABLE, "absent.jar", "demo.Main", directory.resolve("absent.jar"));
     assertRefused(Reason.JARS_UNREADABLE, "broken.jar", "demo.Main", broken);
-    assertRefused(Reason.JARS_UNREADABLE, "two hold the same", "demo.Main", jar, copy);
+    assertRefused(Reason.JARS_UNREADABLE, "two jars hold the same", "demo.Main", jar, copy);
   }
 
   @Test

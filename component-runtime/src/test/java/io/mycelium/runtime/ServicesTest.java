@@ -239,8 +239,7 @@ class ServicesTest {
     var _ = provider("1.0.0");
     LoadedComponent consumer = consumer();
 
-    assertThat(ask(consumer, "mine"))
-        .contains("argument 1 of any: demo.Main$Mine can't be carried");
+    assertThat(ask(consumer, "mine")).contains("argument 1 of any: demo.Main$Mine can't be passed");
     assertThat(ask(consumer, "deep")).contains("more than 32 deep");
   }
 
@@ -256,8 +255,9 @@ class ServicesTest {
     assertThat(fixture.unload(provider)).isInstanceOf(UnloadOutcome.Unloaded.class);
     assertThat(ask(consumer, "hello"))
         .isEqualTo(
-            "NotAvailableException: facility SERVICES is not available: consumer@1.0.0#2 needs"
-                + " acme.Clock [1.0.0,2.0.0), and within PT0.3S nobody on this node offered it");
+            "NotAvailableException: facility SERVICES is not available: consumer@1.0.0#2"
+                + " needs acme.Clock [1.0.0,2.0.0), and within PT0.3S no component on this node"
+                + " offered it");
   }
 
   @Test
@@ -315,8 +315,8 @@ class ServicesTest {
     assertThatThrownBy(this::consumer)
         .isInstanceOf(LoadException.class)
         .hasMessage(
-            "consumer@1.0.0#1 requires acme.Clock [1.0.0,2.0.0), which nobody on this node offers:"
-                + " a component that provides it must be loaded first");
+            "consumer@1.0.0#1 requires acme.Clock [1.0.0,2.0.0), which no component on this"
+                + " node offers: load a component that provides it first");
   }
 
   @Test

@@ -107,7 +107,8 @@ class SlotMemoryTest {
     await().atMost(LIMIT).until(() -> figure(slot, Kind.THREADS).bytes() == 4 * stack);
     assertThat(figure(slot, Kind.THREADS).method())
         .isEqualTo(
-            "4 platform threads, with %d KiB for each that it has started itself; 1 are virtual"
+            ("4 platform threads, at %d KiB for each that the component started itself; 1"
+                    + " virtual threads")
                 .formatted(stack >> 10));
     assertThat(slot.memoryBytes()).isGreaterThan(4 * stack);
     assertThat(figure(other, Kind.THREADS).bytes()).isZero();
@@ -138,7 +139,7 @@ class SlotMemoryTest {
     assertThat(slot.memoryBytes()).isEqualTo(200 * MIB);
     assertThat(slot.memory().stream().mapToLong(MemoryFigure::bytes).sum()).isEqualTo(200 * MIB);
     assertThat(figure(slot, Kind.HEAP).method())
-        .isEqualTo("not measured: what its manifest declares, less its other parts");
+        .isEqualTo("not measured: the memory declared in its manifest, minus its other parts");
     assertThat(modest.memoryBytes()).isGreaterThan(5000);
     assertThat(figure(modest, Kind.HEAP).method()).isEqualTo("not measured");
 

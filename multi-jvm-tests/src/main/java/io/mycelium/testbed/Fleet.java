@@ -35,7 +35,7 @@ public final class Fleet implements AutoCloseable {
   static Path home() {
     String home = System.getProperty("mycelium.home");
     if (home == null) {
-      throw new FleetException("where is the program? say -Dmycelium.home=DIRECTORY");
+      throw new FleetException("the program was not found: set -Dmycelium.home=DIRECTORY");
     }
     return Path.of(home).toAbsolutePath().normalize();
   }

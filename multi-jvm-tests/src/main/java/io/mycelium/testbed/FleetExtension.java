@@ -93,7 +93,7 @@ public final class FleetExtension
       wrong.addAll(History.violations(log.events("")));
     }
     if (!wrong.isEmpty()) {
-      throw new FleetException("the log tells what must not be:\n" + String.join("\n", wrong));
+      throw new FleetException("the event log violates an invariant:\n" + String.join("\n", wrong));
     }
   }
 }

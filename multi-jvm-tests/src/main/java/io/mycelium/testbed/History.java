@@ -87,7 +87,7 @@ public final class History {
         requireCurrent(event, task);
         for (JsonNode lease : event.fields().path("leases")) {
           if (!granted.contains(key(lease))) {
-            tell(event, "runs under a lease that nobody granted: " + lease);
+            tell(event, "runs under a lease that was never granted: " + lease);
           }
         }
       }
@@ -146,7 +146,7 @@ public final class History {
     JsonNode lease = event.fields().path("lease");
     Set<String> leases = alive.computeIfAbsent(holder(lease), any -> new TreeSet<>());
     if (!leases.remove(key(lease))) {
-      tell(event, "ends a lease that is not alive: " + key(lease));
+      tell(event, "ends a lease that is not active: " + key(lease));
     }
   }
 

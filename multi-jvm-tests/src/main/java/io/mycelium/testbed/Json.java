@@ -16,7 +16,7 @@ final class Json {
     try {
       return MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
-      throw new FleetException("no JSON but '%s'".formatted(text), e);
+      throw new FleetException("not JSON: '%s'".formatted(text), e);
     }
   }
 

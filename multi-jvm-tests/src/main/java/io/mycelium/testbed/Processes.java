@@ -54,7 +54,8 @@ final class Processes {
     try {
       process.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new FleetException("process %d lives %s after its kill".formatted(pid, limit), e);
+      throw new FleetException(
+          "process %d is still alive %s after it was killed".formatted(pid, limit), e);
     } catch (ExecutionException e) {
       throw new FleetException("process %d can't be waited for".formatted(pid), e);
     } catch (InterruptedException e) {

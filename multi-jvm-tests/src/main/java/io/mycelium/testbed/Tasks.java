@@ -61,7 +61,7 @@ public final class Tasks {
 
   private static boolean isOver(String id, String what, JsonNode task) {
     if (OVER.contains(task.path("state").asText())) {
-      throw new FleetException("task %s will not be %s any more: %s".formatted(id, what, task));
+      throw new FleetException("task %s can no longer become %s: %s".formatted(id, what, task));
     }
     return false;
   }

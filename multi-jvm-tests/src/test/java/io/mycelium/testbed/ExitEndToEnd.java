@@ -32,7 +32,7 @@ final class ExitEndToEnd {
 
   @Test
   void component_thatFillsTheHeap_isKeptInAProcessTheThirdTime_whereItEndsItselfAlone() {
-    endsItsNodeTwice("hoarder", HOARD, 3, "a full heap: it kept ");
+    endsItsNodeTwice("hoarder", HOARD, 3, "a full heap: it retained ");
   }
 
   /** A component that counts in its own folder, and ends the JVM the first three times. */

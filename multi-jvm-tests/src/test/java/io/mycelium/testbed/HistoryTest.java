@@ -99,13 +99,13 @@ final class HistoryTest {
   @Test
   void lease_thatEndsTwice_isSeen() {
     lease("granted", 1, "a").lease("released", 1, "a").lease("voided", 1, "a");
-    assertWrong("ends a lease that is not alive");
+    assertWrong("ends a lease that is not active");
   }
 
   @Test
   void run_underALeaseThatNobodyGranted_isSeen() {
     task("placed", 1).runs(1, "a");
-    assertWrong("nobody granted");
+    assertWrong("never granted");
   }
 
   @Test

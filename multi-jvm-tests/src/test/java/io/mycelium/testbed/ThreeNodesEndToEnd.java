@@ -293,7 +293,7 @@ final class ThreeNodesEndToEnd {
         Waiting.LIMIT,
         each ->
             each.path("state").asText().equals("submitted")
-                && each.path("reason").asText().contains("will do"));
+                && each.path("reason").asText().contains("is eligible"));
   }
 
   private void drain(boolean drained) {

@@ -107,9 +107,9 @@ final class TwoNodesEndToEnd {
         .contains("viewer");
     fleet.verbs().done("token", "revoke", "ci");
     assertThat(fleet.verbs().withToken(token).refused("get", "nodes"))
-        .contains("the token is not one of this fleet");
+        .contains("the token is not valid for this fleet");
     assertThat(fleet.verbs().withToken("no token").refused("get", "nodes"))
-        .contains("MYCELIUM_TOKEN has 8 characters");
+        .contains("MYCELIUM_TOKEN (8 characters)");
   }
 
   /** The token is the last line; the JVM may have warned before. */
@@ -135,7 +135,7 @@ final class TwoNodesEndToEnd {
         Waiting.LIMIT,
         each ->
             each.path("state").asText().equals("submitted")
-                && each.path("reason").asText().contains("will do"));
+                && each.path("reason").asText().contains("is eligible"));
     assertThat(fleet.verbs().done("describe", "task", waiting)).contains("drained");
     try (EventLog log = fleet.openLog()) {
       assertThat(log.ofTask(waiting)).extracting(LoggedEvent::type).doesNotContain("task.running");

@@ -70,13 +70,13 @@ final class BackupEndToEnd {
     assertThat(fleet.done("backup", running.toString())).contains("2 nodes");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(running)))
         .isEqualTo("rw-------");
-    assertThat(fleet.refused("backup", running.toString())).contains("not replaced");
+    assertThat(fleet.refused("backup", running.toString())).contains("not overwritten");
     fleet.done("down");
     Path stopped = temp.resolve("stopped.backup");
     assertThat(fleet.done("backup", stopped.toString())).contains("2 nodes");
 
     assertThat(fleet.refused("restore", running.toString())).contains("not empty");
-    assertThat(elsewhere.refused("restore", bundle.toString())).contains("no backup");
+    assertThat(elsewhere.refused("restore", bundle.toString())).contains("not a backup");
     assertThat(elsewhere.done("restore", running.toString())).contains("2 nodes");
     List<String> restored = stoppedEvents(elsewhere.data().resolve("journal"));
     assertThat(restored).startsWith(before.toArray(String[]::new));

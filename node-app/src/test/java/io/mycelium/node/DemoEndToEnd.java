@@ -34,7 +34,7 @@ final class DemoEndToEnd {
     assertThat(code).as(Files.readString(output)).isZero();
     String said = Files.readString(output);
     assertThat(said)
-        .contains("The demo has seen all of it.")
+        .contains("All steps of the demo passed.")
         .containsPattern("bytes per source: \\{source=\\d{8,},")
         .containsPattern("bytes per source: \\{peer:\\w+=\\d{8,}, source=0,")
         .containsPattern("bytes per source: \\{peer:\\w+=\\d{7,}, peer:\\w+=\\d{7,}, source=0,");

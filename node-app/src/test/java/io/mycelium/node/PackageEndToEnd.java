@@ -101,7 +101,7 @@ final class PackageEndToEnd {
   void demo_withComponents_seesAllOfIt() throws Exception {
     unpack(COMPONENTS);
 
-    assertThat(done("demo")).contains("The demo has seen all of it.");
+    assertThat(done("demo")).contains("All steps of the demo passed.");
   }
 
   private void unpack(Path archive) throws Exception {

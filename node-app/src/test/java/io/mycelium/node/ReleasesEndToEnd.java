@@ -137,6 +137,6 @@ final class ReleasesEndToEnd {
         .contains("succeeded");
     assertThat(
             far.refused("release", "delegate", "acme.*", temp.resolve("publisher.pub").toString()))
-        .contains("root.key is not here", "--draft FILE");
+        .contains("root.key does not exist", "--draft FILE");
   }
 }

@@ -167,7 +167,7 @@ final class WardenEndToEnd {
   @Test
   void down_afterTheWardenWasKilled_endsItsNodes() throws Exception {
     assertThat(program.done("up", "--nodes", "1", "--detach"))
-        .contains("one node: the fleet is down while it is down");
+        .contains("one node: tolerates no failure; the fleet is down while the node is down");
     program.killWarden();
     assertThat(program.done("down"))
         .contains("the warden has died")
@@ -180,7 +180,7 @@ final class WardenEndToEnd {
 
   @Test
   void up_attached_endsAllOnSigterm() throws Exception {
-    assertEndsAll("two nodes: a death that the warden sees is survived", 2, "TERM");
+    assertEndsAll("two nodes: tolerates a crash that the warden observes", 2, "TERM");
   }
 
   @Test
@@ -234,7 +234,7 @@ final class WardenEndToEnd {
     Instant then = now.instant().minus(FleetAuthority.NODE_LIFE);
     fleet.admit("node-1", InstantSource.fixed(then), random);
     fleet.admit("node-2", now, random);
-    assertThat(program.refused("doctor")).contains("a start renews");
+    assertThat(program.refused("doctor")).contains("a restart renews");
     String id = fleet.identity("node-1").nodeId();
 
     program.done("up", "--detach");

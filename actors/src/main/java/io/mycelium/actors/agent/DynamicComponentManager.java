@@ -208,7 +208,7 @@ public final class DynamicComponentManager {
             }
             // What is not known is not reported as absent; the instance asks again.
             case InventoryFailed(AgentCommand.Inventory order, String reason) ->
-                context.getLog().warn("what {} has is not known: {}", order.component(), reason);
+                context.getLog().warn("inventory of {} failed: {}", order.component(), reason);
           }
           return Behaviors.same();
         });
@@ -219,7 +219,7 @@ public final class DynamicComponentManager {
     if (command.writer() < known) {
       context
           .getLog()
-          .warn("refused {} under writer {}: {} is known", command, command.writer(), known);
+          .warn("refused {} from writer {}: {} is newer", command, command.writer(), known);
       return;
     }
     switch (command) {

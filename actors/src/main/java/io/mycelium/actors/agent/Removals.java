@@ -36,7 +36,7 @@ final class Removals<M> {
   static final Duration KEPT = Duration.ofHours(1);
 
   /** Why a bundle went, for people. */
-  static final String RETENTION_IS_OVER = "nobody uses it, and its publisher's retention is over";
+  static final String RETENTION_IS_OVER = "unused, and its publisher's retention time has expired";
 
   /** How far a removal is. */
   sealed interface Step {

@@ -72,6 +72,6 @@ public record Audited<S>(
 
   private static BrokenChainException broken(Envelope next, String what, Object expected) {
     return new BrokenChainException(
-        "envelope %s does not follow: its %s should be %s".formatted(next, what, expected));
+        "envelope %s breaks the hash chain: its %s should be %s".formatted(next, what, expected));
   }
 }

@@ -68,7 +68,7 @@ public final class Envelope {
     Content content = EnvelopeCbor.decodeContent(stored);
     if (!Arrays.equals(stored, EnvelopeCbor.encode(content))) {
       throw new EventFormatException(
-          "envelope %d of %s is not in its one canonical form"
+          "envelope %d of %s is not in canonical form"
               .formatted(content.sequenceNr(), content.persistenceId()));
     }
     return new Envelope(content, stored.clone());

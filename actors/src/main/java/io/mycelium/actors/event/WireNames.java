@@ -54,7 +54,7 @@ final class WireNames {
     String name = names.get(type);
     if (name == null) {
       throw new IllegalArgumentException(
-          "%s has no name on the wire; add its protocol to %s"
+          "%s has no serialization name; add its protocol to %s"
               .formatted(type.getName(), PROTOCOLS));
     }
     return name;

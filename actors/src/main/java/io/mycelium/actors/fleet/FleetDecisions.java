@@ -22,18 +22,18 @@ final class FleetDecisions {
       return state.nodes().size() < MAX_NODES
           ? Optional.empty()
           : Optional.of(
-              "the colony knows %d nodes, the limit is %d: federate another colony"
+              "the fleet has %d nodes, the limit is %d: use another fleet for more"
                   .formatted(state.nodes().size(), MAX_NODES));
     }
     Node node = known.get();
     if (joined.incarnation() < node.incarnation()) {
       return Optional.of(
-          "node %s has started anew: given incarnation=%d, known=%d"
+          "node %s has restarted: given incarnation=%d, known=%d"
               .formatted(joined.node().shortForm(), joined.incarnation(), node.incarnation()));
     }
     if (joined.incarnation() == node.incarnation() && node.standing() != Standing.PRESENT) {
       return Optional.of(
-          "node %s was lost with incarnation=%d: start it anew"
+          "node %s was lost with incarnation=%d: restart it"
               .formatted(joined.node().shortForm(), joined.incarnation()));
     }
     return Optional.empty();

@@ -256,7 +256,7 @@ public final class ComponentActor
         lost
             ? "node %s is lost with incarnation %d"
                 .formatted(id.node().shortForm(), acquire.incarnation())
-            : "node %s is away".formatted(id.node().shortForm());
+            : "node %s is unavailable".formatted(id.node().shortForm());
     return Decision.reply(acquire.replyTo()::tell, new LeaseReply.Refused(asked, reason, !lost));
   }
 
@@ -429,8 +429,8 @@ public final class ComponentActor
   }
 
   private Decision<ComponentEvent, ComponentState> stop() {
-    aftermath.refuseAll("the instance moves or sleeps: ask again");
-    early.refuse(id + ": the instance moves or sleeps: ask again");
+    aftermath.refuseAll("the instance is being moved or passivated: try again");
+    early.refuse(id + ": the instance is being moved or passivated: try again");
     return Decision.stop();
   }
 }

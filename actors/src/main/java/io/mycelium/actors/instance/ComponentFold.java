@@ -253,7 +253,7 @@ final class ComponentFold {
 
   /** What has become of it, and why: that is asked when it is gone. */
   private static String because(String what, String why) {
-    return why.isEmpty() ? what : "%s; why it left: %s".formatted(what, why);
+    return why.isEmpty() ? what : "%s; reason for the unload: %s".formatted(what, why);
   }
 
   /** Only what the node's own JVM can't get rid of counts: a process that is left is no leak. */

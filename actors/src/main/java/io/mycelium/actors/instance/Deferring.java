@@ -108,7 +108,7 @@ final class Deferring {
     if (last.isPresent()) {
       if (nowEpochMs >= last.get().endEpochMs()) {
         return new Verdict.Go(
-            "put off %d times since %d ms, allowed are %d ms"
+            "deferred %d times in %d ms, the limit is %d ms"
                 .formatted(
                     last.get().answers(),
                     nowEpochMs - last.get().sinceEpochMs(),

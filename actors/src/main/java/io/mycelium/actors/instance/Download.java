@@ -62,7 +62,8 @@ public record Download(
   public String toString() {
     long peers = giving(true);
     long others = giving(false);
-    return "downloading, %d of %d bytes at %d KiB/s from %d peers and %d sources, %d %% of the bound"
+    return ("downloading, %d of %d bytes at %d KiB/s from %d peers and %d sources, %d %%"
+            + " efficiency")
         .formatted(
             doneBytes, totalBytes, bytesPerSecond() >> 10, peers, others, efficiencyPercent());
   }

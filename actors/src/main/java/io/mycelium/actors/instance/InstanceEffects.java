@@ -120,9 +120,9 @@ final class InstanceEffects {
       }
       case LeaseReleased(var lease) -> released(lease, state);
       case LeaseSuperseded(var lease, long byAttempt) ->
-          ended(lease, state, "attempt %d has taken its place".formatted(byAttempt));
+          ended(lease, state, "superseded by attempt %d".formatted(byAttempt));
       case LeaseExpired(var lease, long silentMs) ->
-          ended(lease, state, "its holder was silent for %d ms".formatted(silentMs));
+          ended(lease, state, "its holder did not renew it for %d ms".formatted(silentMs));
       case LeaseVoided(var lease, var reason) -> ended(lease, state, reason);
       case ComponentEvent.Registered ignored -> {}
       case ComponentEvent.Unregistered ignored -> {}
@@ -152,7 +152,7 @@ final class InstanceEffects {
       case ComponentEvent.SlotIsolated ignored -> {}
       case ComponentEvent.SlotStalled ignored -> {}
       case ComponentEvent.SlotEndedNode(var version, long generation, var evidence) ->
-          observed(version, false, null, "ended its node: " + evidence);
+          observed(version, false, null, "terminated its node: " + evidence);
       case ComponentEvent.SlotProven ignored -> {}
       case ComponentEvent.IsolationRaised ignored -> {}
       case ComponentEvent.Incarnated ignored -> {}
@@ -249,7 +249,7 @@ final class InstanceEffects {
         replyTo.tell(
             LeaseReply.Preparing.of(
                 request.asked(),
-                "%s is asked whether %s may take its place"
+                "asking %s whether it can be replaced by %s"
                     .formatted(question.slot().version(), question.to())));
       }
       case LeaseVerdict.Refuse(var reason, boolean retryable) ->
@@ -272,7 +272,7 @@ final class InstanceEffects {
   private void refuseAbandoned(ComponentState state, boolean retryable) {
     for (Waiting.Entry entry : waiting.takeAbandoned(state)) {
       String reason =
-          state.slot(entry.generation()).map(Slot::detail).orElse("the load was given up");
+          state.slot(entry.generation()).map(Slot::detail).orElse("the load was abandoned");
       entry.replyTo().tell(new LeaseReply.Refused(entry.request().asked(), reason, retryable));
     }
   }

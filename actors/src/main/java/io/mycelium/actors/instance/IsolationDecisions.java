@@ -46,7 +46,7 @@ final class IsolationDecisions {
       return;
     }
     draft.add(new SlotEndedNode(report.version(), report.generation(), report.evidence()));
-    raise(draft, report.version(), "ended it: " + report.evidence());
+    raise(draft, report.version(), "terminated the node: " + report.evidence());
   }
 
   /** After a leak, whose event is drafted already. */

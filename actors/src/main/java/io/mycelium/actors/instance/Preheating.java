@@ -35,7 +35,8 @@ final class Preheating {
     if (bundle.filter(Preheating::isCached).isEmpty()
         && open(draft.state()).size() >= ComponentState.MAX_BUNDLES) {
       return new PreheatReply.Refused(
-          "the instance of %s fetches %d bundles, no more are allowed: wait until one is there"
+          ("the instance of %s is fetching %d bundles, which is the limit: wait until one"
+                  + " completes")
               .formatted(component, ComponentState.MAX_BUNDLES),
           true);
     }

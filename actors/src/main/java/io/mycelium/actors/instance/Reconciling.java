@@ -21,7 +21,7 @@ final class Reconciling {
       draft.refuse("incarnated", "incarnation", incarnation, known, null);
     } else if (incarnation > known) {
       draft.add(new Incarnated(incarnation));
-      abandon(draft, "node started anew under incarnation " + incarnation);
+      abandon(draft, "node restarted as incarnation " + incarnation);
     }
   }
 

@@ -150,7 +150,7 @@ final class Replacing {
       long drainedNanos = draining.nanos(slot.generation(), nowNanos);
       if (drainedNanos >= deadlineNanos) {
         String reason =
-            "%s %s was to be gone after %d ms and is unloaded after %d ms: %s"
+            "%s %s had %d ms to drain and is unloaded after %d ms: %s"
                 .formatted(
                     component,
                     slot.version(),

@@ -137,7 +137,7 @@ public final class FleetKeyValueStore implements KeyValueStore {
       return answer(what, command);
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "'%s' was not answered within %s; it may have happened: read before it is repeated"
+          "'%s' was not answered within %s; it may have taken effect: read before you repeat it"
               .formatted(what, ANSWER_LIMIT),
           e);
     }
@@ -164,7 +164,8 @@ public final class FleetKeyValueStore implements KeyValueStore {
       case KeyValueReply.Conflict(long actual) -> new WriteResult.Conflict(actual);
       case KeyValueReply.Stale(long incarnation) ->
           throw new IllegalStateException(
-              "node %s has started again as incarnation %d; this is incarnation %d, which must end"
+              ("node %s has started again as incarnation %d; this is incarnation %d, which"
+                      + " must exit")
                   .formatted(writer.node(), incarnation, writer.incarnation()));
       default -> throw unexpected(reply);
     };

@@ -145,7 +145,7 @@ final class KeyValueDecisions {
       KeyValueState state, Optional<KeyValueEntry> entry, byte[] value) {
     if (entry.isEmpty() && state.entries().size() >= KeyValueStore.MAX_KEYS) {
       return Optional.of(
-          "there are %d keys with the deleted ones, allowed are %d: reuse a deleted key"
+          "there are %d keys including deleted ones, allowed are %d: reuse a deleted key"
               .formatted(state.entries().size(), KeyValueStore.MAX_KEYS));
     }
     long total = state.valueBytes() + value.length - entry.map(is -> is.value().length).orElse(0);

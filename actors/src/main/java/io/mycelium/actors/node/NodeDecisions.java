@@ -20,7 +20,7 @@ final class NodeDecisions {
     }
     if (start.isEmpty() || start.length() > NodeState.MAX_NAME_LENGTH) {
       return Optional.of(
-          "name of a start has %d characters, allowed are 1 to %d"
+          "the start id has %d characters, allowed are 1 to %d"
               .formatted(start.length(), NodeState.MAX_NAME_LENGTH));
     }
     return zone.length() > NodeState.MAX_NAME_LENGTH

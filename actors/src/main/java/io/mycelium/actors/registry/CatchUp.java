@@ -61,7 +61,7 @@ final class CatchUp {
           if (head.lastIndex() == seen.lastIndex() && !head.root().equals(seen.root())) {
             return new Verdict.Refused(
                 LogFault.LOG_FORKED,
-                "it is another log than this node has seen: tree head at %d was %s, is %s"
+                "the log differs from the one this node has seen: tree head at %d was %s, is %s"
                     .formatted(seen.lastIndex(), seen.root(), head.root()));
           }
         }
@@ -77,19 +77,19 @@ final class CatchUp {
       return page.statements().isEmpty()
           ? new Verdict.Refused(
               LogFault.LOG_REFUSED,
-              "the log is said to have %d statements, but none came after %d"
+              "the log reports %d statements, but none were returned after %d"
                   .formatted(page.lastIndex(), head.lastIndex()))
           : new Verdict.Behind(log, steps);
     }
     if (head.lastIndex() > page.lastIndex()) {
       return new Verdict.Refused(
           LogFault.LOG_SHRANK,
-          "the log shrank: known=%d, handed out=%d".formatted(head.lastIndex(), page.lastIndex()));
+          "the log shrank: known=%d, returned=%d".formatted(head.lastIndex(), page.lastIndex()));
     }
     if (head.lastIndex() < seen.lastIndex()) {
       return new Verdict.Refused(
           LogFault.LOG_ROLLED_BACK,
-          "the log was rolled back: this node has seen %d statements, handed out=%d"
+          "the log was rolled back: this node has seen %d statements, returned=%d"
               .formatted(seen.lastIndex(), head.lastIndex()));
     }
     return head.root().equals(page.treeHead())

@@ -96,7 +96,7 @@ public record HeadWitnesses(
    */
   public static HeadWitnesses outside(KeyGroup named, List<WitnessedHead> heard) {
     return new HeadWitnesses(
-        "witnesses outside of the fleet",
+        "external witnesses",
         named.keys().size(),
         named.threshold(),
         MAX_AGE_OUTSIDE,
@@ -136,7 +136,8 @@ public record HeadWitnesses(
   public Verdict judge(ReleaseLog log, Instant now, Instant floor) {
     if (vouches.isEmpty()) {
       return new Verdict.Refused(
-          Reason.NO_WITNESSES, "nothing was heard yet of any of %d %s".formatted(count, who));
+          Reason.NO_WITNESSES,
+          "no signature has been received yet from any of %d %s".formatted(count, who));
     }
     Instant oldest = (now.isAfter(floor) ? now : floor).minus(maxAge);
     Instant newest = now.plus(MAX_SKEW);
@@ -173,7 +174,8 @@ public record HeadWitnesses(
     return ahead > 0 && timely + ahead >= needed
         ? new Verdict.Refused(
             Reason.CLOCK_BEHIND,
-            "%d of %d %s sign times up to %s, but this node's clock says %s: set it"
+            ("%d of %d %s signed with times up to %s, but this node's clock says %s: correct"
+                    + " the clock")
                 .formatted(ahead, count, who, last, now))
         : new Verdict.Refused(
             Reason.STALE_WITNESSES,
@@ -186,7 +188,9 @@ public record HeadWitnesses(
                     needed,
                     last,
                     now,
-                    floor.isAfter(newest) ? ", but it has used what was signed at " + floor : ""));
+                    floor.isAfter(newest)
+                        ? ", but it has already used a signature from " + floor
+                        : ""));
   }
 
   private Verdict disagreeing(List<Vouch> timely, List<Vouch> agreeing, long last) {
@@ -202,7 +206,7 @@ public record HeadWitnesses(
                 .formatted(agreeing.size(), count, who, needed))
         : new Verdict.Refused(
             Reason.ANOTHER_LOG,
-            "the %s %s have signed another release log than the one that was handed out here"
+            "the %s %s have signed a different release log than the one this node received"
                 .formatted(who, others));
   }
 }

@@ -192,7 +192,7 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
 
   private static Besides awaited(Set<ComponentId> components) {
     return new Besides.Awaited(
-        "the update rules of %s are being asked for".formatted(new TreeSet<>(components)));
+        "the update rules of %s are still being fetched".formatted(new TreeSet<>(components)));
   }
 
   /** Whether the first answer is still worth waiting for; who listens is called once it is here. */

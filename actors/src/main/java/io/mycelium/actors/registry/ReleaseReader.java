@@ -163,7 +163,7 @@ public final class ReleaseReader {
       }
       case NotKept(var reason) -> {
         admitting = false;
-        context.getLog().error("what the release log has new is not used: {}", reason);
+        context.getLog().error("new statements in the release log are not used: {}", reason);
       }
       case ReadFailed(var reason) -> {
         reading = false;
@@ -196,7 +196,7 @@ public final class ReleaseReader {
           context
               .getLog()
               .warn(
-                  "the release log is not signed here, it has {}: this node has signed {} before",
+                  "this node does not sign the release log at {}: it has already signed {}",
                   head,
                   ports.seen().floor().signed());
         }
@@ -205,7 +205,7 @@ public final class ReleaseReader {
         // It may have been this node that was shown a log of its own.
         verified.clear();
         ports.registry().verified(used);
-        String why = fault + ": the release log that was handed out is refused: " + reason;
+        String why = fault + ": the release log that was received is refused: " + reason;
         ports.registry().await(why);
         context.getLog().error("{}", why);
       }
@@ -312,7 +312,10 @@ public final class ReleaseReader {
       try {
         ports.seen().keep(new SeenHead.Floor(head, floor.used(), floor.witnessed()));
       } catch (IOException e) {
-        LOG.error("how far the release log was verified can't be kept, so it is not signed", e);
+        LOG.error(
+            "the verified position in the release log can't be saved, so this node does"
+                + " not sign it",
+            e);
       }
     }
     return verdict;

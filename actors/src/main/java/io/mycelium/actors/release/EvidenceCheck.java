@@ -153,7 +153,8 @@ public final class EvidenceCheck {
             last ->
                 refused(
                     Reason.REPLAYED,
-                    "it is number %d of incarnation %d of node %s, number %d of %d was heard"
+                    ("it is number %d of incarnation %d of node %s, but number %d of"
+                            + " incarnation %d was already received")
                         .formatted(
                             moment.counter(),
                             moment.incarnation(),

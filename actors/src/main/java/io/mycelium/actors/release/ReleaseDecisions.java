@@ -150,7 +150,7 @@ final class ReleaseDecisions {
             gone ->
                 rules.retreat(
                     component, registry, SeenEvidence.matrix(state.counting()), state.rollout()))
-        .map(to -> new ReleaseEvent.CurrentMoved(to, rules.current() + " was taken back"));
+        .map(to -> new ReleaseEvent.CurrentMoved(to, rules.current() + " was withdrawn"));
   }
 
   /** The state that a rollout starts from: the fleet is where it can be. */

@@ -35,8 +35,8 @@ final class RolloutDecisions {
     UpdateRules rules = state.rules();
     if (rules.ceiling().isEmpty()) {
       return Optional.of(
-          ("no policy bounds %s, so every node takes what is newest: set one first,"
-                  + " 'release policy %s manual --from VERSION'")
+          ("no update policy limits %s, so every node uses the newest version: set one first"
+                  + " with 'release policy %s manual --from VERSION'")
               .formatted(component, component));
     }
     if (rules.fleetPin() != null) {
@@ -44,7 +44,7 @@ final class RolloutDecisions {
           "%s is pinned to %s: unpin it first".formatted(component, rules.fleetPin()));
     }
     if (rules.ceiling().get().equals(to)) {
-      return Optional.of("the fleet is at %s of %s already".formatted(to, component));
+      return Optional.of("the fleet already uses version %s of %s".formatted(to, component));
     }
     Optional<NodeId> pinned =
         plan.canaries().stream().filter(rules.nodePins()::containsKey).findFirst();

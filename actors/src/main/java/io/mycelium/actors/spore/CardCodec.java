@@ -60,11 +60,11 @@ public final class CardCodec {
       byte[] payload = bytes(in);
       byte[] signature = bytes(in);
       if (!Arrays.equals(signed, signed(payload, signature))) {
-        throw new CardRefusedException("a signed card is not in its one form");
+        throw new CardRefusedException("a signed card is not in canonical form");
       }
       return verified(payload, signature, signed);
     } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-      throw new CardRefusedException("a card of %d bytes is not one".formatted(signed.length), e);
+      throw new CardRefusedException("%d bytes are not a valid card".formatted(signed.length), e);
     }
   }
 
@@ -82,7 +82,7 @@ public final class CardCodec {
       CardFacts facts = facts(in);
       expect(in, JsonToken.END_ARRAY);
       if (!Arrays.equals(payload, payload(publicKey, version, facts))) {
-        throw new CardRefusedException("a card is not in its one form");
+        throw new CardRefusedException("a card is not in canonical form");
       }
       check(publicKey, payload, signature);
       return new NodeCard(new NodeId(Digest.of(publicKey).hex()), version, facts, signed);
@@ -186,7 +186,8 @@ public final class CardCodec {
   private static void expect(JsonParser in, JsonToken wanted) throws IOException {
     JsonToken actual = in.nextToken();
     if (actual != wanted) {
-      throw new CardRefusedException("a card has %s where %s belongs".formatted(actual, wanted));
+      throw new CardRefusedException(
+          "a card has %s where %s is expected".formatted(actual, wanted));
     }
   }
 

@@ -46,7 +46,7 @@ public final class SporeBoard {
       try {
         listener.run();
       } catch (RuntimeException e) {
-        LOG.warn("a listener of the spores failed; the others still hear of the change", e);
+        LOG.warn("a spore listener failed; the other listeners are still notified", e);
       }
     }
   }

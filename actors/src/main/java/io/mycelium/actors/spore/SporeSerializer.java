@@ -73,7 +73,7 @@ public final class SporeSerializer extends SerializerWithStringManifest {
       };
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new NotSerializableException(
-          "spore %s of %d bytes is not one: %s".formatted(manifest, bytes.length, e));
+          "spore %s of %d bytes is malformed: %s".formatted(manifest, bytes.length, e));
     }
   }
 

@@ -137,7 +137,7 @@ public sealed interface Placement {
       return "the task is bound to node " + wanted.node().shortForm();
     }
     if (node.kind() == NodeKind.HYPHA) {
-      return "a hypha runs no tasks";
+      return "a node of the kind HYPHA runs no tasks";
     }
     if (!node.reachable()) {
       return "unreachable";

@@ -228,7 +228,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     LeaseHolder holder = reply.asked().holder();
     long attempt = holder.attempt();
     if (!holder.task().equals(task)) {
-      context.getLog().warn("{}: {} is not for it", task, reply);
+      context.getLog().warn("{}: ignored {}, which is not addressed to this task", task, reply);
       return Decision.none();
     }
     if (!(state instanceof TaskState.Attempting current) || current.attempt() != attempt) {

@@ -90,7 +90,7 @@ final class TaskDecisions {
       return List.of();
     }
     if (current instanceof TaskState.Running running && running.cancelling()) {
-      return List.of(new TaskEvent.Cancelled(attempt, cut("while stopping, lost: " + reason)));
+      return List.of(new TaskEvent.Cancelled(attempt, cut("lost while stopping: " + reason)));
     }
     TaskEvent lost = new TaskEvent.AttemptLost(attempt, cut(reason));
     return attempt < MAX_ATTEMPTS
@@ -148,7 +148,8 @@ final class TaskDecisions {
   private static TaskEvent isolationRaised(Lease lease) {
     return new TaskEvent.IsolationRaised(
         lease.attempt(),
-        "attempt %d of task %s ran on node %s when that ended, and an earlier one was lost, too"
+        ("attempt %d of task %s was running on node %s when the node died, and an earlier"
+                + " attempt was also lost")
             .formatted(lease.attempt(), lease.task(), lease.node().shortForm()));
   }
 

@@ -70,7 +70,7 @@ final class TaskDescriptions {
             nodes = refused.subList(0, Math.min(MAX_NODES, refused.size()));
             yield refused.isEmpty()
                 ? "no node is known"
-                : "none of %d nodes will do".formatted(refused.size());
+                : "none of %d nodes is eligible".formatted(refused.size());
           }
         };
     TaskState.Order order = waiting.order();

@@ -180,7 +180,7 @@ public final class TaskWaker {
       readable = false;
       context
           .getLog()
-          .warn("open tasks are not known now, every tick asks again: {}", why.toString());
+          .warn("open tasks can't be listed; retrying at every tick: {}", why.toString());
     }
   }
 }

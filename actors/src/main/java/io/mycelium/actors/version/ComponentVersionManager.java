@@ -83,14 +83,14 @@ public final class ComponentVersionManager {
           is,
           newest,
           UpdateType.HELD,
-          "its last rollout has given it up (%s); start another".formatted(givenUp.get()));
+          "its last rollout was abandoned (%s); start another".formatted(givenUp.get()));
     }
     if (candidate.isEmpty()) {
       return found(
           is,
           newest,
           UpdateType.HELD,
-          "policy %s does not go from %s to %s%s"
+          "policy %s does not allow an update from %s to %s%s"
               .formatted(
                   rules.policy(),
                   rules.ceiling().orElse(is.version()),

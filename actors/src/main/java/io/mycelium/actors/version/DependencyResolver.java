@@ -56,7 +56,7 @@ public final class DependencyResolver {
     Search careful = new Search(true);
     Resolution found = careful.result(asked, "avoided");
     return found instanceof Resolution.Refused && !careful.objections.isEmpty()
-        ? new Search(false).result(asked, "taken all the same, for nothing else will do")
+        ? new Search(false).result(asked, "used anyway, because there is no alternative")
         : found;
   }
 
@@ -134,7 +134,7 @@ public final class DependencyResolver {
     }
 
     private String taken(Selection selection, Need need, PublishedVersion chosen) {
-      return ", but %s is taken because %s"
+      return ", but %s is chosen because %s"
           .formatted(chosen, selection.why(chosen.component()).orElse(need).chain());
     }
 

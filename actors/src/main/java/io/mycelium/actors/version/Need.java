@@ -65,7 +65,7 @@ record Need(@Nullable PublishedVersion by, @Nullable Need because, What what) {
 
   /** The chain from what was asked for to this need. */
   String chain() {
-    String link = (by == null ? "wanted is " : by + " needs ") + what;
+    String link = (by == null ? "the request is for " : by + " needs ") + what;
     // What was asked for is known to who asked, unless nothing else is to be said.
     return because == null || because.by() == null ? link : because.chain() + ", " + link;
   }

@@ -215,10 +215,13 @@ public record Rollout(
       case SOAK -> broken(rules, usable, failure).or(() -> soaked(rules, now, past));
       case PROMOTING ->
           broken(rules, usable, failure)
-              .or(() -> after(past, plan.watch(), Stage.DONE, "all nodes were well for "));
+              .or(() -> after(past, plan.watch(), Stage.DONE, "all nodes were healthy for "));
       case ROLLING_BACK ->
           after(
-              past, ROLLBACK, aborting ? Stage.ABORTED : Stage.ROLLED_BACK, reason + "; told for ");
+              past,
+              ROLLBACK,
+              aborting ? Stage.ABORTED : Stage.ROLLED_BACK,
+              reason + "; rollback announced for ");
       case DONE, ROLLED_BACK, ABORTED -> Optional.empty();
     };
   }
@@ -236,7 +239,7 @@ public record Rollout(
 
   private Optional<Move> soaked(UpdateRules rules, Instant now, Duration past) {
     return rules.isOpen(now)
-        ? after(past, plan.soak(), Stage.PROMOTING, "the canaries were well for ")
+        ? after(past, plan.soak(), Stage.PROMOTING, "the canaries were healthy for ")
         : after(past.minus(plan.soak()), plan.windowLimit(), Stage.ROLLING_BACK, NO_WINDOW);
   }
 
@@ -254,7 +257,7 @@ public record Rollout(
         ? Optional.of(
             new Move(
                 back(),
-                "%d failures, borne are %d%s"
+                "%d failures, the error budget is %d%s"
                     .formatted(
                         failures, plan.errorBudget(), failure.isEmpty() ? "" : ": " + failure)))
         : Optional.empty();

@@ -41,8 +41,8 @@ record Shortage(ComponentVersionRegistry registry, VersionBound.OfComponents bou
             Collectors.joining(
                 " and ",
                 ", but ",
-                ": no version will do for all"
-                    + (bars ? ", for %s is %s".formatted(wanted.component(), bound) : "")));
+                ": no version satisfies all"
+                    + (bars ? ", because %s is %s".formatted(wanted.component(), bound) : "")));
   }
 
   /** That the rules of the fleet allow none that is in the range, though there are some. */

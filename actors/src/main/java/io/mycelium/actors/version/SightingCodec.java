@@ -84,11 +84,12 @@ public final class SightingCodec {
       VersionObservation sighting = sighting(payload);
       if (!Arrays.equals(payload, payload(sighting))
           || !Arrays.equals(signed, envelope(payload, signature, certificate))) {
-        throw new IllegalArgumentException("evidence is not in its one form");
+        throw new IllegalArgumentException("evidence is not in canonical form");
       }
       return new Signed(sighting, payload, signature, certificate);
     } catch (IOException | UncheckedIOException e) {
-      throw new IllegalArgumentException("%d bytes are no evidence".formatted(signed.length), e);
+      throw new IllegalArgumentException(
+          "%d bytes are not valid evidence".formatted(signed.length), e);
     }
   }
 
@@ -185,7 +186,7 @@ public final class SightingCodec {
     JsonToken actual = in.nextToken();
     if (actual != wanted) {
       throw new IllegalArgumentException(
-          "evidence has %s where %s belongs".formatted(actual, wanted));
+          "evidence has %s where %s is expected".formatted(actual, wanted));
     }
   }
 

@@ -74,7 +74,7 @@ public sealed interface VersionChoice {
         keeps ? here : pool,
         matrix,
         keeps
-            ? "kept while the update policy can't be asked"
+            ? "kept while the update policy is unavailable"
             : because(rules, ask.node(), within.isEmpty()));
   }
 
@@ -94,13 +94,13 @@ public sealed interface VersionChoice {
             () ->
                 new Take(
                     newest,
-                    "%s; %s, and nothing else will do".formatted(because, objection.get()),
+                    "%s; %s, and there is no alternative".formatted(because, objection.get()),
                     false));
   }
 
   private static String because(UpdateRules rules, NodeId node, boolean asked) {
     if (asked) {
-      return "the task asks for more than the fleet's " + rules.current();
+      return "the task requires a newer version than the fleet's " + rules.current();
     }
     Trial trial = rules.trial();
     if (trial != null && rules.isCanary(node)) {

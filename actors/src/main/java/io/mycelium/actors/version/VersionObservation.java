@@ -63,7 +63,7 @@ public record VersionObservation(
   public VersionObservation {
     if (attempt < 0 || detail.length() > MAX_DETAIL) {
       throw new IllegalArgumentException(
-          "a sighting has attempt %d and %d characters of detail, allowed are %d"
+          "an observation has attempt %d and %d characters of detail, allowed are %d"
               .formatted(attempt, detail.length(), MAX_DETAIL));
     }
   }

@@ -226,7 +226,7 @@ class DynamicComponentManagerTest extends ManagerFixture {
     slots.demand = 100;
     ensure(3, 1);
     Awaitility.await().until(() -> evicted.size() == 1);
-    assertThat(evicted.peek()).startsWith("counter#1 memory: room for counter 1.0.0");
+    assertThat(evicted.peek()).startsWith("counter#1 memory: needed for counter 1.0.0");
     brain.expectNoMessage();
 
     unload(1);
@@ -261,8 +261,8 @@ class DynamicComponentManagerTest extends ManagerFixture {
     assertThat(failed.stage()).isEqualTo(AgentReport.Stage.MEMORY);
     assertThat(failed.reason())
         .isEqualTo(
-            "counter 1.0.0 takes 100 bytes of memory: 100 bytes more do not fit: 154 used, of which"
-                + " 0 idle, hard limit 200 of all components");
+            "counter 1.0.0 takes 100 bytes of memory: 100 more bytes do not fit: 154 used,"
+                + " of which 0 idle, hard limit 200 of all components");
     assertThat(evicted).isEmpty();
   }
 
@@ -283,7 +283,7 @@ class DynamicComponentManagerTest extends ManagerFixture {
     ensure(3, 1);
 
     assertThat(brain.expectMessageClass(AgentReport.LoadFailed.class).reason())
-        .contains("90 bytes more do not fit: 197 used, of which 77 idle, hard limit 200");
+        .contains("90 more bytes do not fit: 197 used, of which 77 idle, hard limit 200");
     assertThat(evicted).isEmpty();
   }
 
@@ -296,7 +296,7 @@ class DynamicComponentManagerTest extends ManagerFixture {
     leaseEverything();
     ensure(2, 1);
     assertThat(brain.expectMessageClass(AgentReport.LoadFailed.class).reason())
-        .contains("77 bytes more do not fit")
+        .contains("77 more bytes do not fit")
         .contains("hard limit 100 of publisher p");
 
     slots.publisher = "q";

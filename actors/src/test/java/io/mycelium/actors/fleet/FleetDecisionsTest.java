@@ -64,7 +64,7 @@ class FleetDecisionsTest {
     assertThat(FleetDecisions.acknowledged(lost, node(1), 1, false)).isEmpty();
     FleetState mourned = fold(lost, FleetDecisions.acknowledged(lost, node(1), 1, true));
     assertThat(FleetDecisions.unmourned(mourned)).isEmpty();
-    assertThat(FleetDecisions.refusal(mourned, join(1, 1)).orElseThrow()).contains("start it anew");
+    assertThat(FleetDecisions.refusal(mourned, join(1, 1)).orElseThrow()).contains("restart it");
   }
 
   @Test

@@ -117,7 +117,7 @@ class FleetSupervisorTest {
             reply -> new FleetCommand.NodeJoined(NODE, 1, NodeKind.RHIZOMORPH, 11, reply));
     assertThat(again.reply())
         .isInstanceOfSatisfying(
-            FleetReply.Refused.class, no -> assertThat(no.reason()).contains("start it anew"));
+            FleetReply.Refused.class, no -> assertThat(no.reason()).contains("restart it"));
     assertThat(again.events())
         .extracting(event -> event.payload().type())
         .containsExactly("fleet.stale-refused");

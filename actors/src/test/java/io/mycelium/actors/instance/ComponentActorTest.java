@@ -417,14 +417,14 @@ class ComponentActorTest {
     hands.belongTo(OTHER);
     entity.restart();
     acquire("t", 1);
-    assertRefused("node cccccccccccc is away", true);
+    assertRefused("node cccccccccccc is unavailable", true);
     assertThat(entities.messages(NodeCommand.Register.class))
         .as("whoever is not listed never hears of the loss")
         .hasSize(1);
 
     tell(new ComponentCommand.Registered(1));
     acquire("t", 1);
-    assertRefused("node cccccccccccc is away", true);
+    assertRefused("node cccccccccccc is unavailable", true);
     tell(new ComponentCommand.Lost(1));
     acquire("t", 1);
     assertRefused("node cccccccccccc is lost with incarnation 1", false);

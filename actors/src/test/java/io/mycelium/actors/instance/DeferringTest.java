@@ -119,7 +119,7 @@ class DeferringTest {
     assertThat(decide(last, WANTS, -1)).isInstanceOf(Verdict.Ask.class);
     assertThat(decide(deferred(0, TOTAL_MS), WANTS, TOTAL_MS - 1)).isInstanceOf(Verdict.Wait.class);
     assertThat(decide(deferred(0, TOTAL_MS), WANTS, TOTAL_MS))
-        .isEqualTo(new Verdict.Go("put off 1 times since 600000 ms, allowed are 600000 ms"));
+        .isEqualTo(new Verdict.Go("deferred 1 times in 600000 ms, the limit is 600000 ms"));
   }
 
   @Test

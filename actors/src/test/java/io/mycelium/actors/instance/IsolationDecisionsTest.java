@@ -117,7 +117,8 @@ class IsolationDecisionsTest {
                 ONE,
                 Isolation.LAYER,
                 Isolation.PROCESS,
-                "2 times in the JVM of the node; the last time it ended it: by demo.Main.run"));
+                "2 times in the JVM of the node; the last time it terminated the node: by"
+                    + " demo.Main.run"));
     assertThat(state.conduct(ONE).isolation()).isEqualTo(Isolation.PROCESS);
   }
 

@@ -210,7 +210,7 @@ class PreheatingTest {
     Download download = description.downloads().getFirst();
     assertThat(download)
         .hasToString(
-            "downloading, 10 of 10 bytes at 0 KiB/s from 1 peers and 0 sources, 75 % of the bound");
+            "downloading, 10 of 10 bytes at 0 KiB/s from 1 peers and 0 sources, 75 % efficiency");
     assertThat(download.bytesPerSecond()).isEqualTo(500);
   }
 

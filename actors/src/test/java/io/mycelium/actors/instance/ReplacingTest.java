@@ -204,7 +204,7 @@ class ReplacingTest {
     x.sweep();
     assertThat(x.phase(1)).isEqualTo(Slot.Phase.UNLOADING);
     assertThat(lost).hasSize(1);
-    assertThat(lost.getFirst()).startsWith("old: x 1.0.0 was to be gone after 87000000 ms");
+    assertThat(lost.getFirst()).startsWith("old: x 1.0.0 had 87000000 ms to drain");
     assertThat(x.hands.orders(AgentCommand.Unload.class))
         .extracting(AgentCommand.Unload::generation)
         .containsExactly(1L);

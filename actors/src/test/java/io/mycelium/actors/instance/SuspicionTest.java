@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class SuspicionTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
-  private static final String WHY = "attempt 1 of task t ran on node d when that ended";
+  private static final String WHY = "attempt 1 of task t was running on node d when the node died";
 
   private final LiveInstance instance = new LiveInstance(ACTORS);
 

@@ -89,7 +89,7 @@ final class FleetKeyValueStoreTest {
     entities.unanswered.set(1);
     assertThatThrownBy(() -> store.put("a", new byte[] {2}, 1))
         .isInstanceOf(UncheckedIOException.class)
-        .hasMessageContaining("read before it is repeated");
+        .hasMessageContaining("read before you repeat it");
     assertThat(store.get("a"))
         .hasValueSatisfying(entry -> assertThat(entry.value()).containsExactly(1));
   }

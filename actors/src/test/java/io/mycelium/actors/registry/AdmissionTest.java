@@ -85,7 +85,7 @@ class AdmissionTest {
             wait ->
                 assertThat(wait.why().toString())
                     .startsWith("NO_WITNESSES")
-                    .contains("1 witnesses outside of the fleet"));
+                    .contains("1 external witnesses"));
     assertThat(judge(signed(2, HeadWitnesses.MAX_AGE_OUTSIDE.plusSeconds(1))))
         .isInstanceOfSatisfying(
             Admission.Result.Wait.class,

@@ -58,7 +58,7 @@ final class CatchUpTest {
     refused(
         new ReleaseReads.Page(List.of(), 3, published.log().head().root()),
         LogFault.LOG_REFUSED,
-        "none came");
+        "none were returned");
   }
 
   @Test
@@ -79,7 +79,7 @@ final class CatchUpTest {
             new ReleaseReads.Page(List.of(), 2, published.log().head().root()),
             NOTHING),
         LogFault.LOG_SHRANK,
-        "known=3, handed out=2");
+        "known=3, returned=2");
   }
 
   @Test
@@ -88,7 +88,7 @@ final class CatchUpTest {
         CatchUp.judge(
             published.empty(), published.page(1, 100), new TreeHead(4, Digest.of(new byte[] {4}))),
         LogFault.LOG_ROLLED_BACK,
-        "has seen 4 statements, handed out=3");
+        "has seen 4 statements, returned=3");
   }
 
   @Test
@@ -98,7 +98,7 @@ final class CatchUpTest {
     refused(
         CatchUp.judge(published.empty(), published.page(1, 100), other),
         LogFault.LOG_FORKED,
-        "another log than this node has seen: tree head at 2 was " + other.root());
+        "differs from the one this node has seen: tree head at 2 was " + other.root());
   }
 
   @Test

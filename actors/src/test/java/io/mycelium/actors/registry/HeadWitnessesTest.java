@@ -82,7 +82,7 @@ class HeadWitnessesTest {
   void clock_thatIsADayOff_isNamedOnEitherSide() {
     HeadWitnesses witnesses = three(vouch(second, NOW), vouch(second, NOW));
 
-    refuses(witnesses, NOW.minus(DAY), NEVER, Reason.CLOCK_BEHIND, "set it");
+    refuses(witnesses, NOW.minus(DAY), NEVER, Reason.CLOCK_BEHIND, "correct the clock");
     refuses(witnesses, NOW.plus(DAY), NEVER, Reason.STALE_WITNESSES, "this node's clock says");
   }
 
@@ -93,7 +93,11 @@ class HeadWitnessesTest {
 
     assertThat(replayed.judge(log, lastYear, NEVER)).isInstanceOf(Verdict.Vouched.class);
     refuses(
-        replayed, lastYear, NOW, Reason.STALE_WITNESSES, "it has used what was signed at " + NOW);
+        replayed,
+        lastYear,
+        NOW,
+        Reason.STALE_WITNESSES,
+        "it has already used a signature from " + NOW);
   }
 
   @Test
@@ -105,7 +109,7 @@ class HeadWitnessesTest {
         NOW,
         NEVER,
         Reason.ANOTHER_LOG,
-        "another release log");
+        "a different release log");
     assertThat(
             three(vouch(forked, NOW), vouch(second, NOW), vouch(second, NOW))
                 .judge(log, NOW, NEVER))

@@ -302,7 +302,7 @@ class ReleaseActorTest {
     assertThat(described().rules().ceiling(NODE)).hasValue(OLD);
     assertThat(tickAfter(Rollout.ROLLBACK)).isEqualTo(Rollout.Stage.ROLLED_BACK);
     assertThat(rollout(described()).reason())
-        .startsWith("1 failures, borne are 0: task t: out of order");
+        .startsWith("1 failures, the error budget is 0: task t: out of order");
   }
 
   @Test
@@ -397,7 +397,7 @@ class ReleaseActorTest {
   void rollout_withoutAPolicyOrOfWhatIsNotThere_isRefusedWithWhatToDo() {
     assertThat(refusal(roll("1.0.0"))).contains("release policy acme.hello manual");
     set(UpdatePolicy.MANUAL, null);
-    assertThat(refusal(roll("1.0.0"))).contains("is at 1.0.0");
+    assertThat(refusal(roll("1.0.0"))).contains("already uses version 1.0.0");
     assertThat(refusal(roll("3.0.0"))).contains("no release 3.0.0");
     pin(OLD, NODE);
     versions.publish("acme.hello", "2.0.0");

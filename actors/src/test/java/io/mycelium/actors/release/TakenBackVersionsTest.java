@@ -105,7 +105,7 @@ class TakenBackVersionsTest {
     assertThat(stored).hasSize(1);
     assertThat(ReleaseActor.EVENTS.decode(stored.getFirst().payload()))
         .isEqualTo(
-            new ReleaseEvent.CurrentMoved(Version.parse("1.4.0"), TOO_HIGH + " was taken back"));
+            new ReleaseEvent.CurrentMoved(Version.parse("1.4.0"), TOO_HIGH + " was withdrawn"));
     assertThat(release.runCommand(new ReleaseCommand.Tick()).hasNoEvents()).isTrue();
     versions.publish("acme.hello", "1.5.0");
     isAt("1.4.0");
@@ -144,7 +144,7 @@ class TakenBackVersionsTest {
     assertThat(roll("1.4.0"))
         .isInstanceOfSatisfying(
             ReleaseReply.Refused.class,
-            refused -> assertThat(refused.reason()).contains("is at 1.4.0"));
+            refused -> assertThat(refused.reason()).contains("already uses version 1.4.0"));
 
     versions.publish("acme.hello", "2.0.0");
     assertThat(roll("2.0.0")).isInstanceOf(ReleaseReply.Description.class);

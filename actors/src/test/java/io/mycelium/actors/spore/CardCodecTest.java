@@ -77,7 +77,7 @@ final class CardCodecTest {
 
     assertThatThrownBy(() -> CardCodec.verify(Arrays.copyOf(signed, signed.length + 1)))
         .isInstanceOf(CardRefusedException.class)
-        .hasMessageContaining("one form");
+        .hasMessageContaining("canonical form");
   }
 
   @Test

@@ -178,10 +178,10 @@ class NeedsByRulesTest {
     PolicedReleaseView view = view(published("*"));
 
     assertThat(besides(view, node(1)))
-        .containsExactly("the update rules of [acme.shop] are being asked for");
+        .containsExactly("the update rules of [acme.shop] are still being fetched");
     Owners.answer(owners, SHOP, UpdateRules.NONE);
     assertThat(besides(view, node(1)))
-        .containsExactly("the update rules of [acme.store] are being asked for");
+        .containsExactly("the update rules of [acme.store] are still being fetched");
     nanos.addAndGet(PolicyCache.FIRST_ANSWER.toNanos());
     assertThat(besides(view, node(1))).containsExactly("acme.store 2.1.0");
     Owners.answer(owners, STORE, patchAt("1.0.0"));

@@ -120,7 +120,7 @@ class PlacementTest {
         .isEqualTo(
             new Placement.Nowhere(
                 List.of(
-                    new Placement.NotHere(node(1), "a hypha runs no tasks"),
+                    new Placement.NotHere(node(1), "a node of the kind HYPHA runs no tasks"),
                     new Placement.NotHere(node(2), "unreachable"),
                     new Placement.NotHere(node(3), "drained"),
                     new Placement.NotHere(

@@ -133,7 +133,8 @@ class TaskDecisionsTest {
     TaskState running = after(again, TaskDecisions.granted(again, 2, List.of(lease)));
     List<TaskEvent> events = TaskDecisions.nodeLost(running, lease, "node lost", FLEET);
     String evidence =
-        "attempt 2 of task %s ran on node %s when that ended, and an earlier one was lost, too"
+        ("attempt 2 of task %s was running on node %s when the node died, and an earlier"
+                + " attempt was also lost")
             .formatted(TASK, lease.node().shortForm());
     assertThat(events)
         .startsWith(

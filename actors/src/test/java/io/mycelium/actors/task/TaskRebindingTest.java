@@ -200,7 +200,8 @@ class TaskRebindingTest {
         .extracting(ComponentCommand.Acquire::suspicion)
         .containsExactly(
             "",
-            "attempt 2 of task %s ran on node %s when that ended, and an earlier one was lost, too"
+            ("attempt 2 of task %s was running on node %s when the node died, and an earlier"
+                    + " attempt was also lost")
                 .formatted(TASK, NODE.shortForm()));
   }
 

@@ -66,7 +66,10 @@ class ComponentVersionManagerTest {
     assertThat(check(at(UpdatePolicy.PATCH, "1.0.1"), "1.0.1"))
         .isEqualTo(
             update(
-                "1.0.1", "2.0.0", UpdateType.HELD, "policy PATCH does not go from 1.0.1 to 2.0.0"));
+                "1.0.1",
+                "2.0.0",
+                UpdateType.HELD,
+                "policy PATCH does not allow an update from 1.0.1 to 2.0.0"));
     assertThat(check(at(UpdatePolicy.MANUAL, "1.0.0"), "1.0.0").getFirst().updateType())
         .isEqualTo(UpdateType.HELD);
   }
@@ -113,7 +116,7 @@ class ComponentVersionManagerTest {
                 "1.0.0",
                 "1.0.1",
                 UpdateType.HELD,
-                "its last rollout has given it up (1 failures); start another"));
+                "its last rollout was abandoned (1 failures); start another"));
   }
 
   @Test
@@ -158,8 +161,8 @@ class ComponentVersionManagerTest {
                 "1.0.0",
                 "1.0.1",
                 UpdateType.HELD,
-                "policy PATCH does not go from 1.0.0 to 1.0.1; a 1.0.1 has failed on node"
-                    + " aaaaaaaaaaaa"));
+                "policy PATCH does not allow an update from 1.0.0 to 1.0.1; a 1.0.1 has"
+                    + " failed on node aaaaaaaaaaaa"));
   }
 
   @Test

@@ -105,10 +105,12 @@ class DependencyResolverTest {
 
   @Test
   void refusal_ofWhatWasAskedFor_namesTheRange() {
-    assertThat(refused(resolve("a", "*"))).containsExactly("wanted is a, which nobody published");
+    assertThat(refused(resolve("a", "*")))
+        .containsExactly("the request is for a, which nobody published");
     versions.publish("a", "1.0.0").publish("a", "1.1.0");
     assertThat(refused(resolve("a", "[2.0.0,3.0.0)")))
-        .containsExactly("wanted is a [2.0.0,3.0.0), of which only 1.1.0, 1.0.0 are published");
+        .containsExactly(
+            "the request is for a [2.0.0,3.0.0), of which only 1.1.0, 1.0.0 are published");
   }
 
   @Test
@@ -121,8 +123,8 @@ class DependencyResolverTest {
 
     assertThat(refused(resolve("a", "*")))
         .containsExactly(
-            "a 1.0.0 needs c [1.0.0,2.0.0), but a 1.0.0 needs b, b 1.0.0 needs c [2.0.0,3.0.0):"
-                + " no version will do for all");
+            "a 1.0.0 needs c [1.0.0,2.0.0), but a 1.0.0 needs b, b 1.0.0 needs c"
+                + " [2.0.0,3.0.0): no version satisfies all");
   }
 
   @Test
@@ -136,8 +138,8 @@ class DependencyResolverTest {
 
     assertThat(refused(resolve("a", "*")))
         .containsExactly(
-            "a 1.0.0 needs b, b 1.0.0 needs d, d 1.0.0 needs c [2.0.0,3.0.0), but c 1.5.0 is taken"
-                + " because a 1.0.0 needs c [1.0.0,2.0.0)");
+            "a 1.0.0 needs b, b 1.0.0 needs d, d 1.0.0 needs c [2.0.0,3.0.0), but c 1.5.0"
+                + " is chosen because a 1.0.0 needs c [1.0.0,2.0.0)");
   }
 
   @Test
@@ -173,7 +175,7 @@ class DependencyResolverTest {
     assertThat(selected(pinned.resolve(new ComponentId("a"), VersionRange.ANY)))
         .containsExactly("b 1.0.0", "a 1.0.0");
     assertThat(refused(pinned.resolve(b, VersionRange.parse("[2.0.0,3.0.0)"))))
-        .containsExactly("wanted is b [2.0.0,3.0.0), which is pinned to 1.0.0");
+        .containsExactly("the request is for b [2.0.0,3.0.0), which is pinned to 1.0.0");
   }
 
   private List<String> refusedUnder(VersionBound ofStore) {
@@ -233,9 +235,9 @@ class DependencyResolverTest {
         .publish("acme.store", "2.1.0");
     assertThat(refusedUnder(patch("1.4.0")))
         .containsExactly(
-            "a 1.0.0 needs acme.store [1.0.0,3.0.0), but a 1.0.0 needs b, b 1.0.0 needs acme.store"
-                + " [2.0.0,3.0.0): no version will do for all, for acme.store is allowed only up to"
-                + " 1.4.0 by policy PATCH");
+            "a 1.0.0 needs acme.store [1.0.0,3.0.0), but a 1.0.0 needs b, b 1.0.0 needs"
+                + " acme.store [2.0.0,3.0.0): no version satisfies all, because acme.store is"
+                + " allowed only up to 1.4.0 by policy PATCH");
     versions.publish("a", "1.1.0", "acme.store *", "c *");
     versions.publish("c", "1.0.0", "b *");
     assertThat(refusedUnder(patch("1.4.0")).getFirst())
@@ -301,8 +303,8 @@ class DependencyResolverTest {
     assertThat(selected(bound)).containsExactly("b 2.0.0", "a 1.1.0");
     assertThat(remarks(bound))
         .containsExactly(
-            "taken all the same, for nothing else will do: a 1.1.0 needs b [2.0.0,3.0.0), but b"
-                + " 2.0.0 has failed beside a 1.1.0 on node aaaaaaaaaaaa");
+            "used anyway, because there is no alternative: a 1.1.0 needs b [2.0.0,3.0.0),"
+                + " but b 2.0.0 has failed beside a 1.1.0 on node aaaaaaaaaaaa");
   }
 
   @Test
@@ -320,8 +322,8 @@ class DependencyResolverTest {
 
     assertThat(refused(resolve("a", "*")))
         .containsExactly(
-            "wanted is a, of which 1.0.0 needs the component API [1.0.0,2.0.0) and this core has"
-                + " 0.1.0");
+            "the request is for a, of which 1.0.0 needs the component API [1.0.0,2.0.0) and"
+                + " this core has 0.1.0");
   }
 
   @Test

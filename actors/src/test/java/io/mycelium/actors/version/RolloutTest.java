@@ -55,9 +55,9 @@ class RolloutTest {
 
     assertThat(after(in(Stage.SOAK), PLAN.soak().minusMillis(1))).isEmpty();
     assertThat(after(in(Stage.SOAK), PLAN.soak()))
-        .hasValue(new Move(Stage.PROMOTING, "the canaries were well for PT10M"));
+        .hasValue(new Move(Stage.PROMOTING, "the canaries were healthy for PT10M"));
     assertThat(after(in(Stage.PROMOTING), PLAN.watch()))
-        .hasValue(new Move(Stage.DONE, "all nodes were well for PT5M"));
+        .hasValue(new Move(Stage.DONE, "all nodes were healthy for PT5M"));
   }
 
   @Test
@@ -76,7 +76,7 @@ class RolloutTest {
       assertThat(after(failing, Duration.ZERO)).as("%s", stage).isEmpty();
       assertThat(after(failing.seen(evidence(TWO, false)), Duration.ZERO))
           .as("%s", stage)
-          .hasValue(new Move(Stage.ROLLING_BACK, "2 failures, borne are 1"));
+          .hasValue(new Move(Stage.ROLLING_BACK, "2 failures, the error budget is 1"));
     }
   }
 
@@ -115,7 +115,8 @@ class RolloutTest {
     Rollout failed = in(Stage.SOAK).seen(evidence(ONE, false)).seen(evidence(TWO, false));
 
     assertThat(failed.next(RULES, true, "task t-1: broken", START))
-        .hasValue(new Move(Stage.ROLLING_BACK, "2 failures, borne are 1: task t-1: broken"));
+        .hasValue(
+            new Move(Stage.ROLLING_BACK, "2 failures, the error budget is 1: task t-1: broken"));
     assertThat(failed.next(RULES, false, "task t-1: broken", START))
         .hasValue(new Move(Stage.ROLLING_BACK, "1.1.0 was yanked"));
   }
@@ -180,7 +181,7 @@ class RolloutTest {
     assertThat(soaking.next(saturdays, true, "", limit))
         .hasValue(new Move(Stage.ROLLING_BACK, "no maintenance window opened for PT24H"));
     assertThat(soaking.next(saturdays, true, "", Instant.parse("2026-12-05T10:00:00Z")))
-        .hasValue(new Move(Stage.PROMOTING, "the canaries were well for PT10M"));
+        .hasValue(new Move(Stage.PROMOTING, "the canaries were healthy for PT10M"));
   }
 
   @Test

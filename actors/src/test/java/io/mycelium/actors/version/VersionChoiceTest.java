@@ -118,7 +118,8 @@ class VersionChoiceTest {
         .isEqualTo(
             new VersionChoice.Take(
                 Version.parse("2.0.0"),
-                "policy ALWAYS; a 2.0.0 has failed on node bbbbbbbbbbbb, and nothing else will do",
+                "policy ALWAYS; a 2.0.0 has failed on node bbbbbbbbbbbb, and there is no"
+                    + " alternative",
                 false));
     assertThat(taken(choose("*", UpdateRules.NONE.withPin(null, Version.parse("2.0.0")), true)))
         .isEqualTo("2.0.0");

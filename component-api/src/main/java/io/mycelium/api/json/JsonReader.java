@@ -27,7 +27,7 @@ final class JsonReader {
     Map<String, @Nullable Object> map = map(0);
     skip();
     if (at != text.length()) {
-      throw refused("goes on after its value");
+      throw refused("has content after its value");
     }
     return map;
   }
@@ -141,7 +141,7 @@ final class JsonReader {
     String number = text.substring(from, at);
     boolean whole = number.matches("-?(0|[1-9]\\d*)");
     if (!whole && !number.matches("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?")) {
-      throw refused("is no JSON");
+      throw refused("is not JSON");
     }
     try {
       if (whole) {
@@ -159,7 +159,7 @@ final class JsonReader {
 
   private @Nullable Object literal(String literal, @Nullable Object value) {
     if (!text.startsWith(literal, at)) {
-      throw refused("is no JSON");
+      throw refused("is not JSON");
     }
     at += literal.length();
     return value;

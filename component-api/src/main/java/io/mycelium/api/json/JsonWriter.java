@@ -43,7 +43,7 @@ final class JsonWriter {
       case Enum<?> constant -> quote(constant.name());
       default ->
           throw new IllegalArgumentException(
-              "a %s is no JSON: %s"
+              "a %s can't be written as JSON: %s"
                   .formatted(value.getClass().getName(), Json.shown(String.valueOf(value))));
     }
   }
@@ -54,7 +54,7 @@ final class JsonWriter {
       Map.Entry<?, ?> entry = each.next();
       line(depth + 1);
       if (!(entry.getKey() instanceof String key)) {
-        throw new IllegalArgumentException("a key is no String: " + entry.getKey());
+        throw new IllegalArgumentException("a key is not a String: " + entry.getKey());
       }
       quote(key);
       out.append(indented ? ": " : ":");

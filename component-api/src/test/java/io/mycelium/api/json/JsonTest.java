@@ -122,8 +122,8 @@ class JsonTest {
   @Test
   void value_ofNoJsonKind_isRefusedByItsType() {
     assertThatThrownBy(() -> Json.bytes(Map.of("a", Instant.EPOCH)))
-        .hasMessage("a java.time.Instant is no JSON: 1970-01-01T00:00:00Z");
-    assertThatThrownBy(() -> Json.bytes(Map.of(1, "a"))).hasMessage("a key is no String: 1");
+        .hasMessage("a java.time.Instant can't be written as JSON: 1970-01-01T00:00:00Z");
+    assertThatThrownBy(() -> Json.bytes(Map.of(1, "a"))).hasMessage("a key is not a String: 1");
   }
 
   @Test

@@ -44,7 +44,7 @@ final class BootLayer {
             .getValue();
     return value.equals("1") || value.equals("0")
         ? ""
-        : ("; this JVM keeps soft references of the JDK for long, as no node does: add"
+        : ("; this JVM keeps the JDK's soft references longer than a node does: add"
                 + " -XX:%s=1 to <argLine> of maven-surefire-plugin and run again")
             .formatted(SOFT_REFERENCES);
   }

@@ -72,8 +72,8 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
   public ComponentHarness withIsolation(Isolation minimum) {
     if (minimum == Isolation.WASM) {
       throw new IllegalArgumentException(
-          "isolation 'wasm' is how a component is built and can't be asked for: use ofPrepared with"
-              + " the folder of its module");
+          "isolation 'wasm' is determined by how a component is built and can't be"
+              + " requested: use ofPrepared with the folder of its module");
     }
     plan = plan.withIsolation(minimum);
     return this;
@@ -96,7 +96,7 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
   public ComponentHarness lacking(Facility facility) {
     if (!LENT.contains(facility)) {
       throw new IllegalArgumentException(
-          "facility %s is not lent by the harness, so no test needs to take it away"
+          "facility %s is not provided by the harness, so it can't be withheld"
               .formatted(facility));
     }
     plan = plan.withLacking(facility);

@@ -34,7 +34,8 @@ public final class HarnessMembers implements Members {
   public void remove(NodeId node) {
     synchronized (this) {
       if (node.equals(self)) {
-        throw new IllegalArgumentException("%s is the node of the test: it stays".formatted(node));
+        throw new IllegalArgumentException(
+            "%s is the node under test and can't be removed".formatted(node));
       }
       members.remove(node);
     }

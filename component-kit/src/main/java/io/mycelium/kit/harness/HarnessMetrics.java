@@ -48,7 +48,7 @@ public final class HarnessMetrics implements Metrics {
     Figure figure = figure(name, Kind.COUNTER);
     return amount -> {
       if (amount < 0) {
-        throw new IllegalArgumentException("a counter can't grow by %d".formatted(amount));
+        throw new IllegalArgumentException("a counter can't be increased by %d".formatted(amount));
       }
       add(figure, (double) amount);
     };
@@ -86,13 +86,13 @@ public final class HarnessMetrics implements Metrics {
     if (known == null) {
       if (figures.size() >= MAX_METRICS) {
         throw new IllegalStateException(
-            "this slot shows %d metrics, the limit is %d".formatted(figures.size(), MAX_METRICS));
+            "this slot has %d metrics, the limit is %d".formatted(figures.size(), MAX_METRICS));
       }
       known = new Figure(kind);
       figures.put(name, known);
     }
     if (known.kind != kind) {
-      throw new IllegalArgumentException("metric '%s' is of another type already".formatted(name));
+      throw new IllegalArgumentException("metric '%s' already has another type".formatted(name));
     }
     return known;
   }

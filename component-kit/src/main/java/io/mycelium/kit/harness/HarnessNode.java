@@ -147,7 +147,7 @@ final class HarnessNode {
     if (loaded.remove(slot.name()) != null && outcome instanceof UnloadOutcome.Leaked(var path)) {
       String hint = slot.isolation() == Isolation.PROCESS ? "" : BootLayer.softReferenceHint();
       leaks.add(
-          "%s is not proven to be unloaded after %s; what seems to hold it: %s%s"
+          "the unload of %s was not verified within %s; suspected references: %s%s"
               .formatted(slot.name(), plan.unloadLimit(), path, hint));
     }
     return outcome;
@@ -179,7 +179,7 @@ final class HarnessNode {
     List.copyOf(loaded.values()).forEach(this::unload);
     for (String slot : tiers.leaked()) {
       if (leaks.stream().noneMatch(leak -> leak.startsWith(slot + " "))) {
-        leaks.add(slot + " was refused by its start and is still in memory");
+        leaks.add(slot + " failed to start and is still in memory");
       }
     }
     for (long process : tiers.close()) {

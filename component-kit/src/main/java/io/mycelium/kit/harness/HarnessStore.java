@@ -128,9 +128,9 @@ public final class HarnessStore implements KeyValueStore {
     if (lostAnswers > 0) {
       lostAnswers--;
       throw new UncheckedIOException(
-          "'%s %s' was not answered; it may have happened: read before it is repeated"
+          "'%s %s' was not answered; it may have taken effect: read before you repeat it"
               .formatted(what, key),
-          new IOException("the answer is lost: a fault of the harness"));
+          new IOException("the answer was lost: a fault injected by the harness"));
     }
     return new WriteResult.Written(written.version());
   }
@@ -165,7 +165,7 @@ public final class HarnessStore implements KeyValueStore {
     }
     if (!entries.containsKey(key) && entries.size() >= MAX_KEYS) {
       throw new IllegalArgumentException(
-          "there are %d keys with the deleted ones, allowed are %d: reuse a deleted key"
+          "there are %d keys including deleted ones, allowed are %d: reuse a deleted key"
               .formatted(entries.size(), MAX_KEYS));
     }
     long total = value.length;
@@ -191,7 +191,7 @@ public final class HarnessStore implements KeyValueStore {
     if (answering == Answering.NEVER) {
       throw new UncheckedIOException(
           "'%s' was not answered".formatted(what),
-          new IOException("the store is silent: a fault of the harness"));
+          new IOException("the store does not answer: a fault injected by the harness"));
     }
   }
 

@@ -104,7 +104,7 @@ public final class HarnessTask {
     try {
       if (!reports.await(wanted, () -> running.outcome().isDone(), WAIT_LIMIT.toNanos())) {
         throw new AssertionError(
-            "%s never told %s; it %s, its log is %s".formatted(name, what, ended(), log()));
+            "%s never reported %s; it %s, its log is %s".formatted(name, what, ended(), log()));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

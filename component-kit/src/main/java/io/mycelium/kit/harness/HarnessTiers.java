@@ -81,7 +81,7 @@ final class HarnessTiers {
     if (isolation == Isolation.WASM && !OF_MODULES.contains(facility)) {
       throw new NotAvailableException(
           facility,
-          "the tier 'wasm' lends %s only; a component that needs more must be built to jars"
+          "the tier 'wasm' provides only %s; a component that needs more must be built as jars"
               .formatted(OF_MODULES));
     }
   }

@@ -54,7 +54,7 @@ class ComponentHarnessTest {
     try {
       assertThatThrownBy(leaking::close)
           .isInstanceOf(AssertionError.class)
-          .hasMessageContaining("component-under-test@1.0.0#1 is not proven to be unloaded")
+          .hasMessageContaining("the unload of component-under-test@1.0.0#1 was not verified")
           .hasMessageContaining("java.util.Properties");
     } finally {
       System.getProperties().remove(Sample.HELD);

@@ -66,7 +66,7 @@ class HarnessInEachTierTest {
     assertThat(task.progress()).contains(new HarnessTask.Report(0.5, "half"));
     assertThatThrownBy(() -> task.awaitLog("dances"))
         .isInstanceOf(AssertionError.class)
-        .hasMessageContaining("never told a line with 'dances'; it ended as cancelled");
+        .hasMessageContaining("never reported a line with 'dances'; it ended as cancelled");
   }
 
   @Test
@@ -152,7 +152,7 @@ class HarnessInEachTierTest {
         sample().withSetting("fault", "hang").withStartLimit(Duration.ofMillis(100)),
         "longer than its limit PT0.1S");
     assertThatThrownBy(() -> sample().lacking(Facility.HTTP))
-        .hasMessageContaining("HTTP is not lent by the harness");
+        .hasMessageContaining("HTTP is not provided by the harness");
   }
 
   private static void assertStartFails(ComponentHarness other, String text) {

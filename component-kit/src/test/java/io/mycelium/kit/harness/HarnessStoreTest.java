@@ -68,7 +68,7 @@ class HarnessStoreTest {
     store.loseAnswers(1);
     assertThatThrownBy(() -> store.put("a", bytes("1"), 0))
         .isInstanceOf(UncheckedIOException.class)
-        .hasMessageContaining("may have happened");
+        .hasMessageContaining("may have taken effect");
     assertThat(store.text("a")).contains("1");
     store.fallSilent();
     assertThatThrownBy(() -> store.put("a", bytes("2"), 1))

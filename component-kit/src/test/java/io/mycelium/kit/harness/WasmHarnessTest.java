@@ -33,8 +33,8 @@ class WasmHarnessTest {
     assertThatThrownBy(node::metrics)
         .isInstanceOf(NotAvailableException.class)
         .hasMessage(
-            "facility METRICS is not available: the tier 'wasm' lends [KEY_VALUE, CONFIGURATION]"
-                + " only; a component that needs more must be built to jars");
+            "facility METRICS is not available: the tier 'wasm' provides only [KEY_VALUE,"
+                + " CONFIGURATION]; a component that needs more must be built as jars");
     assertThatThrownBy(node::members).hasMessageContaining("facility MEMBERS");
 
     ComponentHarness greeter =

@@ -64,9 +64,9 @@ public final class CgroupConfinement implements Confinement {
     try {
       return Files.exists(self)
           ? of(mount(), Files.readString(self))
-          : Confinement.none("not held by the system, which has no control groups");
+          : Confinement.none("not enforced by the operating system, which has no control groups");
     } catch (IOException e) {
-      return Confinement.none("not held by the system: " + e);
+      return Confinement.none("not enforced by the operating system: " + e);
     }
   }
 
@@ -88,7 +88,7 @@ public final class CgroupConfinement implements Confinement {
   static Confinement of(Path mount, String membership) {
     if (!isMount(mount)) {
       return Confinement.none(
-          "not held by the system: %s is no file system of control groups of version 2"
+          "not enforced by the operating system: %s is not a cgroup v2 file system"
               .formatted(mount));
     }
     String name =
@@ -119,7 +119,7 @@ public final class CgroupConfinement implements Confinement {
       return new CgroupConfinement(group, controllers, null);
     } catch (IOException e) {
       return Confinement.none(
-          "not held by the system: the group %s is not delegated to this node (%s)"
+          "not enforced by the operating system: the group %s is not delegated to this node (%s)"
               .formatted(group.path(), e));
     }
   }
@@ -137,7 +137,7 @@ public final class CgroupConfinement implements Confinement {
     } catch (IOException e) {
       held.close();
       throw new IllegalStateException(
-          "process %d can't be held in %s".formatted(pid, own.path()), e);
+          "process %d can't be added to the control group %s".formatted(pid, own.path()), e);
     }
     return held;
   }
@@ -204,9 +204,10 @@ public final class CgroupConfinement implements Confinement {
   @Override
   public String describe() {
     return controllers.isEmpty()
-        ? "ended as a whole by control groups below %s, which limit nothing: they have none of %s"
+        ? ("killed as a group by control groups below %s, which enforce no limits:"
+                + " they have none of %s")
             .formatted(group.path(), CONTROLLERS)
-        : "held to %s by control groups below %s"
+        : "limited (%s) by control groups below %s"
             .formatted(String.join(", ", controllers), group.path());
   }
 

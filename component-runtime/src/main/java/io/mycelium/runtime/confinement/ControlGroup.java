@@ -96,7 +96,7 @@ record ControlGroup(Path path) {
         child.takeUnlessEnded(each);
       }
     }
-    throw new IOException("%s keeps its processes %s".formatted(path, words(PROCESSES)));
+    throw new IOException("%s still contains the processes %s".formatted(path, words(PROCESSES)));
   }
 
   private void takeUnlessEnded(String pid) throws IOException {

@@ -227,7 +227,9 @@ public final class SlotContext implements ComponentContext {
   private NotAvailableException later(Facility facility) {
     resources.requireOpen();
     return new NotAvailableException(
-        facility, "a later release of the node brings it; do without it or wait for that release");
+        facility,
+        "it is not implemented in this release of the node; do without it or wait"
+            + " for a later release");
   }
 
   /** The quota that is used up, as text, or null. */

@@ -72,7 +72,7 @@ final class SlotFacilities {
   private <F> F present(Facility facility, @Nullable F lentFacility) {
     resources.requireOpen();
     if (lentFacility == null) {
-      throw new NotAvailableException(facility, "this node does not lend it to the component");
+      throw new NotAvailableException(facility, "this node does not provide it to the component");
     }
     return lentFacility;
   }

@@ -41,7 +41,7 @@ final class SlotServices implements Services {
     Contract service = declared(contract, "provides", request.provides());
     if (!contract.isInstance(implementation)) {
       throw new IllegalArgumentException(
-          "what is offered does not implement %s".formatted(contract.getName()));
+          "the offered object does not implement %s".formatted(contract.getName()));
     }
     synchronized (offers) {
       if (offers.containsKey(service.name())) {

@@ -114,14 +114,14 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
         if (module.descriptor().packages().contains(API)) {
           throw new LoadException(
               Reason.API_BUNDLED,
-              "module %s of %s brings package %s, which the node gives: use scope 'provided'"
+              "module %s of %s contains package %s, which the node provides: use scope 'provided'"
                   .formatted(module.descriptor().name(), slot, API));
         }
       }
       if (names.size() != jars.size()) {
         throw new LoadException(
             Reason.JARS_UNREADABLE,
-            "the %d jars of %s hold %d modules: two hold the same one"
+            "the %d jars of %s hold %d modules: two jars hold the same module"
                 .formatted(jars.size(), slot, names.size()));
       }
     } catch (FindException e) {

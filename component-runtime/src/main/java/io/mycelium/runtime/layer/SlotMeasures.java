@@ -74,7 +74,7 @@ final class SlotMeasures {
     figures.add(heap(code, declaredBytes - besideTheHeap(code, threads, arenaBytes)));
     figures.add(
         new MemoryFigure(
-            Kind.ARENAS, arenaBytes, "counted by context.arena", "other arenas are not seen"));
+            Kind.ARENAS, arenaBytes, "counted by context.arena", "other arenas are not counted"));
     figures.add(threads(code, threads));
     figures.addAll(programs.figures());
     return figures;
@@ -93,12 +93,13 @@ final class SlotMeasures {
     return new MemoryFigure(
         Kind.THREADS,
         stacks(code, threads),
-        "%d platform threads, with %d KiB for each that it has started itself; %d are virtual"
+        ("%d platform threads, at %d KiB for each that the component started itself; %d"
+                + " virtual threads")
             .formatted(
                 threads.platform() + around.of(loader(code)),
                 bytesEach >> 10,
                 threads.count() - threads.platform()),
-        "a thread may have used more of its stack, or less; those of virtual threads are on the heap");
+        "actual stack use may be higher or lower; stacks of virtual threads are on the heap");
   }
 
   private MemoryFigure classes(SlotCode code) {
@@ -108,12 +109,12 @@ final class SlotMeasures {
             Kind.CLASSES,
             counted.getAsLong(),
             "metaspace that the JVM has committed for its loader",
-            "as it was %s ago".formatted(seconds(classes.age())))
+            "measured %s ago".formatted(seconds(classes.age())))
         : new MemoryFigure(
             Kind.CLASSES,
             code.classBytes(),
             "the class files that were defined",
-            "the JVM takes one to five times that; it counts within %s"
+            "the JVM uses one to five times as much; it is measured within %s"
                 .formatted(seconds(ClassMemory.INTERVAL)));
   }
 
@@ -124,15 +125,15 @@ final class SlotMeasures {
       return new MemoryFigure(
           Kind.HEAP,
           bytes,
-          "what only it keeps alive, in a heap dump",
-          "as it was %s ago; what several slots share is counted for one of them"
+          "retained size in a heap dump",
+          "measured %s ago; objects shared by several slots are counted for one of them"
               .formatted(seconds(Duration.ofNanos(nanos.getAsLong() - measured.atNanos()))));
     }
     if (bytes == null && declaredLeft > code.heapBytes()) {
       return new MemoryFigure(
           Kind.HEAP,
           declaredLeft,
-          "not measured: what its manifest declares, less its other parts",
+          "not measured: the memory declared in its manifest, minus its other parts",
           "unknown until 'memory measure'");
     }
     return code.heapBytes() > 0
@@ -140,7 +141,7 @@ final class SlotMeasures {
             Kind.HEAP,
             code.heapBytes(),
             "the memory of its modules",
-            "what the runtime keeps beside it is not counted")
+            "the runtime's own overhead is not counted")
         : new MemoryFigure(Kind.HEAP, 0, "not measured", "unknown until 'memory measure'");
   }
 

@@ -21,7 +21,7 @@ final class TaskRun implements TaskContext, RunningTask {
   /** Made in time: when memory or files are used up, no other outcome may be possible. */
   private static final TaskOutcome UNTOLD =
       new TaskOutcome.Failed(
-          "it has failed, and there was no memory or no file left to tell what with");
+          "the task failed, and no memory or file descriptor was left to report the cause");
 
   private final TaskInvocation invocation;
   private final ProgressThinner progress;

@@ -92,13 +92,14 @@ public final class FullHeap {
             lines.entrySet().stream()
                 .findFirst()
                 .<Last>map(line -> new Last.FilledBy(line.getKey(), line.getValue()))
-                .orElseGet(() -> new Last.Unknown("no component kept more than half of it"));
+                .orElseGet(
+                    () -> new Last.Unknown("no component retained more than half of the heap"));
       };
     } catch (IOException e) {
-      return new Last.Unknown("it can't be walked: " + e.getMessage());
+      return new Last.Unknown("the dump can't be analysed: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new Last.Unknown("the walk was interrupted");
+      return new Last.Unknown("the analysis was interrupted");
     } finally {
       clear();
     }
@@ -116,7 +117,7 @@ public final class FullHeap {
       long room = Files.getFileStore(folder).getUsableSpace() - keepFreeBytes;
       if (expected > HprofFile.MAX_BYTES || expected > room) {
         return Optional.of(
-            "a dump may have %d bytes, the disk has room for %d, and the limit is %d"
+            "a dump may need %d bytes, the disk has %d available, and the limit is %d"
                 .formatted(expected, Math.max(0, room), HprofFile.MAX_BYTES));
       }
       var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);

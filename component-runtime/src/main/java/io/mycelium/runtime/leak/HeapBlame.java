@@ -43,7 +43,7 @@ record HeapBlame(String slot, String evidence) {
               name ->
                   named(
                       name,
-                      "its code asked for more than the heap has, with %d of %d MB in use"
+                      "its code requested more than the heap can hold, with %d of %d MB in use"
                           .formatted(all / MEGABYTE, maxHeapBytes / MEGABYTE)));
     }
     return bytes.byLoader().entrySet().stream()
@@ -53,7 +53,7 @@ record HeapBlame(String slot, String evidence) {
             most ->
                 named(
                     names.get(loaderIds.get(most.getKey())),
-                    "it kept %d of %d MB alive when the heap was full"
+                    "it retained %d of %d MB when the heap was full"
                         .formatted(most.getValue() / MEGABYTE, all / MEGABYTE)));
   }
 

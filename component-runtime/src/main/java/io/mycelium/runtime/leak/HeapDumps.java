@@ -113,16 +113,16 @@ public final class HeapDumps implements LeakPaths, RetainedHeap, AutoCloseable {
 
   private synchronized Optional<String> begin(Purpose purpose) {
     if (closed) {
-      return Optional.of("the node ends");
+      return Optional.of("the node is shutting down");
     }
     if (searching) {
-      return Optional.of("another one is being walked");
+      return Optional.of("another dump is being analysed");
     }
     long now = nanos.getAsLong();
     Long last = lastNanos.get(purpose);
     if (last != null && now - last < limits.interval().toNanos()) {
       return Optional.of(
-          "the last was %d s ago, one is made in %d s"
+          "the last dump was %d s ago, the limit is one every %d s"
               .formatted(Duration.ofNanos(now - last).toSeconds(), limits.interval().toSeconds()));
     }
     searching = true;
@@ -152,7 +152,7 @@ public final class HeapDumps implements LeakPaths, RetainedHeap, AutoCloseable {
       return new HeapWalk.Answer.Failed("it has failed: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new HeapWalk.Answer.Failed("the node ends");
+      return new HeapWalk.Answer.Failed("the node is shutting down");
     } finally {
       delete(dump);
       synchronized (this) {
@@ -175,13 +175,13 @@ public final class HeapDumps implements LeakPaths, RetainedHeap, AutoCloseable {
     }
     if (expected > limits.maxDumpBytes()) {
       return Optional.of(
-          "the heap may give %d bytes, limit %d".formatted(expected, limits.maxDumpBytes()));
+          "the dump may have %d bytes, limit %d".formatted(expected, limits.maxDumpBytes()));
     }
     FileStore disk = Files.getFileStore(folder);
     long room = disk.getUsableSpace() - limits.keepFreeBytes();
     if (expected > room) {
       return Optional.of(
-          "it may need %d bytes, and the disk has room for %d"
+          "it may need %d bytes, and the disk has %d available"
               .formatted(expected, Math.max(0, room)));
     }
     return Optional.empty();

@@ -58,10 +58,10 @@ final class HeapWalk implements AutoCloseable {
     try {
       // A child ends by itself after its limit; this is for one that can't even do that.
       if (!process.waitFor(limit.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)) {
-        return failed("does not end");
+        return failed("did not finish");
       }
       if (process.exitValue() != 0) {
-        return failed("has ended with " + process.exitValue());
+        return failed("exited with " + process.exitValue());
       }
       try (InputStream lines = Files.newInputStream(output)) {
         byte[] read = lines.readNBytes(MAX_OUTPUT_BYTES);
@@ -76,7 +76,8 @@ final class HeapWalk implements AutoCloseable {
 
   private Answer failed(String how) {
     return new Answer.Failed(
-        "its walk %s: its limits are %s and %d MB of heap".formatted(how, limit, heapMegabytes));
+        "its analysis %s: its limits are %s and %d MB of heap"
+            .formatted(how, limit, heapMegabytes));
   }
 
   private synchronized void hold(@Nullable Process process) {

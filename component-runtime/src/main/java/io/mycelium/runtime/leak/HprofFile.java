@@ -26,7 +26,8 @@ final class HprofFile {
     this.bytes = bytes;
     byte[] format = new byte[FORMAT.length() + 1];
     if (bytes.limit() < format.length + HEADER_END) {
-      throw new IOException("the dump has %d bytes, which is no dump".formatted(bytes.limit()));
+      throw new IOException(
+          "the file has %d bytes, too few for a heap dump".formatted(bytes.limit()));
     }
     bytes.get(0, format);
     if (!new String(format, StandardCharsets.US_ASCII).equals(FORMAT + "\0")) {
@@ -96,7 +97,8 @@ final class HprofFile {
       case 5, 9 -> 2;
       case 6, 10 -> 4;
       case 7, 11 -> 8;
-      default -> throw new IOException("type %d is none of the format".formatted(type));
+      default ->
+          throw new IOException("type %d is not defined in the HPROF format".formatted(type));
     };
   }
 }

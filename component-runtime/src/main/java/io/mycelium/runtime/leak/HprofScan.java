@@ -85,7 +85,9 @@ final class HprofScan {
       case HprofTag.OBJECT_ARRAY -> 2 * id + 8 + Math.multiplyExact(file.i4(at + 5 + id), id);
       case HprofTag.PRIMITIVE_ARRAY ->
           id + 9 + Math.multiplyExact(file.i4(at + 5 + id), file.sizeOf(file.u1(at + 9 + id)));
-      default -> throw new IOException("record %d at %d is none of the format".formatted(tag, at));
+      default ->
+          throw new IOException(
+              "record %d at %d is not defined in the HPROF format".formatted(tag, at));
     };
   }
 }

@@ -34,7 +34,7 @@ public record LeakLimits(
     }
     if (!interval.isPositive() || walk.toSeconds() < 1) {
       throw new IllegalArgumentException(
-          "the interval is %s, the walk may take %s: above 0, and 1 s at least"
+          "the interval is %s and the analysis limit is %s: they must be above 0 and at least 1 s"
               .formatted(interval, walk));
     }
   }

@@ -9,7 +9,9 @@ import java.util.concurrent.CompletableFuture;
 public interface LeakPaths {
   /** A search that is never made. */
   LeakPaths NONE =
-      loaders -> CompletableFuture.completedFuture(new Answer.NoDump("this node makes none"));
+      loaders ->
+          CompletableFuture.completedFuture(
+              new Answer.NoDump("heap dumps are disabled on this node"));
 
   /**
    * Searches for the holders of these loaders, by their numbers. Never fails and blocks nobody; an

@@ -55,7 +55,7 @@ public final class ComponentMemoryManager {
             .sum();
     if (freed < over) {
       return new Admission.Refused(
-          "%d bytes more do not fit: %d used, of which %d idle, hard limit %d"
+          "%d more bytes do not fit: %d used, of which %d idle, hard limit %d"
               .formatted(bytes, used, idle(usages), limits.hardBytes()));
     }
     return new Admission.Admitted(chosen);

@@ -122,7 +122,7 @@ public final class PinLint {
       return ClassFile.of().parse(bytes);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "%s in %s is no class file that this JDK reads: %s"
+          "%s in %s is not a class file that this JDK can read: %s"
               .formatted(entry.getName(), jar, e.getMessage()),
           e);
     }

@@ -12,26 +12,27 @@ import java.util.Optional;
 public enum PinRule {
   /** The JVM keeps the hook, and with it its class, until it ends. */
   SHUTDOWN_HOOK(
-      "the JVM keeps the hook and its class until it ends",
-      "let go in Component.stop(), which the node calls before it unloads",
+      "the JVM keeps the hook and its class until it exits",
+      "release resources in Component.stop(), which the node calls before it unloads",
       "java.lang.Runtime.addShutdownHook"),
   /** The thread of the timer keeps its tasks and its context class loader. */
   JDK_TIMER(
-      "its thread is not the slot's and keeps the tasks for as long as it lives",
+      "the timer's thread does not belong to the slot and references its tasks for as long"
+          + " as it runs",
       "use ComponentContext.timers(), which end at unload",
       "java.util.Timer.<init>"),
   /** A thread of the JDK keeps what waits for the time. */
   FUTURE_TIMEOUT(
-      "a thread of the JDK keeps the future or the task, and what hangs on it, until its time is"
-          + " over",
-      "wait by Future.get(timeout, unit), or end it from ComponentContext.timers()",
+      "a JDK thread references the future or task, and everything reachable from it, until"
+          + " the delay expires",
+      "wait with Future.get(timeout, unit), or complete it from ComponentContext.timers()",
       "java.util.concurrent.CompletableFuture.orTimeout",
       "java.util.concurrent.CompletableFuture.completeOnTimeout",
       "java.util.concurrent.CompletableFuture.delayedExecutor"),
   /** A thread that the node does not know. */
   THREAD(
-      "a thread around the context keeps the component for as long as it lives, and the node can"
-          + " only interrupt it",
+      "a thread started outside the context references the component for as long as it"
+          + " runs, and the node can only interrupt it",
       "use ComponentContext.executor(), one virtual thread per task, or timers()",
       "java.lang.Thread.<init>",
       "java.lang.Thread.startVirtualThread",
@@ -50,9 +51,9 @@ public enum PinRule {
       "java.util.concurrent.Executors.newWorkStealingPool"),
   /** Registers an object of the component in the JVM's own management. */
   MANAGEMENT_BEAN(
-      "the server of management beans keeps the bean or the listener; a node takes back beans of"
-          + " the platform's server only",
-      "show figures by ComponentContext.metrics()",
+      "the MBean server keeps the bean or listener; a node unregisters beans only from the"
+          + " platform MBean server",
+      "report metrics through ComponentContext.metrics()",
       "javax.management.MBeanServer.registerMBean",
       "javax.management.MBeanServer.createMBean",
       "javax.management.MBeanServer.addNotificationListener",
@@ -63,7 +64,7 @@ public enum PinRule {
   /** Replaces what handles the failures of all threads of the node. */
   UNCAUGHT_HANDLER(
       "the JVM keeps the handler, and failures of other components and of the node reach it",
-      "catch failures where they happen and tell ComponentContext.log()",
+      "catch failures where they happen and report them to ComponentContext.log()",
       "java.lang.Thread.setDefaultUncaughtExceptionHandler"),
   /** Changes the properties that all components and the node read. */
   SYSTEM_PROPERTIES(
@@ -75,8 +76,8 @@ public enum PinRule {
       "java.lang.System.clearProperty"),
   /** A thread of the JDK keeps the actions. */
   CLEANER(
-      "its thread keeps the action until the object is unreachable, and an action that reaches the"
-          + " object keeps both for ever",
+      "the cleaner's thread keeps the action until the object is unreachable, and an action"
+          + " that references the object keeps both forever",
       "close in Component.stop(), or take memory from ComponentContext.arena()",
       "java.lang.ref.Cleaner.create"),
   /** The manager keeps the driver. */
@@ -86,8 +87,8 @@ public enum PinRule {
       "java.sql.DriverManager.registerDriver"),
   /** Sets something of which the JVM has only one. */
   JVM_DEFAULT(
-      "the JVM has only one of it, so that the node and all components get it, and it is kept until"
-          + " somebody sets another one",
+      "this setting is global to the JVM: it affects the node and all components, and is"
+          + " kept until it is replaced",
       "set it on the connection, the client or the call instead of for the whole JVM",
       "java.net.URL.setURLStreamHandlerFactory",
       "java.net.URLConnection.setContentHandlerFactory",
@@ -113,23 +114,23 @@ public enum PinRule {
       "sun.misc.Signal.handle"),
   /** Ends the node and all that runs on it. */
   EXIT(
-      "it ends the node and all that runs on it",
+      "it terminates the node and everything that runs on it",
       "throw from run(), which fails the task, or from start(), which refuses the load",
       "java.lang.System.exit",
       "java.lang.Runtime.exit",
       "java.lang.Runtime.halt"),
   /** Reads and writes memory without any check. */
   UNSAFE(
-      "a wrong address ends the node or changes what is not the component's; memory of it is never"
-          + " freed at unload",
+      "a wrong address crashes the node or corrupts memory outside the component; memory"
+          + " allocated this way is not freed at unload",
       "use ComponentContext.arena() and java.lang.invoke.VarHandle",
       "sun.misc.Unsafe.*",
       "jdk.internal.misc.Unsafe.*"),
   /** Runs code that the JVM can't hold to anything. */
   NATIVE_CODE(
-      "native code can end the node, and one library can't be loaded by two versions that are side"
-          + " by side",
-      "do it in Java, or in a program of its own",
+      "native code can crash the node, and two versions of a component can't load the same"
+          + " library at once",
+      "do it in Java, or in a separate program",
       "java.lang.System.load",
       "java.lang.System.loadLibrary",
       "java.lang.Runtime.load",
@@ -144,28 +145,29 @@ public enum PinRule {
       "java.lang.foreign.Arena.global"),
   /** The loggers of the JDK belong to the whole JVM. */
   LOG_HANDLER(
-      "the logger of the JDK keeps the handler and shows it what others log",
-      "write by ComponentContext.log()",
+      "the JDK's logger keeps the handler and passes it the log records of other code",
+      "log through ComponentContext.log()",
       "java.util.logging.Logger.addHandler",
       "java.util.logging.LogManager.addConfigurationListener",
       "java.util.logging.LogManager.readConfiguration",
       "java.util.logging.LogManager.reset"),
   /** The JDK caches what it found for each class. */
   BEAN_CACHE(
-      "the JDK keeps what it found out about the class; a node empties the cache at unload",
+      "the JDK caches its introspection of the class; a node clears the cache at unload",
       "use records and their components, or io.mycelium.api.json.Json",
       "java.beans.Introspector.getBeanInfo",
       "java.beans.PropertyEditorManager.registerEditor"),
   /** The flight recorder keeps its listeners. */
   FLIGHT_RECORDER(
       "the flight recorder keeps the listener or the event's action",
-      "show figures by ComponentContext.metrics()",
+      "report metrics through ComponentContext.metrics()",
       "jdk.jfr.FlightRecorder.addListener",
       "jdk.jfr.FlightRecorder.addPeriodicEvent"),
   /** A program that the node does not know of. */
   PROCESS(
-      "the program goes on after the unload, and nobody counts or ends it",
-      "end it in Component.stop(); ComponentContext.processes() where the node lends it",
+      "the program keeps running after the unload, and the node neither tracks nor stops it",
+      "stop it in Component.stop(), or use ComponentContext.processes() where the node"
+          + " provides it",
       "java.lang.ProcessBuilder.start",
       "java.lang.ProcessBuilder.startPipeline",
       "java.lang.Runtime.exec");
@@ -173,10 +175,10 @@ public enum PinRule {
   /** What no reading of class files can find; a report says it. */
   public static final List<String> NOT_SEEN =
       List.of(
-          "values in thread locals of threads that are not the slot's",
+          "values in thread locals of threads that do not belong to the slot",
           "calls by reflection, by method handles that are looked up by name, and by native code",
           "objects that a library of the JDK keeps in a cache of its own",
-          "what is taken from the context: the node gives it back itself");
+          "resources obtained from the context, which the node releases itself");
 
   private final String why;
   private final String remedy;

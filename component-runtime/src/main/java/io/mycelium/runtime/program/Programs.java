@@ -159,7 +159,7 @@ public final class Programs implements AutoCloseable {
     }
     if (!Files.isDirectory(spec.directory())) {
       throw new IllegalArgumentException(
-          "directory %s is not there: make it before the program is started"
+          "directory %s does not exist: create it before starting the program"
               .formatted(spec.directory()));
     }
   }
@@ -182,7 +182,9 @@ public final class Programs implements AutoCloseable {
     long held = all.stream().mapToLong(Program::memoryBytes).sum();
     if (memoryBytes > limits.memoryBytes() - held) {
       throw new IllegalStateException(
-          "%s asks for %d bytes for a program, those that run may hold %d, the limit for all is %d: stop one first, or raise mycelium.isolation.process.max-memory"
+          ("%s requests %d bytes for a program, its running programs may use %d, and the"
+                  + " total limit is %d: stop one first, or raise"
+                  + " mycelium.isolation.process.max-memory")
               .formatted(component, memoryBytes, held, limits.memoryBytes()));
     }
   }
@@ -285,7 +287,8 @@ public final class Programs implements AutoCloseable {
         var _ = program.onExit(status -> all.remove(program));
         if (closed || Programs.this.closed) {
           var _ = program.kill();
-          throw new IllegalStateException(closed ? "the slot is unloaded" : "the node ends");
+          throw new IllegalStateException(
+              closed ? "the slot is unloaded" : "the node is shutting down");
         }
         return program;
       }

@@ -116,7 +116,7 @@ public final class Offer implements Registration {
           uses.isRevoked()
               ? new ServiceAnswer.Untaken()
               : new ServiceAnswer.Failed(
-                  "it has %d calls at once, which is its limit".formatted(Services.MAX_CALLS)));
+                  "it has reached its limit of %d concurrent calls".formatted(Services.MAX_CALLS)));
       return () -> {};
     }
     Open running = new Open(handle, end);

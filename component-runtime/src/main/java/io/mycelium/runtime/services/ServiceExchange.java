@@ -73,7 +73,7 @@ public final class ServiceExchange implements ServiceEndpoint {
         Offer offer = bound.offer();
         if (offer == null) {
           return new ServiceAnswer.Unavailable(
-              "%s needs %s %s, and within %s nobody on this node offered it"
+              "%s needs %s %s, and within %s no component on this node offered it"
                   .formatted(consumer, required.name(), required.range(), limits.rebind()));
         }
         ServiceAnswer answer = offer.call(call, limits.call());

@@ -47,7 +47,7 @@ final class ValueForm {
   static void checkDepth(int depth) {
     if (depth >= MAX_DEPTH) {
       throw new IllegalArgumentException(
-          "values of a call are more than %d deep in each other".formatted(MAX_DEPTH));
+          "values of a call are nested more than %d deep".formatted(MAX_DEPTH));
     }
   }
 

@@ -54,7 +54,8 @@ final class ValueReader {
     int count = reader.in.count();
     if (count != wanted.length) {
       throw new IllegalArgumentException(
-          "%s has %d arguments, %d came".formatted(method.getName(), wanted.length, count));
+          "%s has %d parameters, but %d arguments were received"
+              .formatted(method.getName(), wanted.length, count));
     }
     @Nullable Object[] arguments = new @Nullable Object[count];
     for (int i = 0; i < count; i++) {
@@ -217,7 +218,7 @@ final class ValueReader {
     static Shape of(Class<?> type) {
       if (!type.isRecord()) {
         throw new IllegalArgumentException(
-            "%s is no record on the other side".formatted(type.getName()));
+            "%s is not a record on the other side".formatted(type.getName()));
       }
       RecordComponent[] parts = type.getRecordComponents();
       try {
@@ -261,7 +262,7 @@ final class ValueReader {
     try {
       return shape.constructor().newInstance(parts);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalArgumentException("record %s can't be carried: %s".formatted(type, text(e)));
+      throw new IllegalArgumentException("record %s can't be passed: %s".formatted(type, text(e)));
     }
   }
 

@@ -191,7 +191,7 @@ final class ValueWriter {
       return part.getAccessor().invoke(record);
     } catch (ReflectiveOperationException e) {
       throw new IllegalArgumentException(
-          "record %s can't be carried: %s"
+          "record %s can't be passed: %s"
               .formatted(record.getClass().getName(), ValueReader.text(e)));
     }
   }
@@ -237,8 +237,8 @@ final class ValueWriter {
 
   private static IllegalArgumentException refused(Object value) {
     return new IllegalArgumentException(
-        ("%s can't be carried: allowed are values and collections of the JDK, and public records"
-                + " and enums of the contract")
+        ("%s can't be passed: allowed are values and collections of the JDK, and public"
+                + " records and enums of the contract")
             .formatted(value.getClass().getName()));
   }
 }

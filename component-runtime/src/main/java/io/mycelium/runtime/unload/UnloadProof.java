@@ -217,7 +217,7 @@ public final class UnloadProof implements AutoCloseable {
     return first instanceof LeakPaths.Answer.NoDump(String reason)
             && second instanceof LeakPaths.Answer.NoDump
         ? "no heap dump: " + reason
-        : "none from a root in "
+        : "no path from a GC root in "
             + (seenTwice ? "two heap dumps, %s apart".formatted(between) : "the one heap dump");
   }
 

@@ -77,7 +77,7 @@ final class Attempt {
     int address = (int) instance.export(ModuleRules.ALLOC).apply(bytes.length)[0];
     if (address == 0) {
       throw new PlainException(
-          "%s has given no memory for %s of %d bytes"
+          "%s allocated no memory for %s of %d bytes"
               .formatted(ModuleRules.ALLOC, what, bytes.length));
     }
     own.write(what, address, bytes, bytes.length);

@@ -77,7 +77,7 @@ record ModuleRules(WasmModule module, String run, int pages) {
     }
     if (!refused.isEmpty()) {
       throw new ModuleException(
-          "it imports %s; granted are, of the module '%s', %s"
+          "it imports %s; the only imports allowed from the module '%s' are %s"
               .formatted(
                   String.join(", ", refused),
                   HostFunctions.MODULE,
@@ -95,11 +95,11 @@ record ModuleRules(WasmModule module, String run, int pages) {
     TypeSection types = module.typeSection();
     for (int i = 0; i < types.subTypeCount(); i++) {
       if (types.getSubType(i).compType().funcType() == null) {
-        throw new ModuleException("it has types of the garbage collector, which are not allowed");
+        throw new ModuleException("it uses WebAssembly GC types, which are not allowed");
       }
     }
     if (module.tagSection().isPresent()) {
-      throw new ModuleException("it has exceptions of WebAssembly, which are not allowed");
+      throw new ModuleException("it uses WebAssembly exceptions, which are not allowed");
     }
   }
 
@@ -152,7 +152,7 @@ record ModuleRules(WasmModule module, String run, int pages) {
     }
     if (own.initialPages() > pages) {
       throw new ModuleException(
-          "it begins with %d pages of memory, limit %d: say more <memory> in its manifest"
+          "it starts with %d pages of memory, limit %d: raise <memory> in its manifest"
               .formatted(own.initialPages(), pages));
     }
   }

@@ -47,7 +47,8 @@ final class WasmComponent implements Component {
       context
           .log()
           .warn(
-              "not tried at its start: for %s all memory of modules was in use"
+              ("the module was not test-instantiated at start: all WebAssembly memory was in"
+                      + " use for %s")
                   .formatted(START_PATIENCE));
       return;
     }

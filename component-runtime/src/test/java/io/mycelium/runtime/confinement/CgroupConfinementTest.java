@@ -18,8 +18,8 @@ class CgroupConfinementTest {
   @Test
   void system_withoutGroupsOfVersionTwo_saysWhyItHoldsNobody(@TempDir Path mount) {
     assertThat(CgroupConfinement.of(mount, "1:name=systemd:/x\n").describe())
-        .startsWith("not held by the system")
-        .contains("no file system of control groups of version 2");
+        .startsWith("not enforced by the operating system")
+        .contains("not a cgroup v2 file system");
   }
 
   @Test
@@ -34,7 +34,7 @@ class CgroupConfinementTest {
   @Tag("cgroups")
   void processThatHides_endsWithItsGroup() throws Exception {
     Confinement kernel = CgroupConfinement.ofThisProcess();
-    assertThat(kernel.describe()).doesNotStartWith("not held");
+    assertThat(kernel.describe()).doesNotStartWith("not enforced");
     String name = "test-" + ProcessHandle.current().pid();
     Confinement part = kernel.within(name, new Confinement.Limits(1L << 30, 100));
     // What it starts has another parent, another session and an empty environment.

@@ -199,7 +199,7 @@ final class CgroupScenarios {
 
     Confinement confinement = CgroupConfinement.ofThisProcess();
 
-    assertThat(confinement.describe()).startsWith("not held").contains("Delegate=yes");
+    assertThat(confinement.describe()).startsWith("not enforced").contains("Delegate=yes");
     awaitNothingIn("plain");
   }
 
@@ -247,7 +247,7 @@ final class CgroupScenarios {
   }
 
   private static String heldTo(String controllers, Path group) {
-    return "held to %s by control groups below %s".formatted(controllers, group);
+    return "limited (%s) by control groups below %s".formatted(controllers, group);
   }
 
   /** As a node of a unit with {@code Delegate=yes}, and {@code DelegateSubgroup=} unless empty. */

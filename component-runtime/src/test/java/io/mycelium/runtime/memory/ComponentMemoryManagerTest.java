@@ -186,7 +186,7 @@ class ComponentMemoryManagerTest {
     assertThat(manager.admit(List.of(inUse("a", 60), idle("b", 5, 0)), 41, NOW))
         .isEqualTo(
             new Admission.Refused(
-                "41 bytes more do not fit: 65 used, of which 5 idle, hard limit 100"));
+                "41 more bytes do not fit: 65 used, of which 5 idle, hard limit 100"));
   }
 
   @Test

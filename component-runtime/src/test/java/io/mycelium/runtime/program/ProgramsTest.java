@@ -294,7 +294,7 @@ final class ProgramsTest {
 
     Fixture.await(programs.end());
 
-    assertThat(run(component, "sh exec sleep 600")).contains("the node ends");
+    assertThat(run(component, "sh exec sleep 600")).contains("the node is shutting down");
   }
 
   @Test
@@ -315,8 +315,8 @@ final class ProgramsTest {
     run(component, "sh exec sleep 600");
 
     assertThat(run(component, "huge"))
-        .contains("asks for 209715200 bytes for a program, those that run may hold 67108864")
-        .contains("the limit for all is 268435456");
+        .contains("requests 209715200 bytes for a program, its running programs may use 67108864")
+        .contains("the total limit is 268435456");
     run(component, "stop 0");
     await().atMost(SOON).until(() -> !run(component, "huge").startsWith("failed"));
   }
@@ -390,7 +390,7 @@ final class ProgramsTest {
     assertThat(run(component, "little"))
         .contains("memoryBytes=1000, the least")
         .contains("1048576");
-    assertThat(run(component, "nowhere")).contains("directory /no/such/folder is not there");
+    assertThat(run(component, "nowhere")).contains("directory /no/such/folder does not exist");
     assertThat(run(component, "nothing")).contains("needs a command");
     assertThat(run(component, "sh exec sleep 600")).matches("\\d+");
     assertThat(run(component, "keep 32769")).contains("state of 32769 bytes, the limit is 32768");

@@ -168,7 +168,7 @@ class ValuesTest {
       var _ = deep.small(ValueForm.LIST).whole(1);
     }
     assertThatThrownBy(() -> read(deep.small(ValueForm.NULL).done()))
-        .hasMessage("values of a call are more than 32 deep in each other");
+        .hasMessage("values of a call are nested more than 32 deep");
     ByteSink lies = new ByteSink().small(ValueForm.LONGS).whole(Integer.MAX_VALUE);
     assertThatThrownBy(() -> read(lies.done())).hasMessageStartingWith("a count is 2147483647");
   }
@@ -179,7 +179,7 @@ class ValuesTest {
     List<Object> itself = new ArrayList<>();
     itself.add(itself);
 
-    assertThatThrownBy(() -> written(held)).hasMessageContaining("can't be carried");
+    assertThatThrownBy(() -> written(held)).hasMessageContaining("can't be passed");
     assertThatThrownBy(() -> written(itself)).hasMessageContaining("more than 32 deep");
   }
 
@@ -188,7 +188,7 @@ class ValuesTest {
     Method number = method("number");
     assertThatThrownBy(
             () -> arguments(number, ValueWriter.arguments(Asking.class, "number", new Object[0])))
-        .hasMessage("number has 2 arguments, 0 came");
+        .hasMessage("number has 2 parameters, but 0 arguments were received");
     assertThatThrownBy(
             () ->
                 arguments(

@@ -64,8 +64,8 @@ class ModuleRefusalTest {
                 .imported("mycelium", "kv_get", "iiiii>i")
                 .imported("mycelium", "log", "iii>"))
         .endsWith(
-            "it imports wasi_snapshot_preview1.fd_write, mycelium.kv_get; granted are, of the"
-                + " module 'mycelium', log, line, progress, cancelled, now_ms");
+            "it imports wasi_snapshot_preview1.fd_write, mycelium.kv_get; the only imports"
+                + " allowed from the module 'mycelium' are log, line, progress, cancelled, now_ms");
   }
 
   @Test
@@ -117,7 +117,7 @@ class ModuleRefusalTest {
     }
     refusal(good().function(">", "", locals, new int[0]))
         .endsWith("its functions have more than 500000 local variables");
-    refusal(good().memory(0, 0x81, 2)).contains("it begins with 257 pages of memory, limit 256");
+    refusal(good().memory(0, 0x81, 2)).contains("it starts with 257 pages of memory, limit 256");
     refusal(good().table(0, 0x81, 0x80, 4)).endsWith("its tables have 65537 entries, limit 65536");
   }
 

@@ -227,7 +227,7 @@ class WasmMisconductTest {
             .function(TestModule.RUN, "mycelium_run", TestModule.NOTHING);
 
     assertThat(fixture.run(fixture.load(module)))
-        .isEqualTo("failed: mycelium_alloc has given no memory for the operation of 2 bytes");
+        .isEqualTo("failed: mycelium_alloc allocated no memory for the operation of 2 bytes");
   }
 
   @Test
@@ -268,7 +268,7 @@ class WasmMisconductTest {
     Full full = full();
 
     LoadedSlot slot = fixture.load(TestModule.running(TestModule.NOTHING).memory(0, 1));
-    assertThat(fixture.log).anyMatch(line -> line.contains("not tried at its start"));
+    assertThat(fixture.log).anyMatch(line -> line.contains("not test-instantiated at start"));
     RunningTask task = fixture.start(slot, "go", "in");
     assertWaits(slot, 1, task);
 

@@ -64,7 +64,8 @@ public final class BundleWriter {
       if (envelope.length > BundleLimits.MAX_ENVELOPE_BYTES) {
         throw new VerificationException(
             VerificationException.Reason.LIMIT_EXCEEDED,
-            "%s has no room for one more signature: its envelope would have %d bytes; at most %d are allowed"
+            ("%s has no space for another signature: its envelope would have %d bytes; at"
+                    + " most %d are allowed")
                 .formatted(bundle, envelope.length, BundleLimits.MAX_ENVELOPE_BYTES));
       }
       VerifiedManifest signed = ComponentSignatureVerifier.verify(envelope, key.publicKeys());

@@ -91,7 +91,7 @@ public record PreparedBundle(Declaration declaration, Map<String, Path> files) {
     if (!Files.isRegularFile(declaration, LinkOption.NOFOLLOW_LINKS)
         || !Files.isDirectory(content, LinkOption.NOFOLLOW_LINKS)) {
       throw new IOException(
-          "it is no prepared bundle, which has a file '%s' and a folder '%s'"
+          "it is not a prepared bundle, which has a file '%s' and a folder '%s'"
               .formatted(DECLARATION, CONTENT));
     }
     long bytes = Files.size(declaration);
@@ -155,7 +155,7 @@ public record PreparedBundle(Declaration declaration, Map<String, Path> files) {
     Path absolute = folder.toAbsolutePath().normalize();
     for (Path file : files.values()) {
       if (file.toAbsolutePath().normalize().startsWith(absolute)) {
-        throw new IOException("%s lies in %s, which is to be replaced".formatted(file, folder));
+        throw new IOException("%s is inside %s, which would be replaced".formatted(file, folder));
       }
     }
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
@@ -168,7 +168,8 @@ public record PreparedBundle(Declaration declaration, Map<String, Path> files) {
                 .toList();
         if (!others.isEmpty()) {
           throw new IOException(
-              "%s holds '%s', which no prepared bundle has; it is left as it is"
+              ("%s contains '%s', which does not belong in a prepared bundle; the folder is"
+                      + " left unchanged")
                   .formatted(folder, others.getFirst()));
         }
       }

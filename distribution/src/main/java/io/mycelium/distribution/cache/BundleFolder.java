@@ -99,7 +99,7 @@ record BundleFolder(Path path, DiskStep step) {
 
   void cleanupAt(Optional<Instant> time) throws IOException {
     if (time.isEmpty()) {
-      step.before("forget when to remove");
+      step.before("clear the removal time");
       Files.deleteIfExists(cleanup());
       return;
     }
@@ -107,7 +107,7 @@ record BundleFolder(Path path, DiskStep step) {
         cleanup(),
         draft -> {
           writeForced(draft, (time.get().toEpochMilli() + "\n").getBytes(UTF_8));
-          step.before("note when to remove");
+          step.before("record the removal time");
         });
   }
 
@@ -190,7 +190,7 @@ record BundleFolder(Path path, DiskStep step) {
     step.before("create content");
     draft.content(layout).create();
     forceFolder(draft.path());
-    step.before("show the download");
+    step.before("commit the download");
     AtomicFile.rename(draft.path(), path);
     forceFolder(parent());
   }
@@ -219,7 +219,7 @@ record BundleFolder(Path path, DiskStep step) {
   void delete() throws IOException {
     Path doomed = path.resolveSibling(path.getFileName() + ".removing");
     FileTree.delete(doomed);
-    step.before("hide what goes");
+    step.before("move the bundle aside for deletion");
     AtomicFile.rename(path, doomed);
     // INVARIANT: the name is gone from the disk before a file is, else a bundle without its log
     // and half of its files could come back and pass for a complete one.

@@ -141,7 +141,7 @@ public final class CacheScrubber implements AutoCloseable {
     if (!actual.equals(expected)) {
       now.rotten.set(now.next);
       LOG.warn(
-          "chunk {} of {} is rotten: expected={}, actual={}",
+          "chunk {} of {} is corrupt: expected={}, actual={}",
           now.next,
           now.layout.name(),
           expected,
@@ -163,12 +163,12 @@ public final class CacheScrubber implements AutoCloseable {
       repair.accept(root);
       unrepaired.remove(root);
       cache.counters().repaired(chunks);
-      LOG.info("{} chunks of {} were rotten and are repaired", chunks, name);
+      LOG.info("{} chunks of {} were corrupt and are repaired", chunks, name);
     } catch (RuntimeException e) {
       // A source is a port; whatever it throws, the other bundles are looked at too.
       unrepaired.put(root, chunks);
       LOG.warn(
-          "{} rotten chunks of {} can't be repaired yet, they are asked for again in {}: {}",
+          "{} corrupt chunks of {} can't be repaired yet; retrying in {}: {}",
           chunks,
           name,
           pace.every(),

@@ -118,7 +118,7 @@ public final class CachedBundle {
     Path file = draft.resolve(entry.path()).normalize();
     if (!file.startsWith(draft)) {
       throw new CacheException(
-          Reason.IO, "entry '%s' lies outside of its bundle".formatted(entry.path()));
+          Reason.IO, "entry '%s' points outside its bundle".formatted(entry.path()));
     }
     Files.createDirectories(file.resolveSibling(""));
     return file;
@@ -179,7 +179,7 @@ public final class CachedBundle {
     try {
       fresh.note(layout.root(), content.files());
     } catch (IOException e) {
-      throw new CacheException(Reason.IO, "cannot look at %s: %s".formatted(layout.name(), e), e);
+      throw new CacheException(Reason.IO, "cannot inspect %s: %s".formatted(layout.name(), e), e);
     }
   }
 
@@ -207,7 +207,8 @@ public final class CachedBundle {
     Rot first = rotten.getFirst();
     return new CacheException(
         Reason.ROTTEN,
-        "the disk changed %s, chunk %d: expected=%s, actual=%s%s; fetch it again, only what rotted is transferred"
+        ("%s is corrupt on disk, chunk %d: expected=%s, actual=%s%s; fetch it again, only"
+                + " the corrupt chunks are transferred")
             .formatted(
                 layout.name(),
                 first.chunk(),

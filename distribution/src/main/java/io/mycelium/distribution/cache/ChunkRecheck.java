@@ -40,7 +40,7 @@ public final class ChunkRecheck {
       content.send(span, (file, position, count) -> update(sha256, file, position, count));
       Digest actual = Digest.ofRaw(sha256.digest());
       if (!actual.equals(span.digest())) {
-        LOG.warn("chunk {} of {} is rotten, as a peer has noticed", chunk, root);
+        LOG.warn("chunk {} of {} is corrupt, as reported by a peer", chunk, root);
       }
       return Optional.of(actual);
     } catch (IOException e) {

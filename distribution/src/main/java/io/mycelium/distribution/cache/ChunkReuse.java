@@ -61,7 +61,7 @@ final class ChunkReuse {
       return share(layout, folder.draft(), linked);
     } catch (IOException e) {
       // A disk on which no folder has room any more: what is deleted for the download makes some.
-      LOG.warn("nothing is shared for {}: {}", layout.name(), e.toString());
+      LOG.warn("no content is deduplicated for {}: {}", layout.name(), e.toString());
       folder.dropDraft();
       return none;
     }
@@ -130,7 +130,7 @@ final class ChunkReuse {
         folder.dropDraft();
       }
     } catch (IOException e) {
-      LOG.warn("{} has files that others have too: {}", layout.name(), e.toString());
+      LOG.warn("{} has files that could not be deduplicated: {}", layout.name(), e.toString());
     }
     return united;
   }

@@ -349,7 +349,7 @@ public final class ComponentDiskCache implements AutoCloseable {
       return false;
     }
     return attempt(
-        "mark %s as rotten".formatted(root),
+        "mark %s as corrupt".formatted(root),
         () -> {
           BitSet perhapsGood = new BitSet();
           perhapsGood.set(0, folder.layout().chunkCount());
@@ -376,7 +376,7 @@ public final class ComponentDiskCache implements AutoCloseable {
 
   /** From when on a bundle may be removed, if that was said. */
   public synchronized Optional<Instant> cleanupAt(Digest root) {
-    return attempt("read when to remove " + root, () -> directory.bundle(root).cleanupAt());
+    return attempt("read the removal time of " + root, () -> directory.bundle(root).cleanupAt());
   }
 
   /** Takes back {@link #scheduleCleanup}, because the bundle is used again, now. */
@@ -396,7 +396,7 @@ public final class ComponentDiskCache implements AutoCloseable {
 
   /** Why the rules or the floor of copies keep a bundle although its time is over, if they do. */
   public synchronized Optional<String> keptByRules(Digest root) {
-    return attempt("read why to keep " + root, () -> evictor.keptByRules(root));
+    return attempt("read the retention rules of " + root, () -> evictor.keptByRules(root));
   }
 
   /** The bundles whose time for cleanup has come and that are not pinned. */
@@ -440,7 +440,7 @@ public final class ComponentDiskCache implements AutoCloseable {
   public synchronized RemoveOutcome evict(Digest root, String why) {
     Optional<StoredBundle> known =
         attempt(
-            "look at " + root,
+            "inspect " + root,
             () ->
                 inventory.stored(ports.keeping(), downloads::containsKey).stream()
                     .filter(stored -> stored.holding().root().equals(root))

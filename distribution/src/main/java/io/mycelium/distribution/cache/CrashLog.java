@@ -99,7 +99,7 @@ final class CrashLog implements AutoCloseable {
             }
             fresh.channel.force(true);
           }
-          step.before("show the new log");
+          step.before("commit the new log");
         });
   }
 

@@ -127,7 +127,7 @@ final class EvictionPlanner {
         count--;
         gone.add(leaving(bundle));
       } else {
-        next.add(staying(bundle, Reason.ROOM_ENOUGH, "nothing more has to go"));
+        next.add(staying(bundle, Reason.ROOM_ENOUGH, "no more space is needed"));
       }
     }
     boolean fits = bytes <= 0 && count <= 0;
@@ -136,7 +136,9 @@ final class EvictionPlanner {
           line ->
               next.add(
                   new Line(
-                      line.holding(), Reason.ROOM_ENOUGH, "it alone would not make room enough")));
+                      line.holding(),
+                      Reason.ROOM_ENOUGH,
+                      "evicting it alone would not free enough space")));
       gone.clear();
     }
     held.sort(Comparator.comparing(line -> line.holding().root()));
@@ -153,7 +155,7 @@ final class EvictionPlanner {
       return Optional.of(staying(bundle, Reason.FETCHING, "it is being fetched"));
     }
     if (bundle.loaded()) {
-      return Optional.of(staying(bundle, Reason.LOADED, "a slot in memory is made of it"));
+      return Optional.of(staying(bundle, Reason.LOADED, "it is loaded in a slot"));
     }
     return ruled(bundle).or(() -> lastCopies(bundle));
   }
@@ -195,7 +197,7 @@ final class EvictionPlanner {
     String why =
         holders.elsewhere() < floor
             ? "%d other nodes have it, min-copies is %d".formatted(holders.elsewhere(), floor)
-            : "of %d nodes that have it this is one of the %d that must keep it"
+            : "%d nodes have it, and this is one of the %d that must keep it"
                 .formatted(holders.elsewhere() + 1, floor);
     return Optional.of(staying(bundle, Reason.LAST_COPIES, why));
   }

@@ -172,7 +172,7 @@ final class Inventory {
     try {
       return Stream.of(reading.of(directory.bundle(root)));
     } catch (IOException e) {
-      LOG.warn("bundle {} is not looked through for bytes of another: {}", root, e.toString());
+      LOG.warn("bundle {} can't be searched for reusable content: {}", root, e.toString());
       return Stream.empty();
     }
   }

@@ -176,7 +176,7 @@ final class LinuxExtents implements Extents {
     } catch (RuntimeException | Error e) {
       throw e;
     } catch (Throwable e) {
-      throw new IllegalStateException("a function of the system threw", e);
+      throw new IllegalStateException("a native call failed", e);
     }
   }
 }

@@ -373,7 +373,8 @@ public final class Partial implements AutoCloseable {
     Reason reason = free < needed ? Reason.DISK_FULL : Reason.IO;
     return new CacheException(
         reason,
-        "cannot write chunk %d of %s: needed=%d free=%d missing=%d: %s. What is verified stays; free space and ask again"
+        ("cannot write chunk %d of %s: needed=%d free=%d missing=%d: %s. Verified chunks are"
+                + " kept; free some space and try again")
             .formatted(index, layout.name(), needed, free, missingBytes(), cause.getMessage()),
         cause);
   }

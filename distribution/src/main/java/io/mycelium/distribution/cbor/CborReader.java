@@ -86,7 +86,7 @@ public final class CborReader {
     long value = argument(MajorType.SIMPLE);
     if (value != MajorType.FALSE && value != MajorType.TRUE) {
       throw new CborException(
-          Reason.UNSUPPORTED, start, "the simple value %d is no boolean".formatted(value));
+          Reason.UNSUPPORTED, start, "the simple value %d is not a boolean".formatted(value));
     }
     finish(start);
     return value == MajorType.TRUE;

@@ -150,7 +150,7 @@ public final class CoseSign {
    */
   public SortedSet<KeyId> verify(Function<KeyId, PublicKeySet> keys) {
     if (signatures.isEmpty()) {
-      throw new VerificationException(Reason.WRONG_ALGORITHMS, "nobody has signed the message");
+      throw new VerificationException(Reason.WRONG_ALGORITHMS, "the message has no signature");
     }
     signatures.forEach((signer, own) -> verify(keys.apply(signer), signer, own));
     return claimedSigners();
@@ -174,7 +174,7 @@ public final class CoseSign {
           || !key.verifies(algorithm, toBeSigned(algorithm, signer), own.get(i))) {
         throw new VerificationException(
             Reason.BAD_SIGNATURE,
-            "the %s signature of key %s is not genuine".formatted(algorithm, signer));
+            "the %s signature of key %s is not valid".formatted(algorithm, signer));
       }
     }
   }

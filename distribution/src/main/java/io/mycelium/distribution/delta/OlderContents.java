@@ -77,7 +77,7 @@ final class OlderContents implements AutoCloseable {
   void read(int number, ByteBuffer target, long position) throws IOException {
     synchronized (contents) {
       if (closed) {
-        throw new IOException("nobody wants it any more");
+        throw new IOException("the older bundles are already closed");
       }
       contents.get(number).read(target, position);
     }

@@ -132,7 +132,7 @@ public final class PieceList {
     if (file.length < HEADER_BYTES
         || !Arrays.equals(file, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
       throw new IllegalArgumentException(
-          "%d bytes are no list of pieces of version %d"
+          "%d bytes are not a piece list of version %d"
               .formatted(file.length, MAGIC[MAGIC.length - 1]));
     }
     ByteBuffer in = ByteBuffer.wrap(file).position(MAGIC.length);

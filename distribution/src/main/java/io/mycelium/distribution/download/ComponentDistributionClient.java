@@ -133,7 +133,7 @@ public final class ComponentDistributionClient {
             theirs.reason(), String.valueOf(theirs.getMessage()), theirs, theirs.report());
       }
       throw new IllegalStateException(
-          "the shared download of %s broke".formatted(layout.name()), e);
+          "the shared download of %s failed".formatted(layout.name()), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new TransferException(

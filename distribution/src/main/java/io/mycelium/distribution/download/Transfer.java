@@ -174,7 +174,7 @@ final class Transfer {
     try {
       return finder.find();
     } catch (RuntimeException e) {
-      LOG.warn("the search for peers of {} failed, the next one follows", name(), e);
+      LOG.warn("the search for peers of {} failed and will be repeated", name(), e);
       return PeerFinder.Found.NOTHING;
     }
   }
@@ -182,7 +182,7 @@ final class Transfer {
   private DownloadReport finish(TransferEffect last) {
     if (last instanceof TransferEffect.Failed(int missing, Map<SourceId, String> reasons)) {
       String message =
-          "%s: %d of %d chunks are missing and no source gives them: %s"
+          "%s: %d of %d chunks are missing and no source provides them: %s"
               .formatted(
                   name(),
                   missing,

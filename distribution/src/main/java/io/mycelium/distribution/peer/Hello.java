@@ -40,7 +40,7 @@ record Hello(Ticket ticket, NodeId asker, Digest root, RateClass rateClass) {
     int version = Byte.toUnsignedInt(bytes.get());
     if (version != VERSION) {
       throw new ProtocolException(
-          "version %d is not spoken here, version %d is".formatted(version, VERSION));
+          "protocol version %d is not supported, only version %d".formatted(version, VERSION));
     }
     int rateClass = Byte.toUnsignedInt(bytes.get());
     if (rateClass >= CODED.size()) {

@@ -89,7 +89,7 @@ final class PeerAnswers {
 
   private Word readNews(Wire open, int length) throws IOException {
     if (length < 4 || length > 4 * Frame.MAX_NEWS || length % 4 != 0) {
-      throw new ProtocolException("news of %d bytes".formatted(length));
+      throw new ProtocolException("a chunk announcement of %d bytes".formatted(length));
     }
     ByteBuffer body = Frame.readFully(open, ByteBuffer.allocate(length));
     BitSet news = new BitSet();
@@ -157,7 +157,6 @@ final class PeerAnswers {
         return length;
       }
     }
-    throw new ProtocolException(
-        "a frame of type %d and %d bytes came out of turn".formatted(type, length));
+    throw new ProtocolException("unexpected frame of type %d and %d bytes".formatted(type, length));
   }
 }

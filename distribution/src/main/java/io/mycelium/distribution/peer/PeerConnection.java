@@ -170,7 +170,7 @@ final class PeerConnection implements Runnable {
   private void checkTicket(Wire wire, Hello hello) throws IOException {
     Optional<NodeId> proven = wire.provenPeer();
     if (proven.isPresent() && !proven.get().equals(hello.asker())) {
-      throw new ProtocolException("the asker is not the node that the transport proved");
+      throw new ProtocolException("the requester is not the node that the transport authenticated");
     }
     TicketBook.Answer answer =
         environment.tickets().redeem(hello.ticket(), hello.root(), hello.asker());

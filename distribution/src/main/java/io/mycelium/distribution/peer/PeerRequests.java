@@ -134,7 +134,7 @@ final class PeerRequests implements Runnable {
     if (type == Frame.CANCEL) {
       takeBack(chunk);
     } else if (orders.size() >= maxAhead) {
-      throw new ProtocolException("more than %d requests ahead".formatted(maxAhead));
+      throw new ProtocolException("more than %d outstanding requests".formatted(maxAhead));
     } else {
       orders.add(
           switch (type) {

@@ -76,7 +76,7 @@ final class PeerSession implements SourceSession {
       Thread.ofVirtual().name("peer-requests-" + offer.address()).start(() -> write(open));
       return chunks;
     } catch (IOException e) {
-      throw failed("cannot ask what it has", e);
+      throw failed("cannot query its chunks", e);
     }
   }
 
@@ -137,7 +137,7 @@ final class PeerSession implements SourceSession {
     try {
       return answers.next(connected(), builder);
     } catch (IOException e) {
-      throw failed("it says no more", e);
+      throw failed("it sends no more data", e);
     }
   }
 

@@ -24,7 +24,7 @@ final class PieceListService {
       processors.acquire();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while others have the processors");
+      throw new InterruptedIOException("interrupted while waiting for a processor");
     }
     try {
       return PieceList.of(

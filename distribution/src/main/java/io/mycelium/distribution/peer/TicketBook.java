@@ -85,7 +85,7 @@ public final class TicketBook {
               .orElseThrow(
                   () ->
                       new IllegalStateException(
-                          "%d tickets are out, the limit is %d: ask again later"
+                          "%d tickets are outstanding, the limit is %d: try again later"
                               .formatted(entries.size(), MAX_OUTSTANDING))));
     }
     byte[] bytes = new byte[Ticket.BYTES];

@@ -96,7 +96,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   private Verdict publish(Told told, ReleaseStatement.Publish publish) {
     if (authority.root().isAmong(told.signers())) {
       return refused(
-          Reason.ROOT_CANNOT_PUBLISH, "the root delegates; publish with a delegated key");
+          Reason.ROOT_CANNOT_PUBLISH, "the root key only delegates; publish with a delegated key");
     }
     told.signers().forEach(key -> authority.trust().requireAllowed(key, publish.component()));
     VerifiedManifest verified;

@@ -73,12 +73,13 @@ record LogUsage(
     }
     if (!(last.statement() instanceof ReleaseStatement.Publish)) {
       return over(
-              "the log without what only the root may fill",
+              "the log, excluding the space reserved for the root,",
               bytes,
               ReleaseLog.MAX_BYTES - ReleaseLog.RESERVED_BYTES)
           .or(() -> over("the withdrawals and bounds of key ", other, last, MAX_OTHER_BYTES));
     }
-    return over("the log without what is kept for withdrawals", bytes, MAX_PUBLISHED_BYTES)
+    return over(
+            "the log, excluding the space reserved for withdrawals,", bytes, MAX_PUBLISHED_BYTES)
         .or(() -> over("the publications of key ", published, last, MAX_SHARE_BYTES));
   }
 

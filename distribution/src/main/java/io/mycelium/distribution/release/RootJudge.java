@@ -73,7 +73,7 @@ final class RootJudge {
           refused(
               Reason.UNKNOWN_KEY,
               authority.root().keys().anyMatch(key::equals)
-                  ? "key %s publishes nothing; 'mycelium keys rotate' names others in its place"
+                  ? ("key %s is not a publisher key; replace it with 'mycelium keys" + " rotate'")
                       .formatted(key)
                   : "key %s was never delegated, so it can't be revoked".formatted(key)));
     }
@@ -88,8 +88,8 @@ final class RootJudge {
         : Optional.of(
             refused(
                 Reason.TOO_FEW_SIGNERS,
-                ("without key %s the root has %d keys, and %d must sign; 'mycelium keys rotate'"
-                        + " first names another in its place")
+                ("without key %s the root has %d keys, and %d must sign; replace it with"
+                        + " 'mycelium keys rotate' first")
                     .formatted(key, left, root.threshold())));
   }
 
@@ -154,14 +154,17 @@ final class RootJudge {
           ? new Verdict.Known(earlier.index())
           : refused(
               Reason.OUTDATED,
-              "the bound was signed after entry %d; since then, entry %d says another for %s"
+              ("the bound was signed after entry %d; since then, entry %d has set another"
+                      + " bound for %s")
                   .formatted(bound.after(), earlier.index(), bound.pattern()));
     }
     if (bound.after() > log.history().lastIndex()) {
       return refused(
           Reason.FROM_THE_FUTURE,
-          ("the bound was signed after entry %d; the log has %d. Say it anew, and let 'mycelium keys"
-                  + " rotate' name other directors if this one was no mistake: it could be said later")
+          ("the bound was signed after entry %d, but the log has only %d. Sign a new bound;"
+                  + " if this one was deliberate, replace the directors with 'mycelium keys"
+                  + " rotate',"
+                  + " because it could be submitted later")
               .formatted(bound.after(), log.history().lastIndex()));
     }
     History next = log.after(told);
@@ -186,7 +189,7 @@ final class RootJudge {
                 "%s signed %s; only these may: %s".formatted(told.signers(), what, group))
             : refused(
                 Reason.TOO_FEW_SIGNERS,
-                "%d of the keys that count signed %s; %d must, of %s"
+                "%d authorized keys signed %s; %d are required, of %s"
                     .formatted(signed, what, group.threshold(), group.keys())));
   }
 }

@@ -83,7 +83,7 @@ public final class StatementDraft {
       return draft;
     } catch (CborException | IllegalArgumentException e) {
       throw new VerificationException(
-          Reason.MALFORMED_ENVELOPE, "this is no statement to sign: " + e.getMessage(), e);
+          Reason.MALFORMED_ENVELOPE, "this is not a draft statement: " + e.getMessage(), e);
     }
   }
 
@@ -140,7 +140,7 @@ public final class StatementDraft {
             () ->
                 new VerificationException(
                     Reason.UNKNOWN_KEY,
-                    "the signature of key %s does not count here; those of these do: %s"
+                    "key %s is not authorized to sign this; the authorized keys are: %s"
                         .formatted(id, groups)));
   }
 

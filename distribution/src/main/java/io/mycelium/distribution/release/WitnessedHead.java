@@ -78,7 +78,9 @@ public record WitnessedHead(KeyId witness, TreeHead head, Instant at) {
       return new WitnessedHead(witness, new TreeHead(index, root), at);
     } catch (CborException | IllegalArgumentException e) {
       throw new VerificationException(
-          Reason.MALFORMED_ENVELOPE, "this is no head that a witness signed: " + e.getMessage(), e);
+          Reason.MALFORMED_ENVELOPE,
+          "this is not a head signed by a witness: " + e.getMessage(),
+          e);
     }
   }
 }

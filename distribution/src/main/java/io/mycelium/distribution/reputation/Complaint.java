@@ -58,7 +58,7 @@ public record Complaint(
     NodeSignature proven = NodeSignature.verify(DOMAIN, signed, MAX_BYTES);
     CborReader in = new CborReader(proven.payload(), MAX_BYTES);
     if (in.array(FIELDS) != FIELDS) {
-      throw new IllegalArgumentException("a complaint has not %d fields".formatted(FIELDS));
+      throw new IllegalArgumentException("a complaint must have %d fields".formatted(FIELDS));
     }
     NodeId about = new NodeId(HexFormat.of().formatHex(in.bytes(Digest.BYTES)));
     Instant at = Instant.ofEpochMilli(in.integer(0, Long.MAX_VALUE));

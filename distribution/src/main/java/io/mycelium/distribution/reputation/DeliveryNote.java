@@ -59,7 +59,7 @@ public record DeliveryNote(NodeId node, Delivery delivery, byte[] signed) {
     NodeSignature proven = NodeSignature.verify(DOMAIN, signed, MAX_BYTES);
     CborReader in = new CborReader(proven.payload(), MAX_BYTES);
     if (in.array(FIELDS) != FIELDS) {
-      throw new IllegalArgumentException("a delivery note has not %d fields".formatted(FIELDS));
+      throw new IllegalArgumentException("a delivery note must have %d fields".formatted(FIELDS));
     }
     Delivery delivery =
         new Delivery(

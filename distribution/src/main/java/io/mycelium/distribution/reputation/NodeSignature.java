@@ -47,7 +47,7 @@ record NodeSignature(NodeId node, byte[] payload) {
   static NodeSignature verify(String domain, byte[] signed, int maxBytes) {
     CborReader in = new CborReader(signed, maxBytes);
     if (in.array(PARTS) != PARTS) {
-      throw new IllegalArgumentException("%s has not %d parts".formatted(domain, PARTS));
+      throw new IllegalArgumentException("%s must have %d parts".formatted(domain, PARTS));
     }
     byte[] payload = in.bytes(maxBytes);
     byte[] publicKey = in.bytes(MAX_KEY_BYTES);

@@ -42,7 +42,7 @@ public final class ReputationFile {
       try {
         reputation.restore(decode(read(file)));
       } catch (IOException | CborException | IllegalArgumentException e) {
-        LOG.warn("{} can't be used, all peers are strangers again: {}", file, e.toString());
+        LOG.warn("{} can't be used, so all peer reputations are reset: {}", file, e.toString());
       }
     }
   }
@@ -52,7 +52,10 @@ public final class ReputationFile {
     try {
       AtomicFile.replace(file, draft -> Files.write(draft, encode(reputation.records())));
     } catch (IOException e) {
-      LOG.warn("{} can't be written, a restart will forget the latest: {}", file, e.toString());
+      LOG.warn(
+          "{} can't be written, so a restart will lose the latest reputations: {}",
+          file,
+          e.toString());
     }
   }
 

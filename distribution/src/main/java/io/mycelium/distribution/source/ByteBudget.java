@@ -97,7 +97,7 @@ public final class ByteBudget {
       mostNodes = words.length > 2 ? Integer.parseInt(words[2]) : 1;
     } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException e) {
       throw new IllegalArgumentException(
-          "%s should say how many bytes came from %s: delete it to begin anew"
+          "%s should record how many bytes came from %s: delete it to reset the count"
               .formatted(file, source),
           e);
     }
@@ -184,7 +184,8 @@ public final class ByteBudget {
       Files.createDirectories(file.resolveSibling(""));
       DurableFile.replace(file, "%d %d %d%n".formatted(period, used, mostNodes).getBytes(US_ASCII));
     } catch (IOException e) {
-      throw new SourceException("cannot write down what came from %s: %s".formatted(source, e), e);
+      throw new SourceException(
+          "cannot record the bytes downloaded from %s: %s".formatted(source, e), e);
     }
     writtenBytes = used;
     writtenNodes = mostNodes;

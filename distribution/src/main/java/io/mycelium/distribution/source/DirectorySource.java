@@ -80,7 +80,7 @@ public final class DirectorySource implements Source {
     try {
       if (!places.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new SourceException(
-            "%s answers none of %d reads: is its disk or file server away?"
+            "%s has not answered %d reads: is its disk or file server unavailable?"
                 .formatted(folder, MAX_READERS));
       }
     } catch (InterruptedException e) {

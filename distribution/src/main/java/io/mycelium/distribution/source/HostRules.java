@@ -58,7 +58,7 @@ final class HostRules {
       throw new SourceException("%s %s to '%s'".formatted(from, what, location), e);
     }
     if (!isWeb(to)) {
-      throw new SourceException("%s %s to %s, which is no web address".formatted(from, what, to));
+      throw new SourceException("%s %s to %s, which is not an HTTP URL".formatted(from, what, to));
     }
     if (isHome(to)) {
       return to;
@@ -68,7 +68,7 @@ final class HostRules {
     }
     if (!hosts.contains(to.getHost())) {
       throw new SourceException(
-          "%s %s to another host, %s: name it in 'hosts' of the source if it is meant"
+          "%s %s to another host, %s: add it to 'hosts' of the source if this is intended"
               .formatted(from, what, to));
     }
     requireReach(from, to, what);
@@ -88,7 +88,7 @@ final class HostRules {
     Set<Reach> wanted = reach(to);
     if (!allowed.containsAll(wanted)) {
       throw new SourceException(
-          "%s %s to %s, which is in a network of the kind %s where the source is not"
+          "%s %s to %s, which is in a network of the kind %s, unlike the source"
               .formatted(from, what, to, wanted));
     }
   }

@@ -122,7 +122,7 @@ final class HttpParts implements ContentParts {
     HttpExchange.Answer answer = exchange.get(bundle, first(part), last(part));
     try (InputStream body = answer.body()) {
       if (answer.status() != 206) {
-        throw new SourceException("%s honours ranges no longer".formatted(bundle));
+        throw new SourceException("%s no longer honours range requests".formatted(bundle));
       }
       fill(body, part, target, begin);
       requireEnd(body, 0);

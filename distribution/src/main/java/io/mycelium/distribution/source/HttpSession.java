@@ -79,7 +79,7 @@ final class HttpSession extends AnsweringSession {
   private void probe() {
     HttpExchange.Answer answer = exchange.get(address, 0, 0);
     if (answer.fileBytes().isEmpty()) {
-      throw new SourceException("%s does not say how long it is".formatted(address));
+      throw new SourceException("%s does not report its length".formatted(address));
     }
     contentStart = BundleFiles.contentStart(answer.fileBytes().getAsLong(), layout);
     if (answer.status() == 200) {
@@ -139,7 +139,7 @@ final class HttpSession extends AnsweringSession {
     HttpExchange.Answer answer = exchange.get(address, first, last);
     if (answer.status() != 206) {
       answer.body().close();
-      throw new SourceException("%s honours ranges no longer".formatted(address));
+      throw new SourceException("%s no longer honours range requests".formatted(address));
     }
     try (InputStream body = answer.body()) {
       fill(index, body, target);
@@ -168,7 +168,7 @@ final class HttpSession extends AnsweringSession {
     restarts++;
     if (restarts > maxRestarts) {
       throw new SourceException(
-          "%s ignores ranges and was read from the start %d times, the limit"
+          "%s ignores range requests and was read from the start %d times, which is the limit"
               .formatted(address, maxRestarts));
     }
     InputStream old = stream;

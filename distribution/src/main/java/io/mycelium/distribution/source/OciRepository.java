@@ -193,7 +193,7 @@ final class OciRepository implements BundleTarget {
             .headers()
             .firstValue("Location")
             .orElse("nowhere");
-    URI upload = site.rules().follow(uploads, location, "takes uploads at");
+    URI upload = site.rules().follow(uploads, location, "directs uploads");
     URI whole =
         URI.create(
             "%s%sdigest=%s"

@@ -25,7 +25,7 @@ public final class SourceException extends RuntimeException {
 
   /** A source serves as many as it can, and may have a place later. That is no fault of it. */
   public static SourceException withoutPlace() {
-    return new SourceException("it has no place now", null, true);
+    return new SourceException("it is busy", null, true);
   }
 
   /** Whether the source was only full. */

@@ -42,7 +42,8 @@ public final class Sources {
           web(source, settings, OciRepository.base(address), OciRepository::places);
       default ->
           throw new IllegalArgumentException(
-              "'%s' is no source: it must begin with file:, http:, https:, oci: or maven+https:"
+              ("'%s' is not a source: it must begin with file:, http:, https:, oci: or"
+                      + " maven+https:")
                   .formatted(address));
     };
   }
@@ -84,7 +85,7 @@ public final class Sources {
       }
       default ->
           throw new IllegalArgumentException(
-              ("nothing can be put into '%s': it must begin with file:, oci:, oci+http: or"
+              ("'%s' is not a writable source: it must begin with file:, oci:, oci+http: or"
                       + " maven+https:")
                   .formatted(address));
     };

@@ -120,7 +120,7 @@ final class WebLogin {
   private String token(
       URI from, Map<String, String> parameters, HostRules rules, Function<URI, byte[]> documents) {
     String realm = parameters.getOrDefault("realm", "");
-    URI desk = rules.follow(from, realm, "sends us for a token");
+    URI desk = rules.follow(from, realm, "directs token requests");
     StringBuilder query = new StringBuilder(realm.contains("?") ? "&" : "?");
     for (String name : new String[] {"service", "scope"}) {
       String value = parameters.get(name);

@@ -191,8 +191,7 @@ public final class TransferScheduler {
     if (source != null) {
       source.retriesLeft = 0;
       source.lied = true;
-      drop(
-          source, "sent bytes for chunk %d that the manifest does not state".formatted(chunk), now);
+      drop(source, "sent bytes for chunk %d that do not match the manifest".formatted(chunk), now);
     }
   }
 
@@ -362,9 +361,9 @@ public final class TransferScheduler {
           .formatted(
               Bits.count(source.chunks),
               layout.chunkCount(),
-              picker.isOfUse(source) ? "gave none of those that are missing" : "got no more");
+              picker.isOfUse(source) ? "sent none of the missing ones" : "received no more");
     }
-    return source.ending.isEmpty() ? "had no place" : source.ending;
+    return source.ending.isEmpty() ? "was busy" : source.ending;
   }
 
   private void finish(TransferEffect last) {

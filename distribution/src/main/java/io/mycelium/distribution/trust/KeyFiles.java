@@ -115,13 +115,13 @@ public final class KeyFiles {
     }
     if (text.startsWith(begin(IN_TOKEN))) {
       throw new IOException(
-          "%s needs its token, which the verbs of 'mycelium' take from %s"
+          "%s needs its PKCS #11 token, which 'mycelium' commands take from %s"
               .formatted(file, TOKEN_VARIABLE));
     }
     try {
       return SigningKey.decodeSecret(unframe(file, PRIVATE, text));
     } catch (CborException | VerificationException | IllegalArgumentException e) {
-      throw new IOException(file + " is no private key: " + e.getMessage(), e);
+      throw new IOException(file + " is not a private key: " + e.getMessage(), e);
     }
   }
 
@@ -157,7 +157,7 @@ public final class KeyFiles {
     try {
       return GroupKey.Public.decode(unframe(file, GROUP_PUBLIC, read(file)));
     } catch (CborException | IllegalArgumentException e) {
-      throw new IOException(file + " is no public key of a group: " + e.getMessage(), e);
+      throw new IOException(file + " is not a group's public key: " + e.getMessage(), e);
     }
   }
 
@@ -177,7 +177,7 @@ public final class KeyFiles {
     try {
       return GroupKey.decode(unframe(file, GROUP_PRIVATE, read(file)));
     } catch (CborException | IllegalArgumentException e) {
-      throw new IOException(file + " is no private key of a group: " + e.getMessage(), e);
+      throw new IOException(file + " is not a group's private key: " + e.getMessage(), e);
     }
   }
 

@@ -24,7 +24,7 @@ public record KeyGroup(int threshold, List<PublicKeySet> keys) {
     }
     if (threshold < 1 || threshold > keys.size()) {
       throw new IllegalArgumentException(
-          "%d of %d keys can't sign".formatted(threshold, keys.size()));
+          "a threshold of %d is not possible with %d keys".formatted(threshold, keys.size()));
     }
     for (int i = 1; i < keys.size(); i++) {
       if (keys.get(i - 1).id().compareTo(keys.get(i).id()) >= 0) {

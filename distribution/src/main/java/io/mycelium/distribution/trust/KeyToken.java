@@ -80,7 +80,7 @@ public final class KeyToken implements AutoCloseable {
       byte[] encrypted = crypt(Cipher.ENCRYPT_MODE, made, sealed, key.encodedSecret());
       return new CborWriter().array(2).bytes(sealed.encoded()).bytes(encrypted).toBytes();
     } catch (ProviderException | GeneralSecurityException e) {
-      throw new IOException("the token makes no key: " + rootMessage(e), e);
+      throw new IOException("the token can't generate a key: " + rootMessage(e), e);
     }
   }
 
@@ -128,7 +128,7 @@ public final class KeyToken implements AutoCloseable {
         login.logout();
       }
     } catch (GeneralSecurityException e) {
-      throw new IOException("the token doesn't end its session: " + rootMessage(e), e);
+      throw new IOException("the token's session can't be closed: " + rootMessage(e), e);
     }
   }
 

@@ -159,7 +159,7 @@ public final class TrustView {
     if (signers.size() < threshold) {
       throw new VerificationException(
           VerificationException.Reason.TOO_FEW_SIGNERS,
-          "%d of %d keys have signed for '%s'; let others sign it, too"
+          "%d of %d required keys have signed for '%s'; collect the missing signatures"
               .formatted(signers.size(), threshold, component));
     }
   }

@@ -113,7 +113,7 @@ class BundleTest {
     assertThat(
             catchThrowableOfType(
                 VerificationException.class, () -> BundleWriter.sign(file, TestKeys.ROOT)))
-        .hasMessageContaining("no room for one more signature")
+        .hasMessageContaining("no space for another signature")
         .hasMessageContaining("at most 180224");
   }
 

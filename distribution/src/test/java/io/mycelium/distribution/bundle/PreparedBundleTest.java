@@ -147,10 +147,10 @@ class PreparedBundleTest {
 
     assertThatThrownBy(() -> example().write(folder))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("'thesis.txt', which no prepared bundle has");
+        .hasMessageContaining("'thesis.txt', which does not belong in a prepared bundle");
     assertThat(PreparedBundle.read(folder).files()).hasSize(1);
     assertThatThrownBy(() -> PreparedBundle.read(folder).write(folder))
-        .hasMessageContaining("which is to be replaced");
+        .hasMessageContaining("which would be replaced");
     assertThat(PreparedBundle.read(folder).files()).hasSize(1);
   }
 

@@ -142,7 +142,7 @@ class CacheEvictionTest {
         .withMessageContainingAll(
             "needed=10000",
             "used=30000",
-            "sample-1 (a slot in memory is made of it)",
+            "sample-1 (it is loaded in a slot)",
             "sample-2 (it is pinned)",
             "sample-3 (1 other nodes have it, min-copies is 2)")
         .matches(e -> e.reason() == Reason.LIMIT);

@@ -215,7 +215,7 @@ class EvictionPlannerTest {
     assertThat(plan.deletions()).isEmpty();
     assertThat(plan.lines()).extracting(CachePlan.Line::reason).containsOnly(Reason.LAST_COPIES);
     assertThat(plan.line(root(1)).why()).isEqualTo("1 other nodes have it, min-copies is 2");
-    assertThat(plan.line(root(2)).why()).contains("of 3 nodes", "one of the 2");
+    assertThat(plan.line(root(2)).why()).contains("3 nodes have it", "one of the 2");
     assertThat(plan.line(root(3)).why()).contains("not known");
   }
 

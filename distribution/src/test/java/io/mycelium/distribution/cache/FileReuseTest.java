@@ -448,7 +448,7 @@ class FileReuseTest {
     cache =
         open(
             change -> {
-              shown.compareAndSet(false, change.equals("show the download"));
+              shown.compareAndSet(false, change.equals("commit the download"));
               if (shown.get() && change.startsWith("force") && fails.getAndSet(false)) {
                 throw new IOException("the disk does not answer");
               }

@@ -153,7 +153,8 @@ class FullDiskTest {
   private static void assertFull(ThrowableAssert.ThrowingCallable writing) {
     assertThatExceptionOfType(CacheException.class)
         .isThrownBy(writing)
-        .withMessageContainingAll("cannot write chunk", "needed=65536", "free space and ask again")
+        .withMessageContainingAll(
+            "cannot write chunk", "needed=65536", "free some space and try again")
         .matches(e -> e.reason() == Reason.DISK_FULL);
   }
 

@@ -58,9 +58,9 @@ class PieceListTest {
 
   @Test
   void decode_ofWhatIsNoList_isRefused() {
-    refuses(bytes -> new byte[0], "0 bytes are no list");
-    refuses(bytes -> Arrays.copyOf(bytes, HEADER_BYTES - 1), "no list of pieces");
-    refuses(bytes -> with(bytes, 7, 2), "no list of pieces of version 1");
+    refuses(bytes -> new byte[0], "0 bytes are not a piece list");
+    refuses(bytes -> Arrays.copyOf(bytes, HEADER_BYTES - 1), "not a piece list");
+    refuses(bytes -> with(bytes, 7, 2), "not a piece list of version 1");
     refuses(bytes -> with(bytes, 8, 40), "2^40");
     refuses(bytes -> with(bytes, 9, bytes[9] + 1), "not of " + ROOT);
   }

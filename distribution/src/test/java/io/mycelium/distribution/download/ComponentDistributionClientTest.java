@@ -167,7 +167,7 @@ class ComponentDistributionClientTest {
       assertThat(blame.actual()).isEqualTo(Digest.of(new byte[lengthOf(blame.chunk())]));
     }
     assertThat(use(report, liar).verifiedBytes()).isZero();
-    assertThat(use(report, liar).trouble()).contains("manifest does not state");
+    assertThat(use(report, liar).trouble()).contains("do not match the manifest");
   }
 
   @Test

@@ -57,7 +57,7 @@ class HostilePeerTest {
   void map_ofAnotherLengthTypeOrCount_isRefused() throws InterruptedException {
     refuses("a map of 2147483647 bytes, not 6", head(Frame.MAP, Integer.MAX_VALUE));
     refuses("a map of -1 bytes", head(Frame.MAP, -1));
-    refuses("a frame of type 3 and 6 bytes came out of turn", head(Frame.CHUNK, 6));
+    refuses("unexpected frame of type 3 and 6 bytes", head(Frame.CHUNK, 6));
     refuses("it is busy, with 3 bytes", head(Frame.BUSY, 3));
     refuses("it counts 9 chunks, the manifest 10", map(9, -1, 1));
     refuses("chunk 15 is beyond the 10 chunks", map(CHUNKS, -1, -1));
@@ -81,9 +81,9 @@ class HostilePeerTest {
 
   @Test
   void news_thatMakeNoSense_areRefused() throws InterruptedException {
-    refuses("news of 0 bytes", map(), head(Frame.HAVE, 0));
-    refuses("news of 6 bytes", map(), head(Frame.HAVE, 6));
-    refuses("news of 1028 bytes", map(), head(Frame.HAVE, 4 * Frame.MAX_NEWS + 4));
+    refuses("a chunk announcement of 0 bytes", map(), head(Frame.HAVE, 0));
+    refuses("a chunk announcement of 6 bytes", map(), head(Frame.HAVE, 6));
+    refuses("a chunk announcement of 1028 bytes", map(), head(Frame.HAVE, 4 * Frame.MAX_NEWS + 4));
     refuses("it names chunk -1 of 10", map(), Frame.have(new int[] {-1}));
     refuses("it announces chunk 3 again", map(), Frame.have(new int[] {3}));
     refuses("it announces chunk 9 again", map(CHUNKS, 0, 0), Frame.have(new int[] {9, 9}));
@@ -96,7 +96,8 @@ class HostilePeerTest {
 
   @Test
   void error_withoutEnd_isNotRead() throws InterruptedException {
-    refuses("a frame of type 5 and 513 bytes", head(Frame.ERROR, Frame.MAX_TEXT_BYTES + 1));
+    refuses(
+        "unexpected frame of type 5 and 513 bytes", head(Frame.ERROR, Frame.MAX_TEXT_BYTES + 1));
     refuses("it says: no ?? thanks", map(), Frame.error("no \r\n thanks"));
   }
 
@@ -106,7 +107,7 @@ class HostilePeerTest {
     try (SourceSession session = peer.session(content.layout())) {
       assertThatExceptionOfType(SourceException.class)
           .isThrownBy(session::available)
-          .withMessageContaining("cannot ask what it has");
+          .withMessageContaining("cannot query its chunks");
     }
   }
 }

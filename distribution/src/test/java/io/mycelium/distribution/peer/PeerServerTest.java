@@ -257,7 +257,7 @@ class PeerServerTest {
     hello.put(4, (byte) 1);
     try (SocketChannel channel = connect()) {
       channel.write(hello);
-      assertThat(readToEnd(channel).end()).contains("version 1 is not spoken here, version 2 is");
+      assertThat(readToEnd(channel).end()).contains("version 1 is not supported, only version 2");
     }
   }
 
@@ -429,7 +429,7 @@ class PeerServerTest {
   void requests_tooFarAhead_areRefused() throws IOException {
     restart(new PeerLimits(16, 8, 16, 16, 16, 4, 5, LONG, LONG, LONG, 1L << 40, 0));
     try (SocketChannel channel = connectWithoutReading()) {
-      assertThat(readToEnd(channel).end()).contains("more than 5 requests ahead");
+      assertThat(readToEnd(channel).end()).contains("more than 5 outstanding requests");
     }
   }
 

@@ -78,7 +78,7 @@ class LogStateTest {
             half,
             STRANGER,
             i -> published(OTHER, i, STRANGER),
-            "the log without what is kept for withdrawals");
+            "the log, excluding the space reserved for withdrawals,");
     SigningKey third = TestKeys.key(20);
     LogState withdrawn =
         after(
@@ -90,7 +90,7 @@ class LogStateTest {
             withdrawn,
             third,
             i -> new ReleaseStatement.Revoke(HELLO, version(i), "broken"),
-            "the log without what only the root may fill");
+            "the log, excluding the space reserved for the root,");
 
     LogState revoked =
         after(withdrawn, new ReleaseStatement.RevokeKey(PUBLISHER.id(), "stolen"), ROOT);

@@ -116,7 +116,7 @@ class RootOfTrustTest {
 
     refuses(log, publish("1.0.0", PUBLISHER), Reason.BAD_MANIFEST, PUBLISHER);
     assertThat(log.append(signed(publish("1.0.0", PUBLISHER), PUBLISHER)).toString())
-        .contains("TOO_FEW_SIGNERS: 1 of 2 keys have signed for 'acme.hello'");
+        .contains("TOO_FEW_SIGNERS: 1 of 2 required keys have signed for 'acme.hello'");
     ReleaseLog published = added(log, publish("1.0.0", PUBLISHER, BERT), PUBLISHER);
 
     // One of two keys was stolen: what the other signed, too, stands. Both: nothing does.

@@ -72,7 +72,7 @@ class StatementDraftTest {
 
     assertThatThrownBy(() -> draft.signedBy(STRANGER))
         .isInstanceOf(VerificationException.class)
-        .hasMessageContaining("does not count here");
+        .hasMessageContaining("is not authorized to sign this");
   }
 
   @Test

@@ -82,6 +82,6 @@ final class FolderAwayTest {
 
     assertThatThrownBy(() -> CompletableFuture.anyOf(reads).get(20, TimeUnit.SECONDS))
         .hasCauseInstanceOf(SourceException.class)
-        .hasMessageContaining("answers none of 32 reads: is its disk or file server away?");
+        .hasMessageContaining("has not answered 32 reads: is its disk or file server unavailable?");
   }
 }

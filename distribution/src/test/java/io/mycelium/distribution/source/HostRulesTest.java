@@ -48,10 +48,10 @@ class HostRulesTest {
   void follow_toWhatIsNoWebServerOrAnotherOne_isRefused() {
     HostRules rules = rules("https://repo.example/x/", "cdn.example");
     String from = "https://repo.example/x/a.bundle";
-    assertRefused(rules, from, "file:///etc/passwd", "is no web address");
-    assertRefused(rules, from, "ftp://repo.example/x", "is no web address");
-    assertRefused(rules, from, "https://elsewhere.example/x", "name it in 'hosts'");
-    assertRefused(rules, from, "https://repo.example:8443/x", "name it in 'hosts'");
+    assertRefused(rules, from, "file:///etc/passwd", "is not an HTTP URL");
+    assertRefused(rules, from, "ftp://repo.example/x", "is not an HTTP URL");
+    assertRefused(rules, from, "https://elsewhere.example/x", "add it to 'hosts'");
+    assertRefused(rules, from, "https://repo.example:8443/x", "add it to 'hosts'");
     assertRefused(rules, from, "http://cdn.example/x", "from https to");
   }
 

@@ -175,7 +175,7 @@ class HttpSourceTest {
       assertThat(requests).hasSize(1);
 
       assertThat(fetch(session, 1)).isEqualTo(chunk(1));
-      assertFails(() -> fetch(session, 0), "ignores ranges", "1 times, the limit");
+      assertFails(() -> fetch(session, 0), "ignores range requests", "1 times, which is the limit");
     }
   }
 
@@ -347,7 +347,7 @@ class HttpSourceTest {
           }
         };
     try (SourceSession session = source.session(content.layout())) {
-      assertFails(session::available, "does not say how long it is");
+      assertFails(session::available, "does not report its length");
     }
   }
 

@@ -194,7 +194,7 @@ class RegistrySourceTest {
       assertThat(desk.logins()).isNotEmpty().containsOnly("Basic " + basic);
 
       assertRefused(
-          SourceSettings.of(repository(registry)), sample, "sends us for a token", "'hosts'");
+          SourceSettings.of(repository(registry)), sample, "directs token requests", "'hosts'");
     }
   }
 

@@ -427,7 +427,7 @@ class TransferSchedulerTest {
         .containsExactly(new TransferEffect.Open(A));
     scheduler.on(full, patience);
     assertThat(scheduler.on(new TransferFact.Tick(), 2 * patience))
-        .containsExactly(new TransferEffect.Failed(CHUNKS, Map.of(A, "had no place")));
+        .containsExactly(new TransferEffect.Failed(CHUNKS, Map.of(A, "was busy")));
   }
 
   @Test
@@ -458,7 +458,7 @@ class TransferSchedulerTest {
 
     assertThat(now).isGreaterThan(limit);
     assertThat(((TransferEffect.Failed) effects.getLast()).reasons())
-        .containsEntry(A, "had no place")
+        .containsEntry(A, "was busy")
         .hasEntrySatisfying(B, reason -> assertThat(reason).contains("chunk"));
   }
 
@@ -493,7 +493,7 @@ class TransferSchedulerTest {
         .isInstanceOfSatisfying(
             TransferEffect.Failed.class,
             failed -> {
-              assertThat(failed.reasons().get(A)).contains("manifest does not state");
+              assertThat(failed.reasons().get(A)).contains("do not match the manifest");
               assertThat(failed.reasons().get(B)).contains("did not answer within PT5S");
             });
   }

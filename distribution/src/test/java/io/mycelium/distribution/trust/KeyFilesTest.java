@@ -150,7 +150,7 @@ class KeyFilesTest {
         """);
     assertThatThrownBy(() -> KeyFiles.readPrivate(file))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("is no private key");
+        .hasMessageContaining("is not a private key");
 
     Files.writeString(file, "x".repeat(20_000));
     assertThatThrownBy(() -> KeyFiles.readPrivate(file))

@@ -26,17 +26,17 @@ public final class StatementMeaning {
           "%s %s is published with the content %s."
               .formatted(publish.component(), publish.version(), publish.root());
       case ReleaseStatement.Yank(var component, var version, var reason) ->
-          "%s %s gets no new tasks; what runs has some minutes to end. Reason: %s"
+          "%s %s gets no new tasks; running tasks have a few minutes to finish. Reason: %s"
               .formatted(component, version, reason);
       case ReleaseStatement.Revoke(var component, var version, var reason) ->
-          "%s %s is dangerous: what runs of it ends at once. Reason: %s"
+          "%s %s is revoked as dangerous and is stopped at once. Reason: %s"
               .formatted(component, version, reason);
       case ReleaseStatement.RevokeKey(KeyId key, var reason) ->
-          "Key %s signs nothing any more, for ever, and all that only it has published ends at once. Reason: %s"
+          ("Key %s is permanently revoked, and releases that only it signed are stopped at"
+                  + " once. Reason: %s")
               .formatted(key, reason);
       case ReleaseStatement.RevokeNode(var node, var reason) ->
-          "Node %s takes no part in the fleet any more, for ever. Reason: %s"
-              .formatted(node, reason);
+          "Node %s is permanently excluded from the fleet. Reason: %s".formatted(node, reason);
     };
   }
 
@@ -44,18 +44,18 @@ public final class StatementMeaning {
     String pattern = bound.pattern().value();
     return bound.range().equals(VersionRange.ANY)
         ? "Every version of '%s' may run.".formatted(pattern)
-        : "Of '%s' only versions in %s may run.".formatted(pattern, bound.range());
+        : "For '%s', only versions in %s may run.".formatted(pattern, bound.range());
   }
 
   private static String of(RootOfTrust next) {
-    return "From now on %s decide for the fleet (version %d), and %s bound what runs. %s"
+    return "From now on %s are the fleet's root (version %d), and %s are its directors. %s"
         .formatted(
             of(next.root()),
             next.version(),
             of(next.directors()),
             next.witnesses() == null
-                ? "Nobody outside of the fleet has to witness the release log."
-                : "Of the release log, only what %s have signed is used."
+                ? "The release log needs no external witness."
+                : "The release log is used only as far as %s have signed it."
                     .formatted(of(next.witnesses())));
   }
 

@@ -76,7 +76,7 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
       checkName(entry.name());
       // Two names that some file systems take for one.
       if (!names.add(entry.name().toLowerCase(Locale.ROOT))) {
-        throw new WardenException("entry '%s' is there twice".formatted(entry.name()));
+        throw new WardenException("entry '%s' occurs twice".formatted(entry.name()));
       }
     }
     for (String needed : List.of("fleet.json", JOURNAL)) {
@@ -94,7 +94,7 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
     }
     if (!plain) {
       throw new WardenException(
-          "entry '%s' is no plain path of at most %d letters, digits and '._@+=-'"
+          "entry '%s' is not a plain path of at most %d letters, digits and '._@+=-'"
               .formatted(name, MAX_NAME_CHARS));
     }
   }

@@ -98,7 +98,7 @@ public final class FleetBackup {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     } catch (FileAlreadyExistsException e) {
       throw new WardenException(
-          "%s is there already and is not replaced; choose another name".formatted(target), e);
+          "%s already exists and is not overwritten; choose another name".formatted(target), e);
     } catch (IOException e) {
       throw new WardenException(
           "%s can't be written (%s); choose another place".formatted(target, e), e);

@@ -100,14 +100,14 @@ public final class FleetRestore {
     try {
       return new ZipFile(backup.toFile());
     } catch (ZipException e) {
-      throw new WardenException("it is no backup, or not a whole one: " + e.getMessage(), e);
+      throw new WardenException("it is not a backup, or it is incomplete: " + e.getMessage(), e);
     }
   }
 
   private static BackupContents contents(ZipFile zip) throws IOException {
     ZipEntry entry = zip.getEntry(BackupContents.NAME);
     if (entry == null) {
-      throw new WardenException("it is no backup: it holds no " + BackupContents.NAME);
+      throw new WardenException("it is not a backup: it contains no " + BackupContents.NAME);
     }
     byte[] text;
     try (InputStream in = zip.getInputStream(entry)) {
@@ -138,7 +138,8 @@ public final class FleetRestore {
     FleetDirectory fleet =
         FleetDirectory.open(staging)
             .filter(each -> each.fleet().equals(contents.fleet()))
-            .orElseThrow(() -> new WardenException("it is not of fleet " + contents.fleet()));
+            .orElseThrow(
+                () -> new WardenException("it does not belong to fleet " + contents.fleet()));
     // Each key and certificate is read once, so that a damaged one is found now.
     int nodes = fleet.nodeIds().size();
     return "fleet %s with %d nodes, as it was at %s"
@@ -148,7 +149,7 @@ public final class FleetRestore {
   private void extract(ZipFile zip, BackupContents.Entry entry) throws IOException {
     Path target = staging.resolve(entry.name()).normalize();
     if (!target.startsWith(staging)) {
-      throw new WardenException("entry '%s' leads out of the directory".formatted(entry.name()));
+      throw new WardenException("entry '%s' points outside the directory".formatted(entry.name()));
     }
     ZipEntry stored = zip.getEntry(entry.name());
     if (stored == null) {

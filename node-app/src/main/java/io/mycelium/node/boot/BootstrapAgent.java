@@ -101,7 +101,7 @@ public final class BootstrapAgent {
     join(networking, order.seeds());
     Consumer<String> ended =
         reason -> {
-          LOG.error("this process ends: {}", reason);
+          LOG.error("this node is exiting: {}", reason);
           var _ = networking.leave();
         };
     LiveNode node =
@@ -136,7 +136,7 @@ public final class BootstrapAgent {
     } catch (CompletionException e) {
       if (e.getCause() instanceof TimeoutException) {
         throw new WardenException(
-            "it did not become a member of the cluster at %s within %s, its mycelium.start-limit"
+            "the node did not join the cluster at %s within %s (mycelium.start-limit)"
                 .formatted(seeds, limit),
             e);
       }
@@ -148,9 +148,11 @@ public final class BootstrapAgent {
     switch (line) {
       case ControlLine.Dead dead -> networking.dead(dead.artery());
       case ControlLine.Stop stop -> stop();
-      case ControlLine.Run run -> LOG.warn("this node runs already, refused {}", run.name());
-      case ControlLine.Ready ready -> LOG.warn("a report is no order: {}", ready);
-      case ControlLine.Refused refused -> LOG.warn("a report is no order: {}", refused);
+      case ControlLine.Run run -> LOG.warn("this node is already running; refused {}", run.name());
+      case ControlLine.Ready ready ->
+          LOG.warn("ignored a report where a command was expected: {}", ready);
+      case ControlLine.Refused refused ->
+          LOG.warn("ignored a report where a command was expected: {}", refused);
     }
   }
 

@@ -40,13 +40,13 @@ record EndedByFile(Path file) implements LastEnd {
     try {
       DurableFile.write(file, line.getBytes(UTF_8));
     } catch (IOException e) {
-      LOG.error("that {} ends this node could not be written down", seen.slot(), e);
+      LOG.error("could not record that {} terminated this node", seen.slot(), e);
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
     }
-    LOG.error("{} ended this node: {}", seen.slot(), seen.evidence());
+    LOG.error("{} terminated this node: {}", seen.slot(), seen.evidence());
   }
 
   /** Writes down what a full heap says of the end before this start. */
@@ -54,12 +54,14 @@ record EndedByFile(Path file) implements LastEnd {
     switch (last) {
       case FullHeap.Last.Nothing() -> {}
       case FullHeap.Last.Unknown(String reason) ->
-          LOG.error("the heap was full before this start, by whom is not known: {}", reason);
+          LOG.error(
+              "the previous run ran out of heap, and the responsible component is" + " unknown: {}",
+              reason);
       case FullHeap.Last.FilledBy(String slot, String evidence) ->
           SlotName.parse(slot)
               .ifPresentOrElse(
                   name -> write(new ExitWitness.Seen(name, "a full heap: " + evidence)),
-                  () -> LOG.error("'{}', which is no name of a slot: {}", slot, evidence));
+                  () -> LOG.error("'{}' is not a slot name: {}", slot, evidence));
     }
   }
 
@@ -81,7 +83,7 @@ record EndedByFile(Path file) implements LastEnd {
     } catch (NoSuchFileException none) {
       return "";
     } catch (IOException e) {
-      LOG.warn("{} can't be read: which component ended this node is not known", file, e);
+      LOG.warn("{} can't be read: the component that terminated this node is unknown", file, e);
       return "";
     }
   }
@@ -91,7 +93,10 @@ record EndedByFile(Path file) implements LastEnd {
     try {
       return Files.deleteIfExists(file);
     } catch (IOException e) {
-      LOG.warn("{} can't be deleted, so nobody is told which component ended this node", file, e);
+      LOG.warn(
+          "{} can't be deleted, so the component that terminated this node is not reported",
+          file,
+          e);
       return false;
     }
   }

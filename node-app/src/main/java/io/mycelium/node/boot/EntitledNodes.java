@@ -33,13 +33,13 @@ final class EntitledNodes implements BundleAccess {
   public Optional<String> refusal(Digest root, NodeId asker) {
     Optional<Declaration> release = releases.apply(root);
     if (release.isEmpty()) {
-      return Optional.of("whose release %s is, is not known here yet".formatted(root));
+      return Optional.of("this node does not yet know the release of bundle %s".formatted(root));
     }
     if (!release.get().restricted() || isEntitled(release.get(), asker)) {
       return Optional.empty();
     }
     return Optional.of(
-        "%s is restricted, and node %s is not entitled to it: mycelium.data-plane.entitled names those that are"
+        "%s is restricted, and node %s is not entitled to it: see mycelium.data-plane.entitled"
             .formatted(release.get().component(), asker));
   }
 

@@ -151,7 +151,7 @@ final class LiveNode implements AutoCloseable {
                 })) {
       if (!isOnBoard() && !seen.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new WardenException(
-            "node %s did not hear its own card within %s"
+            "node %s did not receive its own card by gossip within %s"
                 .formatted(context.node().shortForm(), limit));
       }
       if (!features.releases().await(limit)) {

@@ -114,7 +114,7 @@ final class NodeCache implements AutoCloseable {
     try {
       wait = scrubber.step();
     } catch (RuntimeException e) {
-      LOG.warn("the cache could not be read, it is tried again in {}", settings.scrub().every(), e);
+      LOG.warn("the cache could not be read; retrying in {}", settings.scrub().every(), e);
       wait = settings.scrub().every();
     }
     later(scrubber, wait);

@@ -77,11 +77,13 @@ final class NodeStanding {
   private static String whyVoid(NodeDescription known, long incarnation) {
     long newest = known.state().incarnation();
     if (newest > incarnation) {
-      return "node %s has started again: this process is incarnation %d, known is %d; if both run on purpose, one directory is a copy of the other: remove it"
+      return ("node %s has started again: this process is incarnation %d, the current one"
+              + " is %d; if both were started on purpose, one directory is a copy of the"
+              + " other: remove it")
           .formatted(known.node().shortForm(), incarnation, newest);
     }
     return newest == incarnation && known.state().lost()
-        ? "incarnation %d of node %s was taken for lost"
+        ? "incarnation %d of node %s was declared lost"
             .formatted(incarnation, known.node().shortForm())
         : "";
   }

@@ -75,7 +75,7 @@ final class NodeStart {
     long memberUid = Cluster.get(system).selfMember().uniqueAddress().longUid();
     FleetReply reply =
         answered(
-            "the supervisor of the fleet",
+            "the fleet supervisor's reply",
             () ->
                 entities.ask(
                     FleetSupervisor.KEY,
@@ -101,7 +101,7 @@ final class NodeStart {
       } catch (ExecutionException e) {
         if (!(e.getCause() instanceof TimeoutException) || nanos.getAsLong() - end > 0) {
           throw new WardenException(
-              "%s did not come within %s: %s; is the journal served?"
+              "%s did not arrive within %s: %s; is the warden serving the journal?"
                   .formatted(what, limit, e.getCause()),
               e);
         }

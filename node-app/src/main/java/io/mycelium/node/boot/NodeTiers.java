@@ -83,7 +83,7 @@ final class NodeTiers {
             .thenAccept(
                 left -> {
                   if (!left.isEmpty()) {
-                    log.warn("processes {} of an earlier start do not end", left);
+                    log.warn("processes {} from an earlier start do not exit", left);
                   }
                 });
     return tier;

@@ -59,7 +59,7 @@ final class OutsideWitnesses {
   /** Once: it is asked again every few seconds while releases wait. */
   private void tell(URI address, String why) {
     if (!why.equals(told.put(address, why))) {
-      LOG.warn("no witness is heard from {}: {}", address, why);
+      LOG.warn("can't read a witness signature from {}: {}", address, why);
     }
   }
 
@@ -70,6 +70,7 @@ final class OutsideWitnesses {
             () ->
                 new VerificationException(
                     VerificationException.Reason.UNKNOWN_KEY,
-                    "key %s is no witness of this fleet; the root names %s".formatted(id, named)));
+                    "key %s is not a witness of this fleet; the root names %s"
+                        .formatted(id, named)));
   }
 }

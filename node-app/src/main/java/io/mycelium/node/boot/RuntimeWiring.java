@@ -84,7 +84,7 @@ final class RuntimeWiring implements AutoCloseable {
             LeakLimits.DEFAULTS.keepFreeBytes(),
             FullHeap.WALK_LIMIT);
     endedBy.write(fullHeap.last());
-    fullHeap.arm().ifPresent(why -> LOG.warn("a full heap would not be explained: {}", why));
+    fullHeap.arm().ifPresent(why -> LOG.warn("out-of-memory diagnosis is unavailable: {}", why));
     return endedBy;
   }
 

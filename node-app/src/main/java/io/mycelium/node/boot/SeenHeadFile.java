@@ -64,7 +64,8 @@ final class SeenHeadFile implements SeenHead {
     }
     if (!line.matches()) {
       throw new IllegalStateException(
-          "%s is damaged: it should say how far this node has read the release log. Delete it if the log is to be trusted as it is now"
+          ("%s is corrupt: it records how far this node has read the release log. Delete it"
+                  + " to trust the log as it is now")
               .formatted(file));
     }
     return new SeenHeadFile(

@@ -55,9 +55,13 @@ record TrustedSources(List<Source> all, List<ByteBudget> budgets) {
                     metric(
                         budget,
                         "source_budget_used_bytes",
-                        "Bytes that came from a source in this period",
+                        "Bytes downloaded from a source in the current budget period",
                         budget.usedBytes()),
-                    metric(budget, "source_budget_bytes", "The most of that", budget.maxBytes())))
+                    metric(
+                        budget,
+                        "source_budget_bytes",
+                        "Limit of bundle content on disk",
+                        budget.maxBytes())))
         .toList();
   }
 

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 /** The program without a verb: it shows what there is. */
 @Command(
     name = "mycelium",
-    description = "A fleet of small nodes that gain abilities on demand.",
+    description = "Runs and manages a fleet of small nodes that load components on demand.",
     mixinStandardHelpOptions = true,
     version = "mycelium 0.1.0")
 public final class RootCommand implements Callable<Integer> {
@@ -121,7 +121,7 @@ public final class RootCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    throw new ParameterException(spec.commandLine(), "which verb?");
+    throw new ParameterException(spec.commandLine(), "missing command");
   }
 
   /** Makes the commands, and gives keys to those that use them. */

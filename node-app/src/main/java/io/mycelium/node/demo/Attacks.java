@@ -87,7 +87,7 @@ final class Attacks {
     String verdict = evidence.path("verdict").asText();
     shell.say("verdict of node-2: " + verdict);
     StepFailedException.require(
-        verdict.contains("peer:" + liar), "the verdict does not name the liar: " + verdict);
+        verdict.contains("peer:" + liar), "the verdict does not name the corrupt peer: " + verdict);
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("liar", liar.substring(0, 12));
     evidence

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** Shows the main job on real input, on a fleet of its own, and measures it. */
 @Command(
     name = "demo",
-    description = "Shows the main job on real input, on a fleet of its own, and measures it.",
+    description = "Runs and measures an end-to-end demonstration on a temporary fleet.",
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
   @Spec
@@ -32,24 +32,23 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--json",
       paramLabel = "FILE",
-      description = "Also writes what was measured to a file.")
+      description = "Also writes the measurements to a file.")
   private @Nullable Path json;
 
   @Option(
       names = "--events",
       paramLabel = "FILE",
-      description = "Also writes the events of all components to a file, one a line, in JSON.")
+      description =
+          "Also writes the events of all components to a file, as one JSON object per line.")
   private @Nullable Path events;
 
-  @Option(
-      names = "--keep",
-      description = "Leaves the fleet's directory, for a look at it afterwards.")
+  @Option(names = "--keep", description = "Keeps the fleet directory for inspection afterwards.")
   private boolean keep;
 
   @Option(
       names = "--home",
       paramLabel = "DIR",
-      description = "Where the prepared components and the documentation are.",
+      description = "The directory with the prepared components and the documentation.",
       defaultValue = "${env:MYCELIUM_HOME}")
   private @Nullable Path home;
 
@@ -62,8 +61,7 @@ public final class DemoCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (home == null) {
       throw new CommandLine.ParameterException(
-          spec.commandLine(),
-          "where are the components? start it as ./mycelium demo, or say --home");
+          spec.commandLine(), "the components were not found: run ./mycelium demo, or pass --home");
     }
     if (json != null) {
       JsonFile.require(json);

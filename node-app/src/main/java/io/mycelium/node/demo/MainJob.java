@@ -59,15 +59,15 @@ final class MainJob {
     step("second node: from the first", () -> using.index("node-2", Using.Origin.ONE_PEER));
     step("third node: from both peers", () -> using.index("node-3", Using.Origin.TWO_PEERS));
     step("second use: a memory hit", using::searchTwice);
-    step("the last lease's end unloads", using::unloads);
+    step("an idle component is unloaded", using::unloads);
     step("configuration reaches all nodes", using::configures);
     step("a flipped bit is refused", attacks::flippedBit);
-    step("a stranger's signature is refused", attacks::stranger);
-    step("a lying peer is named", attacks::lyingPeer);
-    step("kill -9: the task goes on elsewhere", surviving::killedNode);
+    step("an unknown signer is refused", attacks::stranger);
+    step("a corrupt peer is identified", attacks::lyingPeer);
+    step("kill -9: the task moves to another node", surviving::killedNode);
     step("the node comes back", surviving::nodeReturns);
     step("retention removes the files", surviving::retention);
-    step("the story of one instance", surviving::story);
+    step("the event log of one instance", surviving::story);
   }
 
   private void step(String name, Action action) {

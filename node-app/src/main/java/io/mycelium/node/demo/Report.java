@@ -60,7 +60,7 @@ final class Report {
     out.println(
         "%s It took %.0f s."
             .formatted(
-                ok() ? "The demo has seen all of it." : "The demo has NOT seen all of it.",
+                ok() ? "All steps of the demo passed." : "NOT all steps of the demo passed.",
                 steps.stream().mapToDouble(Report::seconds).sum()));
     out.flush();
   }

@@ -50,7 +50,7 @@ final class Shell {
   /** Runs a verb that must be refused; returns the refusal. */
   String refused(String... verb) {
     Verbs.Ended ended = shown(verb);
-    StepFailedException.require(ended.code() == 1, "this had to be refused: " + ended);
+    StepFailedException.require(ended.code() == 1, "expected a refusal: " + ended);
     String refusal = ended.errors().strip();
     say("refused: " + refusal);
     return refusal;
@@ -85,7 +85,7 @@ final class Shell {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
-      throw new StepFailedException("no JSON: " + e.getOriginalMessage());
+      throw new StepFailedException("not JSON: " + e.getOriginalMessage());
     }
   }
 

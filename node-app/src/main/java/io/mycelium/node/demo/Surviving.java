@@ -162,7 +162,7 @@ final class Surviving {
                   event.path("type").asText(),
                   shortened(event.path("event").toString())));
     }
-    StepFailedException.require(events.size() >= 8, "the story has only " + events.size());
+    StepFailedException.require(events.size() >= 8, "the event log has only " + events.size());
     return Map.of("events", events.size(), "head", events.getLast().path("digest").asText());
   }
 

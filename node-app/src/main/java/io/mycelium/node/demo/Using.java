@@ -62,7 +62,7 @@ final class Using {
           case TWO_PEERS -> peers == 2 && fromSource == 0;
         };
     StepFailedException.require(
-        holds, "bytes should come from %s, but came so: %s".formatted(origin, figures));
+        holds, "bytes should come from %s, but came from %s".formatted(origin, figures));
     return figures;
   }
 
@@ -105,7 +105,7 @@ final class Using {
     try {
       return Json.MAPPER.readTree(text);
     } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
-      throw new StepFailedException("no JSON but '%s'".formatted(text));
+      throw new StepFailedException("not JSON: '%s'".formatted(text));
     }
   }
 

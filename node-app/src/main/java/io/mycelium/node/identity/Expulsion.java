@@ -39,7 +39,9 @@ public record Expulsion(
     remove.accept(all.stream().map(RevokedNode::node).toList());
     for (RevokedNode each : fresh) {
       LOG.warn(
-          "node {} takes no part any more, its key was revoked: {}", each.node(), each.reason());
+          "node {} is excluded from the fleet because its key was revoked: {}",
+          each.node(),
+          each.reason());
       if (each.node().equals(self)) {
         ended.accept("the key of this node was revoked: " + each.reason());
       }

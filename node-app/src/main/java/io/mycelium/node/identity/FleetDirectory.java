@@ -105,7 +105,7 @@ public final class FleetDirectory {
       }
     } else if (!known.get().rootPublicKey().equals(firstKey)) {
       throw new WardenException(
-          "the fleet in %s was founded with the root %s, not %s; found another one with --data"
+          "the fleet in %s was created with the root %s, not %s; create another one with --data"
               .formatted(root, known.get().rootPublicKey().id(), firstKey.id()));
     }
   }
@@ -118,7 +118,7 @@ public final class FleetDirectory {
     }
     if (there == null || !Files.isDirectory(there)) {
       throw new WardenException(
-          "%s is a file and no directory; choose another directory with --data"
+          "%s is a file, not a directory; choose another directory with --data"
               .formatted(there == null ? root : there));
     }
     if (!Files.isWritable(there)) {
@@ -167,7 +167,7 @@ public final class FleetDirectory {
             .orElseThrow(
                 () ->
                     new WardenException(
-                        "%s has no %s; admit the node anew".formatted(node(node), NODE_ROOT)))
+                        "%s has no %s; admit the node again".formatted(node(node), NODE_ROOT)))
             .root();
     if (!key.id().hex().equals(admitted)) {
       throw new WardenException(
@@ -249,7 +249,8 @@ public final class FleetDirectory {
       Path reason = revoked().resolve(id.value());
       return Files.exists(reason)
           ? Optional.of(
-              "the key of node %s was revoked (%s); 'mycelium keys renew %s' puts a new node into its place"
+              ("the key of node %s was revoked (%s); 'mycelium keys renew %s' replaces it"
+                      + " with a new node")
                   .formatted(id.shortForm(), Files.readString(reason), name))
           : Optional.empty();
     } catch (WardenException | IOException e) {
@@ -336,7 +337,7 @@ public final class FleetDirectory {
           IdentityFiles.nodeCertificate(node(name)), draft -> IdentityFiles.save(renewed, draft));
     } catch (IOException e) {
       throw new WardenException(
-          "the certificate of node %s, which ends at %s, can't be renewed: %s"
+          "the certificate of node %s, which expires at %s, can't be renewed: %s"
               .formatted(name, identity.end(), e),
           e);
     }

@@ -101,7 +101,8 @@ final class FleetFounding {
       }
       if (IdentityFiles.hasAuthority(root.resolve("authority"))) {
         throw new WardenException(
-            "%s holds an authority but no fleet.json; its founding was cut short, remove it and"
+            ("%s has a certificate authority but no fleet.json; its creation was"
+                        + " interrupted, remove it and")
                     .formatted(root)
                 + " start again");
       }

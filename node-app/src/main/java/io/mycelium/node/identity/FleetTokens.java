@@ -96,7 +96,7 @@ public final class FleetTokens {
         .orElseThrow(
             () ->
                 new WardenException(
-                    "process %s changes the tokens now; try again"
+                    "process %s is changing the tokens; try again"
                         .formatted(LockFile.holder(file))));
   }
 

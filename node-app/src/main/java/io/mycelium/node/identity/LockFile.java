@@ -82,7 +82,7 @@ public final class LockFile implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      throw new WardenException("the lock can't be let go: " + e, e);
+      throw new WardenException("the lock can't be released: " + e, e);
     }
   }
 }

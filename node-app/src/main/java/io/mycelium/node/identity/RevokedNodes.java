@@ -47,7 +47,8 @@ public final class RevokedNodes {
       }
     } catch (IOException | IllegalArgumentException e) {
       throw new WardenException(
-          "%s should have the ids of revoked nodes as its files: %s".formatted(folder, e), e);
+          "%s must contain only files named by the ids of revoked nodes: %s".formatted(folder, e),
+          e);
     }
     return revoked;
   }
@@ -96,7 +97,7 @@ public final class RevokedNodes {
       // Another node of this machine was first.
       return;
     } catch (IOException e) {
-      LOG.error("that node {} was revoked is obeyed, but can't be kept", revoked.node(), e);
+      LOG.error("the revocation of node {} is in effect, but can't be saved", revoked.node(), e);
     }
   }
 

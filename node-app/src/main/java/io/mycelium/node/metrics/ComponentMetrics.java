@@ -43,14 +43,18 @@ public final class ComponentMetrics {
 
   private static Metric sample(String name, Metric.Type type, ComponentId component, double value) {
     return new Metric(
-        "component_" + name, "of a component", type, Map.of("component", component.value()), value);
+        "component_" + name,
+        "Reported by a component",
+        type,
+        Map.of("component", component.value()),
+        value);
   }
 
   private record Count(LongAdder sum) implements Figure, Metrics.Counter {
     @Override
     public void add(long amount) {
       if (amount < 0) {
-        throw new IllegalArgumentException("a counter can't grow by %d".formatted(amount));
+        throw new IllegalArgumentException("a counter can't be increased by %d".formatted(amount));
       }
       sum.add(amount);
     }
@@ -118,15 +122,14 @@ public final class ComponentMetrics {
       if (known == null) {
         if (figures.size() >= MAX_METRICS) {
           throw new IllegalStateException(
-              "this slot shows %d metrics, the limit is %d".formatted(figures.size(), MAX_METRICS));
+              "this slot has %d metrics, the limit is %d".formatted(figures.size(), MAX_METRICS));
         }
         F made = make.get();
         figures.put(name, made);
         return made;
       }
       if (!type.isInstance(known)) {
-        throw new IllegalArgumentException(
-            "metric '%s' is of another type already".formatted(name));
+        throw new IllegalArgumentException("metric '%s' already has another type".formatted(name));
       }
       return type.cast(known);
     }

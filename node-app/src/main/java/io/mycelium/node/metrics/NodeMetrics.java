@@ -41,7 +41,7 @@ public final class NodeMetrics {
     List<Metric> all = new ArrayList<>();
     var heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     all.add(gauge("heap_used_bytes", "Java heap in use", heap.getUsed()));
-    all.add(gauge("heap_max_bytes", "Java heap that may be used", heap.getMax()));
+    all.add(gauge("heap_max_bytes", "Maximum Java heap", heap.getMax()));
     all.add(
         gauge(
             "threads_count",
@@ -52,16 +52,20 @@ public final class NodeMetrics {
     all.add(
         gauge(
             "unreachable_members_count",
-            "Members that this node does not reach",
+            "Members that are unreachable from this node",
             now.members().size() - now.reachable().size()));
-    all.add(gauge("cards_count", "Nodes heard by gossip", spores.current().cards().size()));
-    all.add(counter("cards_refused_total", "Cards that did not verify", drops.refusedCards()));
-    all.add(gauge("release_log_index", "Last statement that is used here", registry.lastIndex()));
+    all.add(gauge("cards_count", "Nodes known from gossip", spores.current().cards().size()));
+    all.add(counter("cards_refused_total", "Cards that failed verification", drops.refusedCards()));
+    all.add(
+        gauge(
+            "release_log_index",
+            "Index of the last release log statement in use on this node",
+            registry.lastIndex()));
     all.add(
         gauge(
             "release_log_verified_index",
-            "Last statement that was verified here; what is beyond the one that is used waits for"
-                + " witnesses",
+            "Index of the last release log statement verified on this node; those not yet"
+                + " in use await witnesses",
             registry.verified().head().lastIndex()));
     return all;
   }
@@ -76,13 +80,13 @@ public final class NodeMetrics {
         all.add(
             new Metric(
                 "peer_quarantined",
-                "Peers that gave away wrong chunks and are not asked",
+                "Peers that are quarantined for sending corrupt chunks",
                 Metric.Type.GAUGE,
                 Map.of("peer", peer.value()),
                 1));
       }
     }
-    all.add(gauge("peers_quarantined_count", "How many these are", all.size()));
+    all.add(gauge("peers_quarantined_count", "Number of quarantined peers", all.size()));
     return all;
   }
 
@@ -92,7 +96,7 @@ public final class NodeMetrics {
       all.add(
           new Metric(
               "downloaded_bytes_total",
-              "Verified bytes that came from sources of a kind",
+              "Verified bytes downloaded, by kind of source",
               Metric.Type.COUNTER,
               Map.of("from", kind.name().toLowerCase(Locale.ROOT).replace('_', '-')),
               totals.bytesFrom().getOrDefault(kind, 0L)));
@@ -104,52 +108,55 @@ public final class NodeMetrics {
                 all.add(
                     new Metric(
                         "source_bytes_total",
-                        "Verified bytes that came from a trusted source",
+                        "Verified bytes downloaded from a trusted source",
                         Metric.Type.COUNTER,
                         Map.of("source", source.value()),
                         bytes)));
     all.add(
         counter(
             "reused_bytes_total",
-            "Bytes of downloads that other bundles on this node had",
+            "Bytes of downloads that were reused from other bundles on this node",
             totals.reusedBytes()));
     all.add(
-        counter("downloaded_twice_bytes_total", "Bytes that came twice", totals.duplicateBytes()));
+        counter(
+            "downloaded_twice_bytes_total",
+            "Bytes downloaded more than once",
+            totals.duplicateBytes()));
     all.add(
         counter(
             "wrong_chunks_total",
-            "Chunks that came with another digest than the signed one",
+            "Downloaded chunks whose digest differed from the signed one",
             totals.wrongChunks()));
     all.add(
-        counter("downloading_milliseconds_total", "How long downloads took", totals.elapsedMs()));
+        counter("downloading_milliseconds_total", "Time spent downloading", totals.elapsedMs()));
     all.add(
         counter(
             "downloading_bound_milliseconds_total",
-            "How long they would have taken had no source paused",
+            "Time that the downloads would have taken if no source had paused",
             totals.boundMs()));
     return all;
   }
 
   public static List<Metric> of(MemoryReading memory) {
     return List.of(
-        gauge("component_memory_bytes", "Memory that components hold", memory.usedBytes()),
-        gauge("component_memory_idle_bytes", "Its part that nobody uses", memory.idleBytes()),
+        gauge("component_memory_bytes", "Memory used by components", memory.usedBytes()),
+        gauge("component_memory_idle_bytes", "Component memory in idle slots", memory.idleBytes()),
         gauge(
             "component_memory_leaked_bytes",
-            "Its part of slots that were to leave and are held",
+            "Component memory in slots that should have been unloaded but are still held",
             memory.leakedBytes()),
         gauge(
             "component_memory_limit_bytes",
-            "Memory that components may hold",
+            "Limit of component memory",
             memory.limits().hardBytes()),
-        counter("evictions_total", "Slots told to leave for memory", memory.evictions()),
+        counter("evictions_total", "Slots evicted to free memory", memory.evictions()),
         counter(
             "evictions_regretted_total",
             "Evictions followed by a load of the component within 60 s",
             memory.regretted()),
         counter(
             "idle_unloads_regretted_total",
-            "Slots that left because nobody held them, and were loaded again within 60 s",
+            "Idle slots that were unloaded and loaded again within 60 s",
             memory.idleRegretted()),
         counter(
             "loads_refused_total",
@@ -166,7 +173,7 @@ public final class NodeMetrics {
             each ->
                 new Metric(
                     "slot_memory_bytes",
-                    "Memory that the slots of a component hold",
+                    "Memory used by the slots of a component",
                     Metric.Type.GAUGE,
                     Map.of("component", each.getKey()),
                     each.getValue()))
@@ -177,7 +184,7 @@ public final class NodeMetrics {
   public static Metric leakedLoaders(List<String> slots) {
     return gauge(
         "leaked_loaders_count",
-        "Slots whose unload is not proven although its time is over",
+        "Slots whose unload was not verified within the deadline",
         slots.size());
   }
 
@@ -187,24 +194,28 @@ public final class NodeMetrics {
         gauge("cached_bundles_count", "Complete bundles on disk", usage.bundles()),
         gauge(
             "cached_bytes",
-            "Content on disk, of bundles that are complete or not",
+            "Bundle content on disk, including incomplete bundles",
             usage.diskBytes() + usage.setAsideBytes()),
-        gauge("cache_limit_bytes", "The most of that", usage.limitBytes()),
+        gauge("cache_limit_bytes", "Limit of bundle content on disk", usage.limitBytes()),
         gauge(
             "cache_shared_bytes",
-            "Content that several bundles have and that is on disk once",
+            "Content shared by several bundles and stored once",
             usage.sharedBytes()),
         gauge(
             "cache_duplicate_bytes",
-            "Content that is on disk more than once, in several bundles",
+            "Content stored more than once, in several bundles",
             usage.duplicateBytes()),
-        counter("cache_evictions_total", "Bundles deleted to make room", done.evictions()),
+        counter("cache_evictions_total", "Bundles evicted to free space", done.evictions()),
+        counter("cache_evicted_bytes_total", "Bytes freed by evictions", done.evictedBytes()),
         counter(
-            "cache_evicted_bytes_total", "Content that became free by that", done.evictedBytes()),
-        counter("cache_scrubbed_bytes_total", "Bytes read again and hashed", done.scrubbedBytes()),
+            "cache_scrubbed_bytes_total",
+            "Bytes re-read and hashed by the scrubber",
+            done.scrubbedBytes()),
+        counter("cache_rotten_chunks_total", "Chunks found corrupt on disk", done.rottenChunks()),
         counter(
-            "cache_rotten_chunks_total", "Chunks that the disk had changed", done.rottenChunks()),
-        counter("cache_repaired_chunks_total", "Of those, fetched again", done.repairedChunks()));
+            "cache_repaired_chunks_total",
+            "Corrupt chunks that were downloaded again",
+            done.repairedChunks()));
   }
 
   private static Metric gauge(String name, String help, long value) {

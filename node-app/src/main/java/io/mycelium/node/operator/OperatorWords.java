@@ -30,9 +30,9 @@ public final class OperatorWords {
     return switch (e) {
       case NoSuchFileException none -> "there is no " + missing(Path.of(none.getFile()));
       case FileAlreadyExistsException there -> there.getFile() + " exists already";
-      case AccessDeniedException closed -> "this user may not use " + closed.getFile();
-      case NotDirectoryException file -> file.getFile() + " is no folder";
-      case CharacterCodingException binary -> "it is no text";
+      case AccessDeniedException closed -> "permission denied: " + closed.getFile();
+      case NotDirectoryException file -> file.getFile() + " is not a folder";
+      case CharacterCodingException binary -> "it is not text";
       case ConnectException none -> "there is no connection";
       default -> e.getMessage() == null ? e.toString() : e.getMessage();
     };

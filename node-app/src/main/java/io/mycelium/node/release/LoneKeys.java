@@ -33,15 +33,17 @@ public final class LoneKeys {
     if (log.root().root().threshold() == 1) {
       boolean lies = log.root().root().keys().contains(log.firstKey()) && Files.exists(rootKey);
       found.add(
-          "one key decides as the root%s ('mycelium keys rotate KEY... --threshold 2' asks for two)"
-              .formatted(lies ? ", and lies in " + rootKey : ""));
+          ("a single key controls the root%s ('mycelium keys rotate KEY... --threshold 2'"
+                  + " requires two)")
+              .formatted(lies ? ", and is stored in " + rootKey : ""));
     }
     List<NamePattern> open = patterns(log);
     if (!open.isEmpty()) {
       found.add(
-          ("one key publishes what runs as %s ('mycelium release delegate PATTERN KEY"
-                  + " --threshold 2' asks for two, 'mycelium release bound NAME VERSION' lets one"
-                  + " published version run)")
+          ("a single key can publish code that runs as %s ('mycelium release delegate"
+                  + " PATTERN KEY --threshold 2' requires two, 'mycelium release bound NAME"
+                  + " VERSION'"
+                  + " allows only one published version to run)")
               .formatted(named(open)));
     }
     return found;

@@ -47,12 +47,12 @@ public final class MavenTarget implements BundleTarget {
   public MavenTarget(SourceSettings source) {
     if (source.ca().isPresent()) {
       throw new IllegalArgumentException(
-          "--ca does not hold for Maven repositories: name a key store with the certificates in"
-              + " JAVA_TOOL_OPTIONS=-Djavax.net.ssl.trustStore=FILE");
+          "--ca does not apply to Maven repositories: name a key store with the"
+              + " certificates in JAVA_TOOL_OPTIONS=-Djavax.net.ssl.trustStore=FILE");
     }
     if (!source.hosts().isEmpty()) {
       throw new IllegalArgumentException(
-          "--host does not hold for Maven repositories (%s); leave it out"
+          "--host does not apply to Maven repositories (%s); omit it"
               .formatted(String.join(", ", source.hosts())));
     }
     this.group = MavenCoordinates.group(source.address());
@@ -102,10 +102,10 @@ public final class MavenTarget implements BundleTarget {
       return missing.contains(bundle);
     } catch (RepositoryException e) {
       throw new SourceException(
-          "%s is not taken by %s: %s".formatted(layout.name(), repository.getUrl(), e.getMessage()),
+          "%s was rejected by %s: %s".formatted(layout.name(), repository.getUrl(), e.getMessage()),
           e);
     } catch (IOException | UncheckedIOException e) {
-      throw new SourceException("cannot put %s there: %s".formatted(layout.name(), e), e);
+      throw new SourceException("cannot upload %s: %s".formatted(layout.name(), e), e);
     }
   }
 

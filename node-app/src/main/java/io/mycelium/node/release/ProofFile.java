@@ -96,7 +96,7 @@ public final class ProofFile {
       JsonNode facts = file.path("facts");
       if (facts.path("version").asInt() != VERSION) {
         throw new RefusedException(
-            "this is no proof of version %d, which this program reads".formatted(VERSION));
+            "this is not a proof of version %d, which this program reads".formatted(VERSION));
       }
       ReleaseProof proof = read(facts);
       return new Checked(file.path("name").asText(), proof, proof.verify(fleet))
@@ -183,14 +183,15 @@ public final class ProofFile {
           .orElseThrow(
               () ->
                   new RefusedException(
-                      "key %s is no witness; the root of the fleet names %s".formatted(id, named)));
+                      "key %s is not a witness; the root of the fleet names %s"
+                          .formatted(id, named)));
     }
 
     private void requireEnough(SortedSet<String> outside) {
       KeyGroup named = shown.root().witnesses();
       if (named != null && outside.size() < named.threshold()) {
         throw new RefusedException(
-            "%d of the witnesses that the root names have signed the log with %s, %d must"
+            "%d of the root's witnesses have signed the log containing %s, %d are required"
                 .formatted(outside.size(), name, named.threshold()));
       }
     }
@@ -198,13 +199,13 @@ public final class ProofFile {
     private void requireTrusted(Set<String> trusted, Set<String> heard) {
       if (heard.isEmpty()) {
         throw new RefusedException(
-            "nobody has witnessed the release log with %s; nodes do within a minute"
+            "no witness has signed the release log containing %s yet; nodes do so within a minute"
                 .formatted(name));
       }
       for (String witness : trusted) {
         if (!heard.contains(witness)) {
           throw new RefusedException(
-              "the proof is refused: witness %s has not signed the log with %s"
+              "the proof is refused: witness %s has not signed the log containing %s"
                   .formatted(witness, name));
         }
       }

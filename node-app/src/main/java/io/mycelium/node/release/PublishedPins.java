@@ -79,7 +79,7 @@ public final class PublishedPins {
       }
     } catch (ZipException | IllegalArgumentException e) {
       throw new RefusedException(
-          "%s can't be looked through for what keeps it in memory: %s"
+          "%s can't be checked for calls that prevent unloading: %s"
               .formatted(file, e.getMessage()),
           e);
     }
@@ -116,7 +116,8 @@ public final class PublishedPins {
 
   private static String refusal(Path file, List<PinFinding> findings) {
     return PinFinding.listed(
-        "%s has %d calls that keep it in memory or reach beyond it; mend or accept each where it is built, or declare the isolation 'process':"
+        ("%s has %d calls that prevent unloading or affect the whole JVM; fix or accept each"
+                + " in the component's build, or declare the isolation 'process':")
             .formatted(file, findings.size()),
         findings);
   }

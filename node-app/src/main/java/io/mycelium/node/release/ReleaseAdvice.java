@@ -13,8 +13,8 @@ public final class ReleaseAdvice {
   public static Optional<String> in(String text) {
     if (Arrays.stream(LogFault.values()).anyMatch(fault -> text.contains(fault.name()))) {
       return Optional.of(
-          "bring back the journal that has the missing statements; if their loss is known and"
-              + " meant, delete nodes/NAME/releases.seen of each node");
+          "restore the journal that has the missing statements; if their loss is intended,"
+              + " delete nodes/NAME/releases.seen of each node");
     }
     return Arrays.stream(HeadWitnesses.Reason.values())
         .filter(reason -> text.contains(reason.name()))
@@ -25,19 +25,20 @@ public final class ReleaseAdvice {
   private static String of(HeadWitnesses.Reason reason) {
     return switch (reason) {
       case NO_WITNESSES ->
-          "start the nodes that are missing; where witnesses outside of the fleet are, have them"
-              + " run 'release witness', and name the place of what they sign in"
+          "start the missing nodes; if the fleet has external witnesses, have them run"
+              + " 'release witness', and list the locations of their signed files in"
               + " mycelium.witnesses";
       case STALE_WITNESSES ->
-          "start the nodes that are missing, and compare the clocks; have witnesses outside of the"
-              + " fleet sign again. A node whose clock was ahead once remembers that time: if its"
-              + " clock is right now, delete its nodes/NAME/releases.seen while it is down";
+          "start the missing nodes and compare the clocks; have external witnesses sign"
+              + " again. A node whose clock was once ahead remembers that time: if its clock is"
+              + " now correct, stop the node and delete its nodes/NAME/releases.seen";
       case CLOCK_BEHIND -> "set the clock of this machine";
       case ANOTHER_LOG ->
-          "somebody hands out two logs: compare the heads that 'release witness' and /v1/witnesses"
-              + " of each node show, and publish nothing before you know why";
+          "two different release logs are being served: compare the heads shown by 'release"
+              + " witness' and by /v1/witnesses of each node, and publish nothing until you know"
+              + " why";
       case NOT_WITNESSED_YET ->
-          "wait a few seconds; if it stays so, have witnesses outside of the fleet sign again";
+          "wait a few seconds; if this persists, have the external witnesses sign again";
     };
   }
 }

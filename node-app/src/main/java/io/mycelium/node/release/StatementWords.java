@@ -16,7 +16,7 @@ public final class StatementWords {
   /** The statement, the fleet it is for, who has signed and how many are missing. */
   public static List<String> of(StatementDraft draft) {
     List<String> lines = new ArrayList<>();
-    lines.add("To the fleet " + draft.fleet() + ":");
+    lines.add("Statement for the fleet " + draft.fleet() + ":");
     String said = StatementMeaning.of(draft.statement());
     lines.add(
         draft.statement() instanceof ReleaseStatement.Bound bound ? said + warning(bound) : said);
@@ -44,9 +44,10 @@ public final class StatementWords {
 
   /** The number is said, too: a bound with one from the future could be kept to undo later ones. */
   private static String warning(ReleaseStatement.Bound bound) {
-    return (" It replaces what was said of that up to entry %d of the release log. Don't sign it if"
-            + " the log has fewer entries by now: it could be kept, and undo what is said later."
-            + " 'mycelium describe node NAME' shows how many there are as releases-verified.")
+    return (" It replaces the bounds for this pattern up to entry %d of the release log."
+            + " Don't sign it if the log currently has fewer entries: it could be held back"
+            + " and used to undo later bounds. 'mycelium describe node NAME' shows the number"
+            + " of entries as releases-verified.")
         .formatted(bound.after());
   }
 }

@@ -59,7 +59,7 @@ public record CacheSettings(long maxBytes, RetentionRules rules, CacheScrubber.P
           .ifPresent(
               key -> {
                 throw new IllegalArgumentException(
-                    "retain.components.%s knows no '%s'; quote a name that has dots"
+                    "retain.components.%s has no setting '%s'; quote a name that has dots"
                         .formatted(each.getKey(), key));
               });
       String path = RETAIN + ".components." + ConfigUtil.joinPath(each.getKey());

@@ -44,8 +44,8 @@ public record ComponentValues(Map<ComponentId, Map<String, Value>> components) {
       try {
         if (!(each.getValue() instanceof ConfigObject settings)) {
           throw new IllegalArgumentException(
-              "it is no component with its settings, a name with dots in quotes: { \"acme.x\" {"
-                  + " greeting = Hi } }");
+              "expected a component with its settings; quote a name that has dots: {"
+                  + " \"acme.x\" { greeting = Hi } }");
         }
         components.put(new ComponentId(each.getKey()), values(settings.toConfig()));
       } catch (IllegalArgumentException e) {
@@ -61,13 +61,14 @@ public record ComponentValues(Map<ComponentId, Map<String, Value>> components) {
       String key = String.join(".", ConfigUtil.splitPath(each.getKey()));
       if (each.getValue().valueType() == ConfigValueType.LIST) {
         throw new IllegalArgumentException(
-            "setting '%s' is a list, a value is one text: write it in quotes".formatted(key));
+            "setting '%s' is a list, but a value must be a single string: write it in quotes"
+                .formatted(key));
       }
       Value value =
           new Value(settings.getString(each.getKey()), each.getValue().origin().description());
       if (values.put(key, value) != null) {
         throw new IllegalArgumentException(
-            "setting '%s' is there twice, with quotes and without".formatted(key));
+            "setting '%s' occurs twice, with and without quotes".formatted(key));
       }
     }
     var _ = HeldConfiguration.checked(texts(values));

@@ -69,7 +69,7 @@ final class SourceList {
     try {
       return URI.create(text);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("'%s' is no address".formatted(text), e);
+      throw new IllegalArgumentException("'%s' is not a URL".formatted(text), e);
     }
   }
 }

@@ -33,13 +33,16 @@ public final class StartupCacheCommand implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "The file that the node writes.")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "The cache file that the node writes.")
   private Path cache = Path.of("");
 
   @Option(
       names = "--home",
       paramLabel = "DIR",
-      description = "The project with the built components.",
+      description = "The project directory with the built components.",
       defaultValue = "${env:MYCELIUM_HOME}")
   private Path home = Path.of("");
 

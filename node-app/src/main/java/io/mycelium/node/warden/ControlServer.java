@@ -102,7 +102,7 @@ final class ControlServer implements AutoCloseable {
     if (!MessageDigest.isEqual(
         secret.getBytes(StandardCharsets.UTF_8),
         String.valueOf(call.secret()).getBytes(StandardCharsets.UTF_8))) {
-      throw new WardenException("the secret is not the one of this warden");
+      throw new WardenException("the secret does not match this warden's");
     }
     switch (call) {
       case WardenCall.Order order -> {

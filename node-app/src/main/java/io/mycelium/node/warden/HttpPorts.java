@@ -55,7 +55,8 @@ public record HttpPorts(int first) {
         assert free.isBound();
       } catch (IOException e) {
         throw new WardenException(
-            "port %d for the API of %s can't be had (%s); end what uses it, or choose others with"
+            ("port %d for the API of %s can't be bound (%s); stop the process that uses it,"
+                        + " or choose others with")
                     .formatted(port, name, e.getMessage())
                 + " --http-port",
             e);

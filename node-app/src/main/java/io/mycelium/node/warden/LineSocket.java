@@ -50,7 +50,7 @@ final class LineSocket implements AutoCloseable {
   <T> T read(Class<T> type) throws IOException {
     String line = readLine(in);
     if (line == null) {
-      throw new EOFException("the other side has gone");
+      throw new EOFException("the other side closed the connection");
     }
     return Json.MAPPER.readValue(line, type);
   }

@@ -53,7 +53,7 @@ public final class NodeChannel {
         return order;
       }
     } catch (IOException e) {
-      throw new WardenException("no orders: " + e, e);
+      throw new WardenException("no commands from the warden: " + e, e);
     }
     throw new WardenException("a node is started by its warden; use 'mycelium up'");
   }
@@ -84,7 +84,7 @@ public final class NodeChannel {
     switch (report) {
       case ControlLine.Ready ready when line != null -> line.ready(ready);
       case ControlLine.Refused refused when run != null -> tellRefused(run, refused);
-      default -> LOG.error("nobody to tell: {}", report);
+      default -> LOG.error("no warden to report to: {}", report);
     }
   }
 
@@ -94,9 +94,10 @@ public final class NodeChannel {
       WardenClient.find(Path.of(run.fleetDirectory()))
           .ifPresentOrElse(
               warden -> warden.report(run.name(), refused),
-              () -> LOG.error("no warden hears it: {}", refused.message()));
+              () ->
+                  LOG.error("no warden is connected to receive the report: {}", refused.message()));
     } catch (WardenException e) {
-      LOG.error("the warden did not hear: {}", refused.message(), e);
+      LOG.error("the report did not reach the warden: {}", refused.message(), e);
     }
   }
 }

@@ -50,7 +50,7 @@ final class NodeLine implements AutoCloseable {
   /** Sends an order; a node that takes none for so long loses its line and has to call again. */
   void order(ControlLine order) {
     if (!orders.offer(order)) {
-      LOG.warn("a node took none of {} orders; its line is cut", MAX_WAITING);
+      LOG.warn("a node left {} commands unread; closing its connection", MAX_WAITING);
       close();
     }
   }

@@ -27,7 +27,7 @@ final class NodeLock {
             .orElseThrow(
                 () ->
                     new WardenException(
-                        "another process (%s) runs the node in %s; end that first"
+                        "another process (%s) runs the node in %s; stop it first"
                             .formatted(LockFile.holder(file), directory)));
     HELD.put(directory, lock);
   }

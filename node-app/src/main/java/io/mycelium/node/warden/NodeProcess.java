@@ -49,7 +49,7 @@ final class NodeProcess {
       orders.write(run.line());
       orders.newLine();
     } catch (IOException e) {
-      LOG.warn("process {} took no order", process.pid(), e);
+      LOG.warn("process {} did not accept a command", process.pid(), e);
     }
     return new NodeProcess(process.toHandle(), process);
   }

@@ -68,9 +68,11 @@ public final class OrphanNodes {
         .ifPresent(
             directory -> {
               throw new WardenException(
-                  "the node in %s still runs, and the dead warden has not noted its process;"
+                  ("the node in %s is still running, and the dead warden did not record its"
+                              + " process;")
                           .formatted(directory)
-                      + " 'mycelium up --data %s' adopts it, then end it with 'mycelium down'"
+                      + (" 'mycelium up --data %s' adopts it, then stop it with"
+                              + " 'mycelium down'")
                           .formatted(root));
             });
   }

@@ -159,8 +159,8 @@ public final class Warden implements AutoCloseable {
     }
     if (!left.isEmpty()) {
       LOG.error(
-          "processes {} of components of {} do not end: its death is not attested, the fleet finds"
-              + " it by silence",
+          "component processes {} of {} do not exit: no death notice is sent, so the fleet"
+              + " relies on failure detection",
           left,
           ready.node());
       return;
@@ -176,7 +176,7 @@ public final class Warden implements AutoCloseable {
         .forEach(
             (name, process) -> {
               if (process.isGone()) {
-                ended(name, process, "no code that an adopted process would tell");
+                ended(name, process, "an unknown exit code (adopted process)");
               }
             });
     try {
@@ -259,7 +259,7 @@ public final class Warden implements AutoCloseable {
     String name = hello.name();
     if (!hello.fleet().equals(plan.fleet().fleet())) {
       throw new WardenException(
-          "%s is of fleet %s, this is the warden of %s"
+          "%s belongs to fleet %s, but this is the warden of %s"
               .formatted(name, hello.fleet(), plan.fleet().fleet()));
     }
     if (!node(name).process().isSame(hello.process())) {
@@ -284,7 +284,7 @@ public final class Warden implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new WardenException(
-                        "%s says it is process %d, which does not run"
+                        "%s claims to be process %d, which is not running"
                             .formatted(hello.name(), hello.process().pid())));
     NodeProcess beside = processes.put(hello.name(), NodeProcess.adopt(handle));
     if (beside != null) {
@@ -302,9 +302,12 @@ public final class Warden implements AutoCloseable {
     switch (report) {
       case ControlLine.Ready ready -> becameReady(hello.name(), ready);
       case ControlLine.Refused(String message) -> refused(hello.name(), message);
-      case ControlLine.Run order -> LOG.warn("{} reported an order: {}", hello.name(), order);
-      case ControlLine.Dead order -> LOG.warn("{} reported an order: {}", hello.name(), order);
-      case ControlLine.Stop order -> LOG.warn("{} reported an order: {}", hello.name(), order);
+      case ControlLine.Run order ->
+          LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
+      case ControlLine.Dead order ->
+          LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
+      case ControlLine.Stop order ->
+          LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
     }
   }
 
@@ -360,7 +363,7 @@ public final class Warden implements AutoCloseable {
               plan.secret(),
               nodes.values().stream().map(this::state).toList()));
     } catch (WardenException e) {
-      LOG.error("the state can't be told; it will be with the next change", e);
+      LOG.error("the warden's state can't be published; retrying at the next change", e);
     }
   }
 

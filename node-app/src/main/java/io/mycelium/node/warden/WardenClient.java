@@ -66,7 +66,7 @@ public final class WardenClient {
       throw new WardenException(answer.text());
     } catch (IOException e) {
       throw new WardenException(
-          "the warden (process %d) did not carry out the order: %s".formatted(state.pid(), e), e);
+          "the warden (process %d) did not carry out the command: %s".formatted(state.pid(), e), e);
     }
   }
 

@@ -35,14 +35,14 @@ final class WardenDesk implements ControlServer.Desk {
       }
       case "end" -> {
         loop.now(() -> warden.end(argument));
-        yield argument + " ends and will stay down";
+        yield argument + " is stopping and will stay down";
       }
       case "replace" -> {
         loop.now(() -> warden.replaceAfterEnd(argument));
-        yield argument + " ends, and a new node takes its place";
+        yield argument + " is stopping and will be replaced by a new node";
       }
       case "backup" -> warden.backup(argument, progress);
-      default -> throw new WardenException("unknown order '%s'".formatted(order.verb()));
+      default -> throw new WardenException("unknown command '%s'".formatted(order.verb()));
     };
   }
 

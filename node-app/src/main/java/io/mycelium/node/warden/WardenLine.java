@@ -80,7 +80,9 @@ final class WardenLine implements AutoCloseable {
       do {
         boolean wasOpen = session();
         if (wasOpen && closed.getCount() > 0) {
-          LOG.warn("the warden has gone; this node goes on and looks for its successor");
+          LOG.warn(
+              "lost the connection to the warden; this node keeps running and waits for"
+                  + " a new warden");
         }
         failures = wasOpen ? 1 : failures + 1;
       } while (!closed.await(Backoff.after(failures, random).toMillis(), TimeUnit.MILLISECONDS));
@@ -125,7 +127,7 @@ final class WardenLine implements AutoCloseable {
     Answer answer = socket.read(Answer.class);
     if (answer.kind() != Answer.Kind.WELCOME
         || !WardenKey.hasSigned(wardenKey, WardenKey.welcome(fleet, nonce), answer.text())) {
-      LOG.warn("who answers for the warden is not the one of this fleet: {}", answer);
+      LOG.warn("the process that answers as the warden is not this fleet's warden: {}", answer);
       throw new WardenException("not the warden of fleet " + fleet);
     }
     socket.limitReads(Duration.ZERO);
@@ -151,7 +153,7 @@ final class WardenLine implements AutoCloseable {
   private void receive(ControlLine order) throws InterruptedException {
     if (order instanceof ControlLine.Dead dead
         && !WardenKey.hasSigned(wardenKey, dead.statement(fleet), dead.signature())) {
-      LOG.warn("a death was told that the warden has not signed: {}", dead);
+      LOG.warn("ignored a death notice that the warden has not signed: {}", dead);
       return;
     }
     orders.put(order);

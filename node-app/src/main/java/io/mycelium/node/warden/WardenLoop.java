@@ -49,9 +49,9 @@ final class WardenLoop implements AutoCloseable {
       if (e.getCause() instanceof WardenException refused) {
         throw refused;
       }
-      throw new WardenException("the order failed: " + e.getCause(), e);
+      throw new WardenException("the command failed: " + e.getCause(), e);
     } catch (RejectedExecutionException e) {
-      throw new WardenException("this warden is ending", e);
+      throw new WardenException("this warden is shutting down", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new WardenException("interrupted", e);
@@ -63,7 +63,7 @@ final class WardenLoop implements AutoCloseable {
     try {
       action.run();
     } catch (RuntimeException e) {
-      LOG.error("the warden goes on", e);
+      LOG.error("the warden continues after an error", e);
     }
   }
 

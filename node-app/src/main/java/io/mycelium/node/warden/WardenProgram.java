@@ -39,7 +39,7 @@ public final class WardenProgram {
     public Settings {
       if (nodes < 0 || nodes > FleetDirectory.MAX_NODES) {
         throw new WardenException(
-            "%d nodes are not within 1 to %d on one machine"
+            "the number of nodes is %d, it must be 1 to %d on one machine"
                 .formatted(nodes, FleetDirectory.MAX_NODES));
       }
       root = root.toAbsolutePath().normalize();
@@ -160,7 +160,7 @@ public final class WardenProgram {
       }
     }
     if (names.isEmpty()) {
-      throw new WardenException("the fleet has no nodes yet; say how many with --nodes");
+      throw new WardenException("the fleet has no nodes yet; give their number with --nodes");
     }
     return names;
   }

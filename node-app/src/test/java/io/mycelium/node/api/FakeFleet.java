@@ -333,6 +333,6 @@ public final class FakeFleet
   public Outcome remove(String bundle, boolean force, Principal who) {
     return force
         ? Outcome.done(bundle, Map.of("freed-bytes", 7))
-        : new Outcome.Refused(Outcome.Reason.CONFLICT, bundle + " stays: it is pinned");
+        : new Outcome.Refused(Outcome.Reason.CONFLICT, bundle + " is kept: it is pinned");
   }
 }

@@ -115,7 +115,7 @@ final class FleetBackupTest {
     assertThatThrownBy(this::takeBackup)
         .isInstanceOf(WardenException.class)
         .hasMessageContaining(backup.toString())
-        .hasMessageContaining("not replaced");
+        .hasMessageContaining("not overwritten");
     assertThat(backup).hasContent("mine");
     Files.delete(backup);
 
@@ -182,7 +182,7 @@ final class FleetBackupTest {
         .hasMessageContaining("not empty");
     Path file = Files.writeString(temp.resolve("file"), "x");
     assertThatThrownBy(() -> FleetRestore.into(backup, file, progress -> {}))
-        .hasMessageContaining("no directory");
+        .hasMessageContaining("not a directory");
   }
 
   private void assertRefused(String... says) throws IOException {
@@ -201,13 +201,13 @@ final class FleetBackupTest {
   void restore_ofWhatIsNoBackup_isRefused() throws IOException {
     assertRefused("no such file");
     Files.writeString(backup, "not a backup at all");
-    assertRefused("no backup");
+    assertRefused("not a backup");
     write(new LinkedHashMap<>(Map.of("x", new byte[1])));
-    assertRefused("no backup", BackupContents.NAME);
+    assertRefused("not a backup", BackupContents.NAME);
     Files.delete(backup);
     takeBackup();
     Files.write(backup, Arrays.copyOf(Files.readAllBytes(backup), 5_000));
-    assertRefused("no backup, or not a whole one");
+    assertRefused("not a backup, or it is incomplete");
   }
 
   @Test

@@ -47,7 +47,8 @@ final class EntitledNodesTest {
     assertThat(access.refusal(SECRET, IN_THE_CELLAR)).isEmpty();
     assertThat(access.refusal(SECRET, OTHER))
         .hasValue(
-            "acme.x is restricted, and node %s is not entitled to it: mycelium.data-plane.entitled names those that are"
+            ("acme.x is restricted, and node %s is not entitled to it: see"
+                    + " mycelium.data-plane.entitled")
                 .formatted(OTHER));
   }
 
@@ -58,6 +59,6 @@ final class EntitledNodesTest {
     assertThat(access.refusal(OPEN, OTHER)).isEmpty();
     assertThat(access.refusal(SECRET, NAMED)).isPresent();
     assertThat(access.refusal(Digest.of(new byte[] {3}), NAMED).orElseThrow())
-        .contains("not known here yet");
+        .contains("does not yet know the release");
   }
 }

@@ -86,7 +86,7 @@ class NodeStandingTest {
             reason ->
                 assertThat(reason)
                     .contains("incarnation 4")
-                    .contains("known is 5")
+                    .contains("the current one is 5")
                     .contains("a copy of the other"));
     agent.expectNoMessage();
   }
@@ -96,7 +96,7 @@ class NodeStandingTest {
     watch(startedAs(MINE).after(new NodeEvent.Lost(MINE)));
 
     Awaitility.await().until(() -> !ended.isEmpty());
-    assertThat(ended.getFirst()).contains("incarnation 4").contains("taken for lost");
+    assertThat(ended.getFirst()).contains("incarnation 4").contains("declared lost");
   }
 
   @Test

@@ -72,7 +72,7 @@ final class SeenHeadFileTest {
     Path file = folder.resolve("releases.seen");
     for (String text : new String[] {"", "mycelium-releases 3 3 ab 3 ab 0\n", "x".repeat(1000)}) {
       Files.writeString(file, text);
-      assertThatThrownBy(this::open).hasMessageContaining(file + " is damaged");
+      assertThatThrownBy(this::open).hasMessageContaining(file + " is corrupt");
       assertThat(file).hasContent(text);
     }
   }

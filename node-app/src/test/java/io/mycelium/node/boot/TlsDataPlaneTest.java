@@ -169,7 +169,7 @@ final class TlsDataPlaneTest {
     Node thief = new Node(authority);
     refuses(
         session(server.id(), client.id(), thief.transport()),
-        "not the node that the transport proved");
+        "not the node that the transport authenticated");
   }
 
   @Test
@@ -177,6 +177,6 @@ final class TlsDataPlaneTest {
     Node stranger =
         new Node(FleetAuthority.create("garden", InstantSource.system().instant(), RANDOM));
     refuses(session(server.id(), stranger.id(), stranger.transport()), "PKIX path");
-    refuses(session(server.id(), client.id(), Transport.plain()), "cannot ask what it has");
+    refuses(session(server.id(), client.id(), Transport.plain()), "cannot query its chunks");
   }
 }

@@ -161,7 +161,7 @@ class BundleCommandTest {
   @Test
   void inspect_showsWhatTheLintAccepted_andThatThereIsNone() throws IOException {
     assertThat(run("bundle", "create", folder, "--key", key("me"))).as(err.toString()).isZero();
-    assertThat(out.toString()).contains("pins:               no lint is recorded");
+    assertThat(out.toString()).contains("pins:               no lint report is recorded");
 
     String report =
         "{\"pins\": 1, \"classes\": 7, \"accepted\": [{\"rule\": \"thread\", \"class\": \"a.B\","
@@ -218,7 +218,7 @@ class BundleCommandTest {
   @Test
   void create_ofWhatCannotBeSigned_isRefusedAndWritesNothing() throws IOException {
     Path key = key("me");
-    refuses("no prepared bundle", "bundle", "create", temp.resolve("none"), "--key", key);
+    refuses("not a prepared bundle", "bundle", "create", temp.resolve("none"), "--key", key);
     refuses("there is no file", "bundle", "create", folder, "--key", temp.resolve("none.key"));
     refuses(
         "me.pub is a public key; the private one",
@@ -259,7 +259,7 @@ class BundleCommandTest {
   @Test
   void key_generatedWithAQuestion_isEncryptedIfBothAnswersAreTheSame() throws IOException {
     answers.addAll(List.of("open sesame", "open barley"));
-    refuses("not the same", "keys", "generate", temp.resolve("me"), "--encrypt");
+    refuses("do not match", "keys", "generate", temp.resolve("me"), "--encrypt");
     assertThat(temp.resolve("me.key")).doesNotExist();
     refuses("a passphrase or PIN is needed", "keys", "generate", temp.resolve("me"), "--encrypt");
 

@@ -123,7 +123,7 @@ final class CommandLineTest {
     assertThat(runOnFleet("cache", "unpin", "counter-1.0.0")).isZero();
     assertThat(out.toString()).contains("pinned:  false");
     assertThat(runOnFleet("cache", "remove", "counter-1.0.0")).isEqualTo(ExitCodes.FAILED);
-    assertThat(err.toString()).contains("counter-1.0.0 stays: it is pinned (conflict)");
+    assertThat(err.toString()).contains("counter-1.0.0 is kept: it is pinned (conflict)");
     assertThat(runOnFleet("cache", "remove", "counter-1.0.0", "--force")).isZero();
     assertThat(out.toString()).contains("freed-bytes:");
   }
@@ -318,7 +318,7 @@ final class CommandLineTest {
     assertThat(runOnFleet("doctor")).isEqualTo(ExitCodes.FAILED);
     assertThat(out.toString())
         .containsPattern("BAD +certificates")
-        .contains("a start renews those of nodes", "that of the authority at");
+        .contains("a restart renews node certificates", "the authority's at");
 
     directory.renew("node-1", InstantSource.system(), random);
     assertThat(runOnFleet("doctor")).isZero();
@@ -347,21 +347,22 @@ final class CommandLineTest {
   /** The exit code, the arguments and what is said; FLEET is the options that name the fleet. */
   private static final String MISTAKES =
       """
-      2 | get nodes --url localhost:8080 | 'localhost:8080' is not like http://127.0.0.1:PORT
-      2 | get nodes --url foo | 'foo' is not like http://
-      2 | get nodes --url ftp://x | 'ftp://x' is not like http://
-      2 | get nodes --url http://127.0.0.1:99999 | 'http://127.0.0.1:99999' is not like http://
+      2 | get nodes --url localhost:8080 | 'localhost:8080' is not a URL like http://127.0.0.1:PORT
+      2 | get nodes --url foo | 'foo' is not a URL like http://
+      2 | get nodes --url ftp://x | 'ftp://x' is not a URL like http://
+      2 | get nodes --url http://127.0.0.1:99999 | 'http://127.0.0.1:99999' is not a URL \
+      like http://
       1 | get nodes --url http://127.0.0.1:1 --data TEMP/none | set MYCELIUM_TOKEN
       1 | get nodes --url http://127.0.0.1:1 --data TEMP/fleet | there is no connection
-      2 | wait task t1 --for state=up --timeout -1 FLEET | '-1' is no number of seconds from 0
-      2 | task submit --timeout -1 FLEET | '-1' is no number of seconds from 0
-      2 | task submit --timeout soon FLEET | 'soon' is no number of seconds from 0
+      2 | wait task t1 --for state=up --timeout -1 FLEET | '-1' is not a number of seconds from 0
+      2 | task submit --timeout -1 FLEET | '-1' is not a number of seconds from 0
+      2 | task submit --timeout soon FLEET | 'soon' is not a number of seconds from 0
       1 | task submit --component x --input @TEMP/none FLEET | there is no file TEMP/none
       1 | task submit --component x --input @TEMP FLEET | TEMP can't be read: Is a directory
-      1 | task logs EMPTY FLEET | a name is needed
-      1 | task cancel EMPTY FLEET | a name is needed
+      1 | task logs EMPTY FLEET | a name is required
+      1 | task cancel EMPTY FLEET | a name is required
       1 | node drain EMPTY FLEET | there is no node ''
-      1 | describe tasks task- FLEET | 'task-' could be 2 names
+      1 | describe tasks task- FLEET | 'task-' matches 2 names
       1 | keys generate TEMP/none/x | there is no folder TEMP/none
       1 | keys show TEMP/none | there is no file TEMP/none
       1 | bundle verify TEMP/none --key TEMP/x | there is no file TEMP/x

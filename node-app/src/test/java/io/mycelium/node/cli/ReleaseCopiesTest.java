@@ -235,7 +235,7 @@ final class ReleaseCopiesTest {
     FleetDirectory elsewhere = found("elsewhere");
     assertThat(run(other, elsewhere, "release", "import", carried.toString()))
         .isEqualTo(ExitCodes.FAILED);
-    assertThat(err.toString()).contains("is not of this fleet", "release delegate");
+    assertThat(err.toString()).contains("is not from this fleet", "release delegate");
     assertThat(other.said()).isEmpty();
     assertThat(files(elsewhere.source())).isEmpty();
 
@@ -246,7 +246,7 @@ final class ReleaseCopiesTest {
     FakeFleet rebuilt = new FakeFleet();
     assertThat(run(rebuilt, directory, "release", "import", carried.toString()))
         .isEqualTo(ExitCodes.FAILED);
-    assertThat(err.toString()).contains("chunk 0 of", "signed is", "without that bundle's file");
+    assertThat(err.toString()).contains("chunk 0 of", "signed is", "remove that bundle's file");
     assertThat(rebuilt.said()).isEmpty();
 
     Files.delete(bundle);
@@ -269,7 +269,7 @@ final class ReleaseCopiesTest {
     assertThat(files(carried)).containsExactly("acme.late-1.0.0.bundle", "releases.log");
     assertThat(files(mirror)).containsExactly("acme.late-1.0.0.bundle");
     assertThat(err.toString().lines())
-        .filteredOn(line -> line.startsWith("acme.hello-1.0.0 is left out"))
+        .filteredOn(line -> line.startsWith("acme.hello-1.0.0 is skipped"))
         .hasSize(2);
   }
 
@@ -305,7 +305,7 @@ final class ReleaseCopiesTest {
     publish("acme.late", "1.0.0");
     URI address = URI.create("maven+" + temp.resolve("m2").toUri() + "#com.acme");
     assertThat(release("mirror", "--to", address.toString())).as(err.toString()).isZero();
-    assertThat(err.toString()).contains("acme.early-1.0.0-SNAPSHOT is left out", "renames");
+    assertThat(err.toString()).contains("acme.early-1.0.0-SNAPSHOT is skipped", "renames");
     assertThat(out.toString()).containsPattern("\\bbundles\\W+2\\b");
     assertThat(files(temp.resolve("m2/com/acme"))).containsExactly("acme.hello", "acme.late");
 
@@ -420,7 +420,7 @@ final class ReleaseCopiesTest {
 
     assertThat(release("mirror", "--to", "http://127.0.0.1:1/")).isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString())
-        .contains("nothing can be put into 'http://127.0.0.1:1/'", "maven+https:");
+        .contains("'http://127.0.0.1:1/' is not a writable source", "maven+https:");
     assertThat(release("mirror", "--to", mirror.toUri().toString(), "acme.none"))
         .isEqualTo(ExitCodes.FAILED);
     assertThat(err.toString()).contains("there is no release of 'acme.none'");

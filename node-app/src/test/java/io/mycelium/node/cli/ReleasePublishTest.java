@@ -136,7 +136,7 @@ final class ReleasePublishTest {
 
     assertThat(err.toString())
         .contains(
-            "1 calls that keep it in memory", "exit in acme.Hello.act", "isolation 'process'");
+            "1 calls that prevent unloading", "exit in acme.Hello.act", "isolation 'process'");
     assertThat(inSource()).isEmpty();
   }
 
@@ -249,7 +249,7 @@ final class ReleasePublishTest {
 
     assertThat(publish()).isEqualTo(ExitCodes.FAILED);
 
-    assertThat(err.toString()).contains("no answer in 5 s").contains(target + " stays");
+    assertThat(err.toString()).contains("no answer in 5 s").contains(target + " is kept");
     assertThat(inSource()).containsExactly(target);
   }
 

@@ -96,8 +96,8 @@ final class BadInputTest {
   void data_thatIsAFile_isRefused() throws IOException {
     Path file = Files.writeString(temp.resolve("file"), "x");
     for (Path data : List.of(file, file.resolve("below"))) {
-      assertThat(assertRefused(data, "up")).contains(file.toString()).contains("no directory");
-      assertThat(assertRefused(data, "up", "--detach")).contains("no directory");
+      assertThat(assertRefused(data, "up")).contains(file.toString()).contains("not a directory");
+      assertThat(assertRefused(data, "up", "--detach")).contains("not a directory");
     }
   }
 

@@ -59,7 +59,7 @@ final class FleetDirectoryTest {
                 FleetDirectory.requireFoundedUnder(
                     found("c").rootPublicKey(), temp.resolve("b"), CLOCK, RANDOM))
         .isInstanceOf(WardenException.class)
-        .hasMessageContaining("was founded with the root " + first.id());
+        .hasMessageContaining("was created with the root " + first.id());
   }
 
   @Test

@@ -21,7 +21,8 @@ final class OperatorWordsTest {
         .isEqualTo("there is no file " + temp + "/a");
     assertThat(OperatorWords.reason(new NoSuchFileException(temp + "/a/b")))
         .isEqualTo("there is no folder " + temp + "/a");
-    assertThat(OperatorWords.reason(new AccessDeniedException("/a"))).endsWith("may not use /a");
+    assertThat(OperatorWords.reason(new AccessDeniedException("/a")))
+        .endsWith("permission denied: /a");
     assertThat(OperatorWords.reason(new FileSystemException("/a", null, "No space left")))
         .isEqualTo("/a: No space left");
     assertThat(OperatorWords.reason(new ConnectException())).isEqualTo("there is no connection");

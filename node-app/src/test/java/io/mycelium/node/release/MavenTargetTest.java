@@ -63,7 +63,7 @@ final class MavenTargetTest {
     SourceOptions others = new SourceOptions();
     new CommandLine(others).parseArgs("--host", "cdn.example");
     assertThatThrownBy(() -> new MavenTarget(others.of(address)))
-        .hasMessageContainingAll("--host does not hold", "cdn.example");
+        .hasMessageContainingAll("--host does not apply", "cdn.example");
   }
 
   @Test

@@ -85,10 +85,10 @@ final class ComponentValuesTest {
 
   @Test
   void settings_thatCanNotBe_areRefusedByTheirKeyAndWithoutTheirValue() {
-    refused("acme = s3cret", "mycelium.configuration.\"acme\": it is no component");
+    refused("acme = s3cret", "mycelium.configuration.\"acme\": expected a component");
     refused("\"Not a name\" { a = s3cret }", "mycelium.configuration.\"Not a name\"");
     refused("acme { a = [s3cret] }", "mycelium.configuration.\"acme\": setting 'a' is a list");
-    refused("acme { a.b = s3cret, \"a.b\" = s3cret }", "setting 'a.b' is there twice");
+    refused("acme { a.b = s3cret, \"a.b\" = s3cret }", "setting 'a.b' occurs twice");
     refused(
         "acme { a = \"%s\" }".formatted("s3cret".repeat(1000)),
         "mycelium.configuration.\"acme\": the value of setting 'a' has 6000 characters, limit"

@@ -209,7 +209,7 @@ final class NodeSettingsTest {
     assertThatThrownBy(() -> with("mycelium.cache.retain.min-versions = -1"))
         .hasMessageContaining("mycelium.cache.retain: min-versions=-1");
     assertThatThrownBy(() -> with("mycelium.cache.retain.components.a { min-version = 1 }"))
-        .hasMessageContaining("mycelium.cache.retain.components.a knows no 'min-version'");
+        .hasMessageContaining("mycelium.cache.retain.components.a has no setting 'min-version'");
     assertThatThrownBy(() -> with("mycelium.cache.retain.components.demo.counter { pin = true }"))
         .hasMessageContaining("quote a name that has dots");
     assertThatThrownBy(() -> with("mycelium.cache.scrub.bytes-per-second = 0"))

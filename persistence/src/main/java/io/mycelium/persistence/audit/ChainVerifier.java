@@ -112,7 +112,7 @@ public final class ChainVerifier {
 
     void accept(StoredRow row) {
       if (!row.isSealed()) {
-        throw new EventFormatException("row %s is no envelope".formatted(row));
+        throw new EventFormatException("row %s is not an envelope".formatted(row));
       }
       Envelope envelope = row.envelope();
       last.follow(envelope);

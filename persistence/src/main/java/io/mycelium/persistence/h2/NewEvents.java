@@ -77,7 +77,7 @@ public record NewEvents(List<NewEvent> events, Map<String, Openness> changes) {
         events.add(event(id, number, serializer, manifest, parts[i + 1]));
       } catch (IOException e) {
         throw new UncheckedIOException(
-            "event %d of an append has no place".formatted(i / PARTS), e);
+            "event %d of an append has a malformed header".formatted(i / PARTS), e);
       }
     }
     return new NewEvents(events, changes);

@@ -158,7 +158,7 @@ public final class PeerFirstBundles implements Bundles {
     if (!signed.root().equals(wanted.root())) {
       throw new BundleException(
           BundleException.Kind.FORGED,
-          "ordered %s %s with the root %s, but it was published with %s"
+          "requested %s %s with the root %s, but it was published with %s"
               .formatted(wanted.component(), wanted.version(), wanted.root(), signed.root()));
     }
     return manifest;

@@ -52,7 +52,7 @@ public final class Preheats {
                 () ->
                     new BundleException(
                         BundleException.Kind.UNAVAILABLE,
-                        "%s had to leave the disk at once to make room".formatted(wanted)));
+                        "%s was evicted from the disk at once to free space".formatted(wanted)));
     return new AgentReport.Fetched(holding, evidence.orElse(null));
   }
 

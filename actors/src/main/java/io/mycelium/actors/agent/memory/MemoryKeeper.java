@@ -121,7 +121,7 @@ public final class MemoryKeeper {
               each ->
                   evict.putIfAbsent(
                       each,
-                      "memory: room for %s %s, hard limit %d bytes of %s"
+                      "memory: needed for %s %s, hard limit %d bytes of %s"
                           .formatted(
                               key.component(),
                               slot.wanted.version(),

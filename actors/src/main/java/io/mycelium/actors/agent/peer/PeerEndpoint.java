@@ -135,7 +135,8 @@ public final class PeerEndpoint {
       }
       if (PeerEndpoints.literal(host).isEmpty()) {
         throw new IllegalArgumentException(
-            "the host of a data plane is '%s', which is no IP address; names are not looked up"
+            ("the host of a data plane is '%s', which is not an IP address; host names are"
+                    + " not resolved")
                 .formatted(host));
       }
       if (dataPort < 1 || dataPort > MAX_PORT) {
@@ -198,7 +199,9 @@ public final class PeerEndpoint {
                               .home()
                               .apply(replyTo)
                               .map(asker -> answer(address, tickets, terms, root, asker))
-                              .orElse(new Holding.Refused(address.node(), "who asks is unknown")));
+                              .orElse(
+                                  new Holding.Refused(
+                                      address.node(), "the requesting node is unknown")));
                   case Command.AskNote(Digest root, int chunk, ActorRef<Noted> replyTo) ->
                       notes.of(root, chunk).thenAccept(note -> replyTo.tell(new Noted(note)));
                   case Command.AskInventory(ActorRef<Inventory> replyTo) ->

@@ -139,12 +139,13 @@ public final class PeerReputation {
         Complaint complaint = Complaint.verify(each);
         if ((complaint.note() != null || complaint.reporter().equals(from))
             && ports.opinions().hear(complaint, address, ports.stated())) {
-          LOG.warn("node {} has signed for a wrong chunk, says {}", complaint.about(), from);
+          LOG.warn(
+              "node {} has signed for a wrong chunk, as reported by {}", complaint.about(), from);
           ports.file().keep();
           tell(complaint);
         }
       } catch (CborException | IllegalArgumentException e) {
-        LOG.info("node {} hands on what is no complaint: {}", from, e.getMessage());
+        LOG.info("node {} sent an invalid complaint: {}", from, e.getMessage());
       }
     }
   }

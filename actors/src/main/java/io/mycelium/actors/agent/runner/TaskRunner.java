@@ -170,7 +170,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     }
     long known = newest.getOrDefault(holder.task(), 0L);
     if (holder.attempt() < known) {
-      getContext().getLog().warn("refused {}: attempt {} has begun here", start.lease(), known);
+      getContext()
+          .getLog()
+          .warn("refused {}: attempt {} has already started on this node", start.lease(), known);
       start.replyTo().tell(new RunnerReport.NotRunning(holder.task(), holder.attempt()));
       return;
     }

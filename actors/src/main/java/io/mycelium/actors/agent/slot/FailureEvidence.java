@@ -48,7 +48,7 @@ public final class FailureEvidence {
       if (isOurs(lease, holder)) {
         beside.add(new ObservationSigner.Beside(lease.component(), lease.version()));
       } else {
-        LOG.warn("no evidence on {}: it is no lease of {} on this node", lease, holder);
+        LOG.warn("no evidence on {}: it is not a lease of {} on this node", lease, holder);
       }
     }
     ObservationSigner.Beside ran =

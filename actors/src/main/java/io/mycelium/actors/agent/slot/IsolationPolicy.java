@@ -64,7 +64,8 @@ public record IsolationPolicy(Isolation minimum, Map<ComponentId, Isolation> com
       Isolation asked = Isolation.parse(text);
       if (asked == Isolation.WASM) {
         throw new IllegalArgumentException(
-            "'wasm' is how a component is built and can't be asked for: use 'process'");
+            "'wasm' is determined by how a component is built and can't be configured: use"
+                + " 'process'");
       }
       return asked;
     } catch (IllegalArgumentException e) {

@@ -116,8 +116,8 @@ public final class RuntimeSlots implements Slots {
     IsolationPolicy.Choice choice = isolation(wanted, manifest.manifest());
     if (choice.isolation() == Isolation.WASM && hasServices(manifest.manifest())) {
       throw new SlotException(
-          ("%s %s offers or requires services and is to run in the tier %s (%s): services reach the"
-                  + " tiers layer and process only")
+          ("%s %s offers or requires services but must run in the tier %s (%s): only the"
+                  + " tiers layer and process support services")
               .formatted(
                   wanted.component(), wanted.version(), choice.isolation().text(), choice.why()));
     }

@@ -64,7 +64,7 @@ class PeerEndpointWireTest {
         .hasStackTraceContaining("port 70000 of a data plane is not in 1 to 65535");
     assertThatThrownBy(() -> read("host", NullNode.getInstance())).hasStackTraceContaining("host");
     assertThatThrownBy(() -> read("host", new TextNode("localhost")))
-        .hasStackTraceContaining("'localhost', which is no IP address");
+        .hasStackTraceContaining("'localhost', which is not an IP address");
     assertThat(read("host", new TextNode("127.0.0.12"))).isInstanceOf(PeerEndpoint.Holding.class);
     assertThat(read("host", new TextNode("2001:db8::1"))).isInstanceOf(PeerEndpoint.Holding.class);
   }

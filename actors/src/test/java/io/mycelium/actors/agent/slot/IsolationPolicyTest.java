@@ -40,7 +40,8 @@ class IsolationPolicyTest {
     assertThatThrownBy(() -> policy("layer", "\"Acme\" = process"))
         .hasMessageContaining("mycelium.isolation.components.\"Acme\"");
     assertThatThrownBy(() -> policy("wasm", ""))
-        .hasMessageContaining("mycelium.isolation.minimum: 'wasm' is how a component is built");
+        .hasMessageContaining(
+            "mycelium.isolation.minimum: 'wasm' is determined by how a component is built");
   }
 
   @Test

@@ -352,7 +352,7 @@ class RuntimeSlotsTest {
         .isThrownBy(() -> slots().load(wanted("echo")))
         .withMessageContaining("echo 1.0.0 offers or requires services")
         .withMessageContaining("in the tier wasm (")
-        .withMessageContaining("services reach the tiers layer and process only");
+        .withMessageContaining("only the tiers layer and process support services");
   }
 
   @Test

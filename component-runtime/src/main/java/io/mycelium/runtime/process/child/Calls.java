@@ -119,6 +119,7 @@ final class Calls {
         .forEach(
             asked ->
                 asked.reply.complete(
-                    new ToChild.Reply.Failed(ToChild.Kind.UNANSWERED, "the node is gone")));
+                    new ToChild.Reply.Failed(
+                        ToChild.Kind.UNANSWERED, "the connection to the node is lost")));
   }
 }

@@ -116,7 +116,7 @@ final class ChildSlot {
       // The component has left no memory or no files to go on with; the node must not wait.
       tell(
           new ToNode.Refused(
-              LoadException.Reason.START_FAILED, "its start has broken its process: " + e));
+              LoadException.Reason.START_FAILED, "its process failed during start: " + e));
     }
   }
 

@@ -62,7 +62,7 @@ final class ProxyKeyValue implements KeyValueStore {
   }
 
   private static IllegalStateException unexpected(String what) {
-    return new IllegalStateException("'%s' was answered with something else".formatted(what));
+    return new IllegalStateException("'%s' got a reply of an unexpected type".formatted(what));
   }
 
   private static String checked(String key) {

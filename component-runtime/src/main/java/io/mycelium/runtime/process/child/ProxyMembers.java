@@ -36,6 +36,6 @@ final class ProxyMembers implements Members {
     if (calls.ask("members", ask) instanceof ToChild.Reply.Nodes(var members)) {
       return members;
     }
-    throw new IllegalStateException("members were answered with something else");
+    throw new IllegalStateException("the request for members got a reply of an unexpected type");
   }
 }

@@ -26,7 +26,7 @@ final class ProxyMetrics implements Metrics {
     int figure = figure(name, FigureKind.COUNTER);
     return amount -> {
       if (amount < 0) {
-        throw new IllegalArgumentException("a counter can't grow by %d".formatted(amount));
+        throw new IllegalArgumentException("a counter can't be increased by %d".formatted(amount));
       }
       tell(new ToNode.Count(figure, amount));
     };
@@ -56,7 +56,7 @@ final class ProxyMetrics implements Metrics {
     }
     if (name.length() > MAX_NAME_LENGTH || figures.size() >= MAX_METRICS) {
       throw new IllegalArgumentException(
-          "metric '%s' is longer than %d characters, or the slot shows %d already"
+          "metric '%s' is longer than %d characters, or the slot already has %d metrics"
               .formatted(name, MAX_NAME_LENGTH, MAX_METRICS));
     }
     int number = figures.size();

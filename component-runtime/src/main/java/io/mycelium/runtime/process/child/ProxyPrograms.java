@@ -96,7 +96,7 @@ final class ProxyPrograms implements SlotPrograms {
   public void close() {}
 
   private static IllegalStateException unexpected(String what) {
-    return new IllegalStateException("'%s' was answered with something else".formatted(what));
+    return new IllegalStateException("'%s' got a reply of an unexpected type".formatted(what));
   }
 
   /** One program. */

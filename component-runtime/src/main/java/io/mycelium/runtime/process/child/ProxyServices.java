@@ -69,7 +69,7 @@ final class ProxyServices implements ServiceEndpoint {
   public ServiceAnswer call(Contract required, String consumer, ServiceCall call) {
     if (!permits.tryAcquire()) {
       return new ServiceAnswer.Failed(
-          "%s calls %s and has %d calls at once, which is its limit"
+          "%s can't call %s: it has reached its limit of %d concurrent calls"
               .formatted(consumer, required.name(), Services.MAX_CALLS));
     }
     CompletableFuture<ServiceAnswer> answer = new CompletableFuture<>();
@@ -81,7 +81,7 @@ final class ProxyServices implements ServiceEndpoint {
               last -> new ToNode.ServiceCalled(number, required.name(), call.withArguments(last)));
       return node.putAll(frames, SEND_LIMIT)
           ? answer.get()
-          : new ServiceAnswer.Failed("the node takes no calls");
+          : new ServiceAnswer.Failed("the node does not accept calls");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       tell(new ToNode.ServiceCancelled(number));
@@ -129,7 +129,7 @@ final class ProxyServices implements ServiceEndpoint {
 
   /** Fails all calls: the node is gone. */
   void close() {
-    calls.close("the node is gone");
+    calls.close("the connection to the node is lost");
   }
 
   private void tell(ToNode frame) {

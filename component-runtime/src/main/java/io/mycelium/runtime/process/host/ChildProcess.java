@@ -136,6 +136,6 @@ final class ChildProcess {
     if (code > SIGNALS) {
       how += " (signal %d)".formatted(code - SIGNALS);
     }
-    return lastLine.isEmpty() ? how : how + "; the last that it printed: " + lastLine;
+    return lastLine.isEmpty() ? how : how + "; its last output: " + lastLine;
   }
 }

@@ -92,7 +92,7 @@ final class FacilityHost implements AutoCloseable {
           call,
           new Reply.Failed(
               ToChild.Kind.STATE,
-              "the slot makes %d calls at once already".formatted(ToNode.MAX_CALLS)));
+              "the slot has reached its limit of %d concurrent calls".formatted(ToNode.MAX_CALLS)));
       return;
     }
     calls.execute(
@@ -194,7 +194,7 @@ final class FacilityHost implements AutoCloseable {
       registration.close();
       throw new IllegalStateException(
           known
-              ? "watch %d is taken".formatted(watch)
+              ? "watch %d is already in use".formatted(watch)
               : "the slot has %d watches, limit %d".formatted(watches.size(), MAX_WATCHES));
     }
   }
@@ -240,7 +240,7 @@ final class FacilityHost implements AutoCloseable {
 
   private static <F> F present(String what, @Nullable F facility) {
     if (facility == null) {
-      throw new IllegalStateException("this node does not lend %s".formatted(what));
+      throw new IllegalStateException("this node does not provide %s".formatted(what));
     }
     return facility;
   }

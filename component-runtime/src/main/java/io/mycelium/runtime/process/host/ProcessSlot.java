@@ -139,7 +139,7 @@ final class ProcessSlot implements LoadedSlot {
       return;
     }
     switch (frame) {
-      case ToNode.Hello hello -> throw new IllegalArgumentException("it greeted twice");
+      case ToNode.Hello hello -> throw new IllegalArgumentException("it sent its handshake twice");
       case ToNode.Loaded() -> loaded.complete(null);
       case ToNode.MayDefer() -> mayDefer = true;
       case ToNode.Deferred(long question, long millis) -> {
@@ -195,7 +195,8 @@ final class ProcessSlot implements LoadedSlot {
     if (!(frame instanceof ToNode.Hello(int protocol, String mark))
         || protocol != ToNodeCodec.PROTOCOL
         || !mark.equals(parts.mark())) {
-      throw new IllegalArgumentException("who connected is not the process that was started");
+      throw new IllegalArgumentException(
+          "the process that connected is not the one that was started");
     }
     greeted = true;
     lent.tellSettings();
@@ -233,7 +234,7 @@ final class ProcessSlot implements LoadedSlot {
     Connection open = connection;
     boolean sent = open != null && open.offer(merge, ToChildCodec.encode(frame));
     if (!sent && open != null && broken.isEmpty()) {
-      broken = "its process takes no frames";
+      broken = "its process does not accept frames";
       kill();
     }
     return sent;

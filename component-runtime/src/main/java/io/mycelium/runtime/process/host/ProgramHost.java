@@ -57,7 +57,7 @@ final class ProgramHost implements AutoCloseable {
           program(program).stop(grace);
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
-          throw new IllegalStateException("the node ends", e);
+          throw new IllegalStateException("the node is shutting down", e);
         }
         yield new Reply.Done();
       }
@@ -68,7 +68,7 @@ final class ProgramHost implements AutoCloseable {
   private void requireRoom() {
     if (known.size() >= ProgramParts.MAX_PROGRAMS) {
       throw new IllegalStateException(
-          "the node keeps %d programs that the process does not watch, the limit is %d"
+          "the node has %d programs that the process does not watch, the limit is %d"
               .formatted(known.size(), ProgramParts.MAX_PROGRAMS));
     }
   }

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 final class RemoteOffers {
   private static final ServiceAnswer HELD =
       new ServiceAnswer.Failed(
-          "its process has values of %d bytes on their way at once, which is its limit"
+          "its process has reached its limit of %d bytes of values in flight"
               .formatted(HeldBytes.MAX_HELD_BYTES));
 
   private final LoadRequest request;
@@ -121,7 +121,7 @@ final class RemoteOffers {
                 last -> new ToChild.ServiceCalled(sent.number, offer, call.withArguments(last)),
                 atMost);
         if (!done && calls.forget(sent.number)) {
-          sent.accept(new ServiceAnswer.Failed("its process takes no calls"));
+          sent.accept(new ServiceAnswer.Failed("its process does not accept calls"));
         }
         return sent;
       } finally {

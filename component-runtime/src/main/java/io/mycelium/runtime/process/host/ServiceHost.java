@@ -72,7 +72,7 @@ final class ServiceHost {
         new ToChild.ServiceAnswered(
             number,
             new ServiceAnswer.Failed(
-                "%s calls %s and has %s at once, which is its limit"
+                "%s calls %s and has %s in flight, which is its limit"
                     .formatted(request.slotName(), required.name(), limit))));
   }
 
@@ -162,7 +162,7 @@ final class ServiceHost {
               last -> new ToChild.ServiceAnswered(number, new ServiceAnswer.Returned(by, last)),
               SEND_LIMIT);
       if (!sent) {
-        link.end("its process takes no answers");
+        link.end("its process does not accept answers");
       }
     }
   }

@@ -49,7 +49,7 @@ public final class OutgoingCalls {
   public void answered(long call, ServiceAnswer answer) {
     if (call < 1 || call > numbers.get()) {
       throw new IllegalArgumentException(
-          "it answers call %d of a service, which nobody has made".formatted(call));
+          "it answers service call %d, which was never made".formatted(call));
     }
     Consumer<ServiceAnswer> end = waiting.remove(call);
     if (end != null) {

@@ -32,7 +32,7 @@ public final class PageBuffer {
       return new ServiceAnswer.Returned(by, whole(value));
     }
     if (pages.size() > 0) {
-      throw new IllegalArgumentException("pages came, and no value that they belong to");
+      throw new IllegalArgumentException("pages arrived without the value that they belong to");
     }
     return end;
   }

@@ -143,7 +143,7 @@ class ProcessProgramsTest {
   void start_ofWhatCanNotBe_isRefusedAsInALayer() throws Exception {
     LoadedSlot slot = fixture.load(jar);
     assertThat(run(slot, "little", "")).contains("memoryBytes=1000, the least");
-    assertThat(run(slot, "nowhere", "")).contains("directory /no/such/folder is not there");
+    assertThat(run(slot, "nowhere", "")).contains("directory /no/such/folder does not exist");
     begin(slot, "exec sleep 600");
     begin(slot, "exec sleep 600");
     assertThat(run(slot, "sh", "exec sleep 600"))

@@ -118,10 +118,10 @@ class ProcessServicesTest {
                 + " demo.Main$Own: of my own");
     assertThat(ask(consumer, "own"))
         .startsWith(
-            "ServiceFailedException: any of acme.Clock, offered by provider@1.0.0#1: its answer:"
-                + " demo.Main$Own can't be carried");
+            "ServiceFailedException: any of acme.Clock, offered by provider@1.0.0#1: its"
+                + " answer: demo.Main$Own can't be passed");
     assertThat(ask(consumer, "mine"))
-        .startsWith("IllegalArgumentException: argument 1 of any: demo.Main$Mine can't be carried");
+        .startsWith("IllegalArgumentException: argument 1 of any: demo.Main$Mine can't be passed");
     assertThat(ask(consumer, "length", 9 << 20))
         .isEqualTo(
             "IllegalArgumentException: argument 1 of length: a call carries more than 8388608"
@@ -129,8 +129,9 @@ class ProcessServicesTest {
     assertThat(fixture.unload(provider)).isInstanceOf(UnloadOutcome.Unloaded.class);
     assertThat(ask(consumer, "hello"))
         .isEqualTo(
-            "NotAvailableException: facility SERVICES is not available: consumer@1.0.0#2 needs"
-                + " acme.Clock [1.0.0,2.0.0), and within PT0.3S nobody on this node offered it");
+            "NotAvailableException: facility SERVICES is not available: consumer@1.0.0#2"
+                + " needs acme.Clock [1.0.0,2.0.0), and within PT0.3S no component on this node"
+                + " offered it");
   }
 
   @ParameterizedTest(name = "from {0} to {1}")
@@ -270,8 +271,8 @@ class ProcessServicesTest {
     assertThatThrownBy(() -> components.consumer(PROCESS))
         .isInstanceOf(LoadException.class)
         .hasMessage(
-            "consumer@1.0.0#1 requires acme.Clock [1.0.0,2.0.0), which nobody on this node offers:"
-                + " a component that provides it must be loaded first");
+            "consumer@1.0.0#1 requires acme.Clock [1.0.0,2.0.0), which no component on this"
+                + " node offers: load a component that provides it first");
     assertThat(fixture.processes()).isZero();
   }
 
@@ -281,10 +282,10 @@ class ProcessServicesTest {
         Arguments.of("long", "a frame has 2097152 bytes"),
         Arguments.of("contract", "it calls a service that its manifest does not require"),
         Arguments.of("twice", "it makes call 1 of a service twice"),
-        Arguments.of("answer", "it answers call 1000000 of a service, which nobody has made"),
+        Arguments.of("answer", "it answers service call 1000000, which was never made"),
         Arguments.of("offer", "it offers a service that its manifest does not provide"),
         Arguments.of("pages", "a value has more than 8388608 bytes"),
-        Arguments.of("orphans", "pages came, and no value that they belong to"),
+        Arguments.of("orphans", "pages arrived without the value that they belong to"),
         // The answer is one that the child has not asked for: it ends by itself.
         Arguments.of("method", "its process ended with "));
   }

@@ -163,7 +163,8 @@ class RemoteOffersTest {
   void call_toAChildThatTakesNothing_fails() throws Exception {
     deaf = true;
     var _ = call(1);
-    assertThat(answers).containsExactly(new ServiceAnswer.Failed("its process takes no calls"));
+    assertThat(answers)
+        .containsExactly(new ServiceAnswer.Failed("its process does not accept calls"));
     assertThat(told).hasSize(1);
   }
 
@@ -185,6 +186,6 @@ class RemoteOffersTest {
     offers.offered(2, "acme.Clock");
     assertThat(targets).hasSize(2);
     assertThatThrownBy(() -> offers.answered(1, new ServiceAnswer.Untaken()))
-        .hasMessageContaining("which nobody has made");
+        .hasMessageContaining("which was never made");
   }
 }

@@ -188,7 +188,7 @@ class FrameTest {
     assertThatThrownBy(() -> pages.add(page)).hasMessage("a value has more than 8388608 bytes");
     pages.add(page);
     assertThatThrownBy(() -> pages.whole(new ServiceAnswer.Failed("no")))
-        .hasMessage("pages came, and no value that they belong to");
+        .hasMessage("pages arrived without the value that they belong to");
   }
 
   @Test

@@ -93,7 +93,8 @@ public final class ConfigurationManagerService implements AutoCloseable {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "revision %d is not kept; kept are the last %d, up to %d"
+                    ("revision %d is no longer stored; only the last %d are kept, up to"
+                            + " revision %d")
                         .formatted(revision, MAX_REVISIONS, highest(all))));
   }
 
@@ -163,7 +164,7 @@ public final class ConfigurationManagerService implements AutoCloseable {
     long highest = highest(before);
     if (expected != null && expected != highest) {
       throw new IllegalArgumentException(
-          "made from revision %d, but revision %d is in force: read it and try again"
+          "the change is based on revision %d, but revision %d is in force: read it and try again"
               .formatted(expected, highest));
     }
     if (settings.size() > MAX_SETTINGS) {
@@ -195,8 +196,7 @@ public final class ConfigurationManagerService implements AutoCloseable {
         return late.get().content();
       }
       throw new IllegalStateException(
-          "revision %d was written by another meanwhile: read it and try again"
-              .formatted(highest + 1));
+          "revision %d was written concurrently: read it and try again".formatted(highest + 1));
     }
     return revision;
   }

@@ -185,7 +185,8 @@ public final class MonitoringManagerService {
       }
     }
     throw new IllegalStateException(
-        "key '%s' could not be replaced, %d times in a row others changed it or nobody answered: try again"
+        ("key '%s' could not be replaced after %d attempts, because of concurrent changes or"
+                + " timeouts: try again")
             .formatted(key, MAX_TRIES),
         unanswered);
   }

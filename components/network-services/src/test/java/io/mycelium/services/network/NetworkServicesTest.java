@@ -138,7 +138,7 @@ class NetworkServicesTest {
         .contains("\"revision\":3", "\"limit\":5");
     assertThat(run(first, "config.history", "").split("\"revision\":")).hasSize(4);
     assertThatThrownBy(() -> run(first, "config.rollback", "{\"revision\":9}"))
-        .hasMessageContaining("revision 9 is not kept");
+        .hasMessageContaining("revision 9 is no longer stored");
   }
 
   @Test
@@ -147,7 +147,7 @@ class NetworkServicesTest {
 
     assertThatThrownBy(
             () -> run(second, "config.set", "{\"expected\":0,\"settings\":{\"limit\":6}}"))
-        .hasMessageContaining("made from revision 0, but revision 1 is in force");
+        .hasMessageContaining("based on revision 0, but revision 1 is in force");
     assertThat(run(second, "config.effective", "")).contains("\"limit\":5");
   }
 
@@ -174,7 +174,7 @@ class NetworkServicesTest {
     assertThat(run(first, "config.get", "{\"revision\":" + oldest + "}"))
         .contains("\"limit\":" + oldest);
     assertThatThrownBy(() -> run(first, "config.get", "{\"revision\":" + (oldest - 1) + "}"))
-        .hasMessageContaining("is not kept");
+        .hasMessageContaining("is no longer stored");
   }
 
   @Test

@@ -153,7 +153,7 @@ final class ActorFleetCommands implements FleetCommands {
       case TaskReply.Unknown(var id) ->
           refused(Outcome.Reason.NOT_FOUND, "there is no task '%s'".formatted(task));
       case TaskReply.Description description ->
-          throw new IllegalStateException("an order was answered with a description");
+          throw new IllegalStateException("a command was answered with a description");
     };
   }
 

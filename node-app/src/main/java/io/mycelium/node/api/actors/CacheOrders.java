@@ -98,7 +98,7 @@ public final class CacheOrders implements CacheControl {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "'%s' has no release that can be used: say by --need how large its bundle is"
+                    "'%s' has no usable release: give the size of its bundle with --need"
                         .formatted(component)));
   }
 
@@ -155,7 +155,7 @@ public final class CacheOrders implements CacheControl {
           if (!force && RULES.contains(line.reason())) {
             return new Outcome.Refused(
                 Outcome.Reason.CONFLICT,
-                "%s stays: %s; it goes with --force".formatted(holding.name(), line.why()));
+                "%s is kept: %s; use --force to remove it".formatted(holding.name(), line.why()));
           }
           long freed = cache.freedBytes(holding.root());
           RemoveOutcome outcome = cache.evict(holding.root(), "removed by " + who.name());
@@ -168,10 +168,10 @@ public final class CacheOrders implements CacheControl {
     String why =
         switch (outcome) {
           case REMOVED -> "";
-          case ABSENT -> "is not here any more";
-          case LOADED -> "stays: a slot in memory is made of it";
-          case PINNED -> "stays: it is pinned; unpin it first";
-          case BUSY -> "stays: it is being fetched";
+          case ABSENT -> "is no longer in the cache";
+          case LOADED -> "is kept: it is loaded in a slot";
+          case PINNED -> "is kept: it is pinned; unpin it first";
+          case BUSY -> "is kept: it is being fetched";
         };
     if (!why.isEmpty()) {
       return new Outcome.Refused(Outcome.Reason.CONFLICT, holding.name() + " " + why);
@@ -207,7 +207,7 @@ public final class CacheOrders implements CacheControl {
             "the cache of node %s has no bundle '%s'".formatted(node.shortForm(), name))
         : new Outcome.Refused(
             Outcome.Reason.CONFLICT,
-            "'%s' may be any of %s: give more of the root"
+            "'%s' matches %s: give a longer prefix of the root digest"
                 .formatted(name, named.stream().map(Holding::root).map(Digest::hex).toList()));
   }
 }

@@ -51,7 +51,8 @@ record CopyPlan(List<Place> places, List<String> shortages) {
       chosen.addAll(there);
       if (there.size() < copies) {
         shortages.add(
-            "zone '%s' has %d nodes that may have this bundle and take it, wanted are %d copies"
+            ("zone '%s' has %d nodes that are eligible for this bundle, but %d copies were"
+                    + " requested")
                 .formatted(zone, there.size(), copies));
       }
     }

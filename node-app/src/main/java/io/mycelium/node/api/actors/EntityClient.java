@@ -53,7 +53,8 @@ final class EntityClient {
       return untilAnswered(key, id, order);
     } catch (UnavailableException e) {
       throw new UnavailableException(
-          "this was sent and may be done, now or later: see mycelium events --id '%s' before you repeat it; %s"
+          ("the command was sent and may still take effect: check mycelium events --id '%s'"
+                  + " before you repeat it; %s")
               .formatted(PersistenceId.of(key.name(), id).id(), e.getMessage()),
           e);
     }
@@ -84,7 +85,7 @@ final class EntityClient {
         checkJournal();
         if (tries == TRIES || !(e.getCause() instanceof TimeoutException)) {
           throw new UnavailableException(
-              "%s '%s' did not answer within %d times %s"
+              "%s '%s' did not answer in %d attempts of %s each"
                   .formatted(key.name(), id, tries, ANSWER_LIMIT),
               e);
         }

@@ -87,7 +87,7 @@ final class PreheatOrders {
                   version,
                   registry.waitsFor().isEmpty()
                       ? ""
-                      : " that may be used; what is new waits for " + registry.waitsFor()));
+                      : " that may be used; new releases are waiting for " + registry.waitsFor()));
     }
     CopyPlan plan = plan(order, release.get());
     if (plan.places().isEmpty()) {

@@ -88,7 +88,7 @@ final class ReleaseOrders {
   Optional<String> outlook(
       ComponentId component, Version published, Optional<Release.Bound> barrier) {
     return barrier
-        .map(bound -> "barred: no node takes %s, for %s".formatted(published, bound))
+        .map(bound -> "barred: no node uses %s, because %s".formatted(published, bound))
         .or(() -> unbounded(component, published));
   }
 
@@ -105,8 +105,8 @@ final class ReleaseOrders {
                     && is.state().rules().fleetPin() == null)
         .map(
             reply ->
-                ("none: each node takes %s with its next task; 'release policy %s manual --from"
-                        + " VERSION' holds the fleet at a version")
+                ("none: each node uses %s from its next task; 'release policy %s manual"
+                        + " --from VERSION' holds the fleet at a version")
                     .formatted(published, component));
   }
 

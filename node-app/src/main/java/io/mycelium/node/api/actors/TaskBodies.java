@@ -38,7 +38,7 @@ final class TaskBodies {
     Work work = work(task);
     if (!task.kind().equals("run-component") && !task.component().isEmpty()) {
       throw new IllegalArgumentException(
-          "a task of kind '%s' names its components itself; '%s' was given"
+          "a task of kind '%s' determines its own components, but '%s' was given"
               .formatted(task.kind(), task.component()));
     }
     return switch (task.kind()) {
@@ -81,7 +81,7 @@ final class TaskBodies {
       return Long.parseLong(text);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "option %s='%s' is no whole number".formatted(MEMORY, text), e);
+          "option %s='%s' is not an integer".formatted(MEMORY, text), e);
     }
   }
 
@@ -90,7 +90,7 @@ final class TaskBodies {
       return Duration.parse(text);
     } catch (DateTimeParseException e) {
       throw new IllegalArgumentException(
-          "option %s='%s' is no duration like PT30S".formatted(option, text), e);
+          "option %s='%s' is not a duration like PT30S".formatted(option, text), e);
     }
   }
 }

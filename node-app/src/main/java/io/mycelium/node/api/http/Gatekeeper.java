@@ -98,7 +98,7 @@ final class Gatekeeper extends Handler.Abstract {
   }
 
   private static String overloaded(String what, int limit) {
-    return "%d %s at once is the limit of this node; try again".formatted(limit, what);
+    return "this node has reached its limit of %d concurrent %s; try again".formatted(limit, what);
   }
 
   private ApiResponse passGates(Request request) throws IOException {
@@ -129,7 +129,8 @@ final class Gatekeeper extends Handler.Abstract {
     }
     throw known
         ? new ApiException(
-            ApiError.METHOD_NOT_ALLOWED, "%s does not know the method %s".formatted(path, method))
+            ApiError.METHOD_NOT_ALLOWED,
+            "%s does not support the method %s".formatted(path, method))
         : new ApiException(ApiError.NOT_FOUND, "there is no path " + path);
   }
 
@@ -149,7 +150,7 @@ final class Gatekeeper extends Handler.Abstract {
             .orElseThrow(
                 () ->
                     new ApiException(
-                        ApiError.UNAUTHENTICATED, "the token is not one of this fleet"));
+                        ApiError.UNAUTHENTICATED, "the token is not valid for this fleet"));
     if (!who.role().includes(needed.get())) {
       throw new ApiException(
           ApiError.FORBIDDEN,

@@ -68,7 +68,8 @@ public final class HttpApi implements AutoCloseable {
       close();
       Throwable cause = e.getCause() instanceof BindException bind ? bind : e;
       throw new IllegalStateException(
-          "HTTP address %s:%d can't be had (%s); choose another port or end what uses it"
+          ("HTTP address %s:%d can't be bound (%s); choose another port or stop the process"
+                  + " that uses it")
               .formatted(settings.host(), settings.port(), cause.getMessage()),
           e);
     }

@@ -37,7 +37,7 @@ final class VersionJson {
     refuseUnknown(node, Set.of("version", "node"));
     String version = text(node, "version", "");
     if (version.isEmpty()) {
-      throw invalid("field 'version' is missing: name the version to stay at");
+      throw invalid("field 'version' is missing: name the version to pin");
     }
     return new PinOrder(new ComponentId(component), version, node(node));
   }
@@ -51,7 +51,7 @@ final class VersionJson {
 
   /** Reads {@code {"version": ..., "zones": [...], "copies": ...}}. */
   static PreheatOrder preheat(String component, byte[] body) {
-    JsonNode node = Json.readObject(body, "the order");
+    JsonNode node = Json.readObject(body, "the request");
     refuseUnknown(node, Set.of("version", "zones", "copies"));
     List<String> zones = new ArrayList<>();
     node.path("zones").forEach(zone -> zones.add(text(zone, "zones")));

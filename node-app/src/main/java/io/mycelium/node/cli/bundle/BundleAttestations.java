@@ -22,7 +22,7 @@ final class BundleAttestations {
       throws IOException {
     JsonNode sbom = PublishedPins.json(bundle, manifest, SBOM).orElse(null);
     if (sbom == null || !sbom.isObject()) {
-      facts.put("parts", sbom == null ? "no " + SBOM + " is in it" : sbom.asText());
+      facts.put("parts", sbom == null ? "the bundle contains no " + SBOM : sbom.asText());
     } else {
       ArrayNode parts = facts.putArray("parts");
       sbom.path("components").forEach(part -> parts.add(part.path("purl").asText()));
@@ -30,7 +30,8 @@ final class BundleAttestations {
     JsonNode provenance = PublishedPins.json(bundle, manifest, PROVENANCE).orElse(null);
     if (provenance == null || !provenance.isObject()) {
       facts.put(
-          "built", provenance == null ? "no " + PROVENANCE + " is in it" : provenance.asText());
+          "built",
+          provenance == null ? "the bundle contains no " + PROVENANCE : provenance.asText());
     } else {
       facts
           .putObject("built")

@@ -31,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The verbs of bundle files. Nothing of a bundle is shown that its publisher has not signed. */
 @Command(
     name = "bundle",
-    description = "Makes and checks bundle files.",
+    description = "Creates, signs and verifies bundle files.",
     mixinStandardHelpOptions = true)
 public final class BundleCommand implements Runnable {
   private final PrivateKeys keys;
@@ -47,12 +47,13 @@ public final class BundleCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "which verb: create, sign, inspect or verify?");
+        spec.commandLine(), "missing command: create, sign, inspect or verify");
   }
 
   @Command(
       name = "create",
-      description = "Signs a prepared folder, such as target/bundle of a module, into a bundle.",
+      description =
+          "Creates a signed bundle from a prepared folder, such as a module's" + " target/bundle.",
       mixinStandardHelpOptions = true)
   int create(
       @Parameters(paramLabel = "DIR") Path folder,
@@ -60,20 +61,22 @@ public final class BundleCommand implements Runnable {
       @Option(
               names = {"-o", "--output"},
               paramLabel = "FILE",
-              description = "The bundle; by default COMPONENT-VERSION.bundle beside the folder.")
+              description =
+                  "The bundle file to write (default: COMPONENT-VERSION.bundle next to"
+                      + " the folder).")
           @Nullable Path output,
       @Option(
               names = "--for",
               paramLabel = "GROUP",
               description =
-                  "The public key of a group of nodes; only groups that are named can read the"
-                      + " content.")
+                  "The public key of a node group. Encrypts the content so that only the"
+                      + " named groups can read it.")
           @Nullable List<Path> groups,
       @Option(
               names = "--retention",
               paramLabel = "DURATION",
               converter = RetentionConverter.class,
-              description = "Another retention than the declared one, for example 30s or 2h.")
+              description = "Overrides the declared retention time, for example 30s or 2h.")
           @Nullable Duration retention) {
     try {
       PreparedBundle prepared = PreparedBundle.read(folder);
@@ -103,8 +106,8 @@ public final class BundleCommand implements Runnable {
   @Command(
       name = "sign",
       description =
-          "Adds a signature to a bundle, where several publishers must sign; checks all of its"
-              + " content before.",
+          "Verifies a bundle's content and adds a signature, for names that require several"
+              + " publishers.",
       mixinStandardHelpOptions = true)
   int sign(
       @Parameters(paramLabel = "FILE") Path file,
@@ -126,7 +129,7 @@ public final class BundleCommand implements Runnable {
 
   @Command(
       name = "inspect",
-      description = "Shows the manifest of a bundle that this publisher has signed.",
+      description = "Shows the manifest of a bundle signed by the given publisher.",
       mixinStandardHelpOptions = true)
   int inspect(
       @Parameters(paramLabel = "FILE") Path file,
@@ -144,7 +147,7 @@ public final class BundleCommand implements Runnable {
 
   @Command(
       name = "verify",
-      description = "Checks signatures and all content of a bundle against a publisher's key.",
+      description = "Verifies a bundle's signatures and content against a publisher's key.",
       mixinStandardHelpOptions = true)
   int verify(
       @Parameters(paramLabel = "FILE") Path file,

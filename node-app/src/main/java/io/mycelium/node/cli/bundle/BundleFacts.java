@@ -61,7 +61,7 @@ final class BundleFacts {
   /** What its lint has read, and the calls that keep it in memory and were accepted. */
   private static void pins(ObjectNode facts, Optional<JsonNode> report) {
     if (report.isEmpty()) {
-      facts.put("pins", "no lint is recorded");
+      facts.put("pins", "no lint report is recorded");
       return;
     }
     if (report.get().isTextual()) {

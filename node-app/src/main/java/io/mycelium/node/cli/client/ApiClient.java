@@ -133,7 +133,8 @@ public final class ApiClient {
     } catch (IOException e) {
       if (System.nanoTime() - end >= 0) {
         throw new UndecidedException(
-            "%s has not ended its answer after %s; ask another node".formatted(base, answerLimit),
+            "%s did not finish its response within %s; try another node"
+                .formatted(base, answerLimit),
             e);
       }
       throw e;
@@ -167,7 +168,7 @@ public final class ApiClient {
 
   private UndecidedException tooLong() {
     return new UndecidedException(
-        "%s answers with more than %d bytes, as no sound node does; ask another one"
+        "the response of %s exceeds the limit of %d bytes; try another node"
             .formatted(base, MAX_ANSWER_BYTES));
   }
 

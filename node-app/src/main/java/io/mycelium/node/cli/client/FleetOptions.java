@@ -29,7 +29,7 @@ public final class FleetOptions {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "A node's API, instead of one of the directory.",
+      description = "The URL of a node's API, instead of a node from the fleet directory.",
       converter = AddressConverter.class,
       defaultValue = "${env:MYCELIUM_URL}")
   private @Nullable URI url;
@@ -37,7 +37,7 @@ public final class FleetOptions {
   @Option(
       names = "--node",
       paramLabel = "NAME",
-      description = "The node of the directory to speak to, for example node-2.")
+      description = "The node to connect to, for example node-2.")
   private @Nullable String node;
 
   /**
@@ -53,7 +53,7 @@ public final class FleetOptions {
       }
       if (!isAddress(value)) {
         throw new TypeConversionException(
-            "'%s' is not like http://127.0.0.1:PORT".formatted(value));
+            "'%s' is not a URL like http://127.0.0.1:PORT".formatted(value));
       }
       return URI.create(value);
     }
@@ -81,7 +81,7 @@ public final class FleetOptions {
                 new RefusedException(
                     OrphanNodes.of(data()).nodes().isEmpty()
                         ? "no fleet runs in " + data()
-                        : "the warden has died; give the nodes a new one with 'mycelium up --data %s'"
+                        : ("the warden has died; start a new one with 'mycelium up" + " --data %s'")
                             .formatted(data())));
   }
 
@@ -104,7 +104,7 @@ public final class FleetOptions {
     List<String> names = running().stream().map(WardenState.NodeState::name).toList();
     if (url == null && node == null && names.size() > 1) {
       throw new RefusedException(
-          "%s belongs to one node: say which with --node, one of %s"
+          "%s is specific to a node: choose one with --node, one of %s"
               .formatted(what, String.join(", ", names)));
     }
     return client();
@@ -134,7 +134,8 @@ public final class FleetOptions {
       String token = fromEnvironment.strip();
       if (token.chars().anyMatch(Character::isWhitespace)) {
         throw new RefusedException(
-            "MYCELIUM_TOKEN has %d characters with blanks or line ends among them; a token has none"
+            ("MYCELIUM_TOKEN (%d characters) contains spaces or line breaks, which a token"
+                    + " never has")
                 .formatted(token.length()));
       }
       return token;

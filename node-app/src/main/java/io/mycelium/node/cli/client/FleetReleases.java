@@ -79,7 +79,7 @@ public final class FleetReleases {
     // Null if it is no text.
     byte[] bytes = statement.binaryValue();
     if (bytes == null) {
-      throw new IOException("one of them is %s".formatted(statement.getNodeType()));
+      throw new IOException("a statement has the JSON type %s".formatted(statement.getNodeType()));
     }
     return bytes;
   }
@@ -139,7 +139,7 @@ public final class FleetReleases {
       return true;
     } catch (SourceException e) {
       why.accept(
-          "%s is left out: %s; import its bundle, or name the components that are wanted"
+          "%s is skipped: %s; import its bundle, or name only the components you need"
               .formatted(layout.name(), e.getMessage()));
       return false;
     }
@@ -162,7 +162,8 @@ public final class FleetReleases {
     } catch (RefusedException e) {
       throw new RefusedException(
           e.getMessage()
-              + "; no statement was imported, and no revocation: without that bundle's file the rest can be",
+              + "; no statement was imported, not even revocations: remove that"
+              + " bundle's file to import the rest",
           e);
     }
   }

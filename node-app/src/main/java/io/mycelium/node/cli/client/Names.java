@@ -50,7 +50,7 @@ public final class Names {
             .toList();
     if (meant.size() > 1) {
       throw new RefusedException(
-          "'%s' could be %d names, such as %s; write more of it"
+          "'%s' matches %d names, such as %s; give a longer prefix"
               .formatted(
                   typed,
                   meant.size(),
@@ -65,7 +65,7 @@ public final class Names {
   /** Encodes a name in a path; refuses an empty one, which would make it another path. */
   public static String part(String name) {
     if (name.isBlank()) {
-      throw new RefusedException("a name is needed, '%s' is none".formatted(name));
+      throw new RefusedException("a name is required, but '%s' was given".formatted(name));
     }
     return encode(name);
   }

@@ -23,6 +23,6 @@ public final class SecondsConverter implements ITypeConverter<Duration> {
 
   private static TypeConversionException refusal(String value) {
     return new TypeConversionException(
-        "'%s' is no number of seconds from 0 to %d".formatted(value, MAX.toSeconds()));
+        "'%s' is not a number of seconds from 0 to %d".formatted(value, MAX.toSeconds()));
   }
 }

@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description =
-        "Writes the fleet's journal, identity and bundles into one file, as secret as the fleet.",
+        "Saves the fleet's journal, keys and bundles to one file. Keep it as secret as the"
+            + " fleet directory.",
     mixinStandardHelpOptions = true)
 public final class BackupCommand implements Callable<Integer> {
   @Spec
@@ -36,7 +37,9 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Mixin private final OutputOptions output = new OutputOptions();
 
-  @Parameters(paramLabel = "FILE", description = "A new file; none is replaced.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The file to create; an existing file is never overwritten.")
   private Path file = Path.of("");
 
   @Override

@@ -20,10 +20,11 @@ import picocli.CommandLine.Spec;
 /** The bundles on the disk of one node. */
 @Command(
     name = "cache",
-    description = "Shows and changes what a node keeps on its disk.",
+    description = "Shows and manages a node's disk cache of bundles.",
     mixinStandardHelpOptions = true)
 public final class CacheCommand implements Runnable {
-  private static final String BUNDLE = "A name like counter-1.0.0, or how its root begins.";
+  private static final String BUNDLE =
+      "A name like counter-1.0.0, or a prefix of the bundle's root digest.";
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -32,10 +33,13 @@ public final class CacheCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "which verb: list, plan, pin, unpin or remove?");
+        spec.commandLine(), "missing command: list, plan, pin, unpin or remove");
   }
 
-  @Command(name = "list", description = "Lists the bundles.", mixinStandardHelpOptions = true)
+  @Command(
+      name = "list",
+      description = "Lists the cached bundles.",
+      mixinStandardHelpOptions = true)
   int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     return show(
         output,
@@ -45,7 +49,7 @@ public final class CacheCommand implements Runnable {
 
   @Command(
       name = "plan",
-      description = "Says what would be deleted, in order, and why all else stays.",
+      description = "Shows which bundles would be evicted, in order, and why the others are kept.",
       mixinStandardHelpOptions = true)
   int plan(
       @Mixin FleetOptions fleet,
@@ -54,15 +58,17 @@ public final class CacheCommand implements Runnable {
               names = "--need",
               paramLabel = "SIZE",
               defaultValue = "0",
-              description = "For a bundle of this size, for example 200MiB (default: for none).")
+              description =
+                  "Plans space for a new bundle of this size, for example 200MiB"
+                      + " (default: none).")
           String need,
       @Option(
               names = "--component",
               paramLabel = "COMPONENT",
               defaultValue = "",
               description =
-                  "For a bundle of this component, which may have a limit of its own; as large as"
-                      + " its newest release, unless --need says otherwise.")
+                  "Plans space for a bundle of this component, which may have its own"
+                      + " limit. The size is that of its newest release, unless --need is given.")
           String component) {
     return show(
         output,
@@ -76,7 +82,7 @@ public final class CacheCommand implements Runnable {
 
   @Command(
       name = "pin",
-      description = "Keeps a bundle, whatever its retention is.",
+      description = "Keeps a bundle in the cache, regardless of its retention time.",
       mixinStandardHelpOptions = true)
   int pin(
       @Mixin FleetOptions fleet,
@@ -87,7 +93,7 @@ public final class CacheCommand implements Runnable {
 
   @Command(
       name = "unpin",
-      description = "Lets a bundle be deleted again.",
+      description = "Allows a pinned bundle to be deleted again.",
       mixinStandardHelpOptions = true)
   int unpin(
       @Mixin FleetOptions fleet,
@@ -106,7 +112,9 @@ public final class CacheCommand implements Runnable {
       @Parameters(paramLabel = "BUNDLE", description = BUNDLE) String bundle,
       @Option(
               names = "--force",
-              description = "Also when the settings, or the floor of copies, keep it.")
+              description =
+                  "Deletes it even if the retention settings, including min-copies,"
+                      + " would keep it.")
           boolean force) {
     return tell(fleet, output, bundle, force ? "remove?force=true" : "remove");
   }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** Shows all that is known of one thing. */
 @Command(
     name = "describe",
-    description = "Shows all that is known of one thing, the reason for its state included.",
+    description = "Shows the details of one resource, including the reason for its state.",
     mixinStandardHelpOptions = true)
 public final class DescribeCommand implements Callable<Integer> {
   @Spec
@@ -28,7 +28,10 @@ public final class DescribeCommand implements Callable<Integer> {
 
   @Mixin private final KindParameter what = new KindParameter();
 
-  @Parameters(index = "1", paramLabel = "NAME", description = "Its name, or how it begins.")
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      description = "The resource's name, or a unique prefix of it.")
   private String name = "";
 
   @Override

@@ -137,7 +137,7 @@ final class DetachedWarden {
     }
     fail(
         process,
-        "no other node was ready within %d s; %s/nodes/*/node.log say why"
+        "no further node became ready within %d s; see %s/nodes/*/node.log"
             .formatted(READY_LIMIT.toSeconds(), data));
   }
 
@@ -145,7 +145,8 @@ final class DetachedWarden {
     if (adopting) {
       throw new RefusedException(
           why
-              + "; the warden (process %d) keeps the nodes that run and tries again"
+              + ("; the warden (process %d) keeps the started nodes running and"
+                      + " retries the others")
                   .formatted(process.pid()));
     }
     process.destroy();
@@ -163,7 +164,7 @@ final class DetachedWarden {
           .filter(line -> line.startsWith(ERROR))
           .reduce((first, second) -> second)
           .map(line -> line.substring(ERROR.length()))
-          .orElse("the warden ended: " + (lines.isEmpty() ? "it said nothing" : lines.getLast()));
+          .orElse("the warden ended: " + (lines.isEmpty() ? "no output" : lines.getLast()));
     } catch (IOException e) {
       return "the warden ended, and %s can't be read: %s".formatted(log.file(), e);
     }

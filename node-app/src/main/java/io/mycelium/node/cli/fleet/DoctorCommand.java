@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 /** Checks this machine and the fleet on it, and says what to do. */
 @Command(
     name = "doctor",
-    description = "Checks this machine and the fleet on it, and says what to do.",
+    description = "Checks this machine and its fleet, and suggests fixes.",
     mixinStandardHelpOptions = true)
 public final class DoctorCommand implements Callable<Integer> {
   private static final List<String> COLUMNS = List.of("state", "check", "says");
@@ -155,7 +155,7 @@ public final class DoctorCommand implements Callable<Integer> {
           LoneKeys.in(
               FleetReleases.log(fleet.client(), directory.rootPublicKey()), directory.rootKey());
       return alone.isEmpty()
-          ? new Check("keys", true, "none can make nodes run something alone")
+          ? new Check("keys", true, "no single key can make nodes run code")
           : new Check("keys", Finding.HINT, String.join("; ", alone));
     } catch (RefusedException e) {
       // What is the matter with the nodes has a check of its own.
@@ -182,11 +182,13 @@ public final class DoctorCommand implements Callable<Integer> {
       return new Check(
           "certificates",
           !due,
-          "the first of a node ends at %s, that of the authority at %s%s"
+          "the first node certificate expires at %s, the authority's at %s%s"
               .formatted(
                   first.end(),
                   first.authority().getNotAfter().toInstant(),
-                  due ? "; a start renews those of nodes: 'mycelium down', 'mycelium up'" : ""));
+                  due
+                      ? "; a restart renews node certificates: 'mycelium down', 'mycelium up'"
+                      : ""));
     } catch (WardenException e) {
       return new Check("certificates", false, OperatorWords.of(e));
     }
@@ -216,7 +218,7 @@ public final class DoctorCommand implements Callable<Integer> {
         "releases",
         waiting.isEmpty(),
         waiting.isEmpty()
-            ? "nothing waits"
+            ? "no release is waiting"
             : waiting.entrySet().stream()
                 .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
                 .collect(Collectors.joining("; ")));
@@ -241,9 +243,10 @@ public final class DoctorCommand implements Callable<Integer> {
       return new Check(
           "nodes",
           false,
-          "the warden has died and %d nodes run without it and refuse what is to be kept; 'mycelium"
+          ("the warden has died; %d nodes run without it and refuse anything that needs the"
+                      + " journal; 'mycelium")
                   .formatted(orphans.size())
-              + " up' gives them a new one");
+              + " up' starts a new warden");
     }
     if (warden.isEmpty()) {
       return new Check("nodes", true, "the fleet is down; start it with 'mycelium up'");
@@ -256,7 +259,7 @@ public final class DoctorCommand implements Callable<Integer> {
     int all = warden.get().state().nodes().size();
     String says =
         notReady.isEmpty()
-            ? "all %d of at most %d are ready".formatted(all, FleetDirectory.MAX_NODES)
+            ? "all %d nodes are ready (the limit is %d)".formatted(all, FleetDirectory.MAX_NODES)
             : String.join(", ", notReady);
     return new Check("nodes", notReady.isEmpty(), says);
   }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** Stops a fleet on this machine. */
 @Command(
     name = "down",
-    description = "Stops the fleet on this machine; its data stays.",
+    description = "Stops the fleet on this machine and keeps its data.",
     mixinStandardHelpOptions = true)
 public final class DownCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -68,7 +68,7 @@ public final class DownCommand implements Callable<Integer> {
     spec.commandLine()
         .getErr()
         .println(
-            "the warden has died; ending what still runs: "
+            "the warden has died; stopping the remaining processes: "
                 + orphans.nodes().stream()
                     .map(node -> "%s (process %d)".formatted(node.name(), node.pid()))
                     .collect(Collectors.joining(", ")));

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** Shows what happened, oldest first. */
 @Command(
     name = "events",
-    description = "Shows what happened, oldest first.",
+    description = "Prints the event log, oldest first.",
     mixinStandardHelpOptions = true)
 public final class EventsCommand implements Callable<Integer> {
   private static final int PAGE = 500;
@@ -28,13 +28,16 @@ public final class EventsCommand implements Callable<Integer> {
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
 
-  @Option(names = "--follow", description = "Goes on with what happens next, until interrupted.")
+  @Option(names = "--follow", description = "Keeps printing new events until interrupted.")
   private boolean follow;
 
   @Option(names = "--after", paramLabel = "INDEX", description = "Only events after this index.")
   private long after;
 
-  @Option(names = "--id", paramLabel = "PREFIX", description = "Only ids that begin so.")
+  @Option(
+      names = "--id",
+      paramLabel = "PREFIX",
+      description = "Only events whose entity id has this prefix.")
   private String id = "";
 
   @Mixin private final OutputOptions output = new OutputOptions();

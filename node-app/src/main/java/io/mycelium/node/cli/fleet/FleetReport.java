@@ -56,14 +56,16 @@ final class FleetReport {
 
   private void warnOfFew(int nodes) {
     if (nodes == 1 && shown.add("few")) {
-      err.println("one node: the fleet is down while it is down, and no task can move");
+      err.println(
+          "one node: tolerates no failure; the fleet is down while the node is down,"
+              + " and tasks can't move");
     } else if (nodes == 2 && shown.add("few")) {
       err.println(
-          "two nodes: a death that the warden sees is survived; if the two only lose sight of each"
-              + " other, the one with the lower address goes on and the other stops");
+          "two nodes: tolerates a crash that the warden observes; if the nodes only lose"
+              + " contact, the one with the lower address continues and the other stops");
     } else if (shown.add("few")) {
       err.println(
-          "%d nodes: the death or the silence of fewer than half of them is survived"
+          "%d nodes: tolerates the crash or unreachability of fewer than half of them"
               .formatted(nodes));
     }
   }

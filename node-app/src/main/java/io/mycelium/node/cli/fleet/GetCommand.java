@@ -24,7 +24,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Lists all of a kind. */
-@Command(name = "get", description = "Lists all of a kind.", mixinStandardHelpOptions = true)
+@Command(
+    name = "get",
+    description = "Lists all resources of a kind.",
+    mixinStandardHelpOptions = true)
 public final class GetCommand implements Callable<Integer> {
   private static final int WATCH_SECONDS = 1;
 
@@ -37,7 +40,9 @@ public final class GetCommand implements Callable<Integer> {
 
   @Mixin private final KindParameter what = new KindParameter();
 
-  @Option(names = "--watch", description = "Shows it again whenever it changes, until interrupted.")
+  @Option(
+      names = "--watch",
+      description = "Prints the list again whenever it changes, until interrupted.")
   private boolean watch;
 
   @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** What components hold in the memory of one node. */
 @Command(
     name = "memory",
-    description = "Shows what components hold in the memory of a node.",
+    description = "Shows the memory that components use on a node.",
     mixinStandardHelpOptions = true)
 public final class MemoryCommand implements Runnable {
   private static final List<String> SLOTS =
@@ -46,18 +46,20 @@ public final class MemoryCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "which verb: list or measure?");
+    throw new ParameterException(spec.commandLine(), "missing command: list or measure");
   }
 
   @Command(
       name = "list",
-      description = "Lists the slots; of one component each figure with its method and error.",
+      description =
+          "Lists the slots. For one component, shows each figure with its method and"
+              + " margin of error.",
       mixinStandardHelpOptions = true)
   int list(
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "COMPONENT", arity = "0..1") @Nullable String component) {
-    JsonNode report = fleet.clientOfOneNode("the memory").get("/v1/memory");
+    JsonNode report = fleet.clientOfOneNode("memory usage").get("/v1/memory");
     spec.commandLine()
         .getOut()
         .println(
@@ -84,17 +86,16 @@ public final class MemoryCommand implements Runnable {
 
   @Command(
       name = "measure",
-      description =
-          "Measures the heap that each slot keeps alive; the node stands still for about a second.",
+      description = "Measures the heap that each slot retains; pauses the node for about a second.",
       mixinStandardHelpOptions = true)
   int measure(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     PrintWriter err = spec.commandLine().getErr();
     JsonNode answer =
         Ticker.during(
             status -> {
-              status.accept("a dump of the heap is written and walked");
+              status.accept("writing and analysing a heap dump");
               return fleet
-                  .clientOfOneNode("the memory")
+                  .clientOfOneNode("memory usage")
                   .post("/v1/memory/measure", "application/json", new byte[0]);
             },
             text -> {

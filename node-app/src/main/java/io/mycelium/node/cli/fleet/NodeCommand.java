@@ -13,7 +13,9 @@ import picocli.CommandLine.Spec;
 /** Orders to the warden about one node of this machine. */
 @Command(
     name = "node-process",
-    description = "Ends a node of this machine, holds it down, or lets it start again.",
+    description =
+        "Stops or kills a node's process on this machine, holds it down, or lets it"
+            + " start again.",
     mixinStandardHelpOptions = true)
 public final class NodeCommand implements Callable<Integer> {
   @Spec

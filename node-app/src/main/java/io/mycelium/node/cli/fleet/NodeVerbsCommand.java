@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** Which nodes of the fleet take tasks. Processes of this machine are another verb's matter. */
 @Command(
     name = "node",
-    description = "Lets a node take no new tasks, or take them again.",
+    description = "Drains a node or resumes it.",
     mixinStandardHelpOptions = true)
 public final class NodeVerbsCommand implements Runnable {
   @Spec
@@ -25,12 +25,12 @@ public final class NodeVerbsCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "which verb: drain or resume?");
+    throw new ParameterException(spec.commandLine(), "missing command: drain or resume");
   }
 
   @Command(
       name = "drain",
-      description = "Places no new tasks on a node; those that run there go on.",
+      description = "Stops placing new tasks on a node; running tasks continue.",
       mixinStandardHelpOptions = true)
   int drain(
       @Mixin FleetOptions fleet,
@@ -41,7 +41,7 @@ public final class NodeVerbsCommand implements Runnable {
 
   @Command(
       name = "resume",
-      description = "Places tasks on a node again.",
+      description = "Resumes placing tasks on a node.",
       mixinStandardHelpOptions = true)
   int resume(
       @Mixin FleetOptions fleet,

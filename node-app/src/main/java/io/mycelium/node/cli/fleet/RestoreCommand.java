@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /** Makes a fleet directory of a backup. */
 @Command(
     name = "restore",
-    description = "Makes a new fleet directory of a backup; start it with 'up'.",
+    description = "Restores a backup into a new fleet directory; start the fleet with 'up'.",
     mixinStandardHelpOptions = true)
 public final class RestoreCommand implements Callable<Integer> {
   @Spec
@@ -32,7 +32,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private final OutputOptions output = new OutputOptions();
 
-  @Parameters(paramLabel = "FILE", description = "What 'backup' has written.")
+  @Parameters(paramLabel = "FILE", description = "A file written by 'backup'.")
   private Path file = Path.of("");
 
   @Override

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 /** The verbs of the API's tokens: their names are the "who" of the log. */
 @Command(
     name = "token",
-    description = "Creates, lists and revokes tokens of the API.",
+    description = "Creates, lists and revokes API tokens.",
     mixinStandardHelpOptions = true)
 public final class TokenCommand implements Runnable {
   @Spec
@@ -35,7 +35,7 @@ public final class TokenCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "which verb: create, list or revoke?");
+    throw new ParameterException(spec.commandLine(), "missing command: create, list or revoke");
   }
 
   @Command(
@@ -45,7 +45,10 @@ public final class TokenCommand implements Runnable {
   int create(
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NAME", description = "Who the log says it was.") String name,
+      @Parameters(
+              paramLabel = "NAME",
+              description = "The token's name, which the event log records as the principal.")
+          String name,
       @Option(
               names = "--role",
               required = true,
@@ -56,7 +59,10 @@ public final class TokenCommand implements Runnable {
     return done(output, new Resource(name, Map.of("token", token)), token);
   }
 
-  @Command(name = "list", description = "Lists names and roles.", mixinStandardHelpOptions = true)
+  @Command(
+      name = "list",
+      description = "Lists the names and roles of the tokens.",
+      mixinStandardHelpOptions = true)
   int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     List<Resource> items =
         tokens(fleet).all().stream()
@@ -71,7 +77,7 @@ public final class TokenCommand implements Runnable {
 
   @Command(
       name = "revoke",
-      description = "Takes a token back, at once.",
+      description = "Revokes a token with immediate effect.",
       mixinStandardHelpOptions = true)
   int revoke(
       @Mixin FleetOptions fleet,

@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "up",
     description =
-        "Starts a fleet on this machine, and founds it the first time. Nodes that run already,"
-            + " because their warden has died, are adopted.",
+        "Starts a fleet on this machine, creating it on first use. Adopts nodes that are"
+            + " still running after their warden died.",
     mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {
   private static final int FIRST_NODES = 3;
@@ -40,13 +40,14 @@ public final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "How many nodes; as many as before, or 3, by default.")
+      description = "The number of nodes (default: as before, or 3 for a new fleet).")
   private @Nullable Integer nodes;
 
   @Option(
       names = "--http-port",
       paramLabel = "BASE",
-      description = "The port of the first node's API; node-2 has the next. 0: any that is free.",
+      description =
+          "The port of the first node's API; node-2 uses the next one. 0 picks free ports.",
       defaultValue = "0")
   private int httpPort;
 
@@ -54,11 +55,13 @@ public final class UpCommand implements Callable<Integer> {
       names = "--root",
       paramLabel = "PUB",
       description =
-          "Founds the fleet under this root key, whose private half stays elsewhere: for a part of"
-              + " a fleet that no network reaches.")
+          "Creates the fleet under this public root key, whose private key stays elsewhere:"
+              + " for an air-gapped part of a fleet.")
   private @Nullable Path root;
 
-  @Option(names = "--detach", description = "Returns when all nodes are ready.")
+  @Option(
+      names = "--detach",
+      description = "Runs the fleet in the background and returns when all nodes are ready.")
   private boolean detach;
 
   @Override
@@ -95,7 +98,7 @@ public final class UpCommand implements Callable<Integer> {
     }
     if (nodes < 1) {
       throw new RefusedException(
-          "%d nodes are not within 1 to %d on one machine"
+          "the number of nodes is %d, it must be 1 to %d on one machine"
               .formatted(nodes, FleetDirectory.MAX_NODES));
     }
     return nodes;

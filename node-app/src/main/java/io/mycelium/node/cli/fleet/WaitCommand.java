@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 /** Waits until a fact has a value. */
 @Command(
     name = "wait",
-    description = "Waits until a fact of one thing has a value.",
+    description = "Waits until a field of a resource has the given value.",
     mixinStandardHelpOptions = true)
 public final class WaitCommand implements Callable<Integer> {
   private static final long POLL_MS = 200;
@@ -39,7 +39,7 @@ public final class WaitCommand implements Callable<Integer> {
 
   @Mixin private final KindParameter what = new KindParameter();
 
-  @Parameters(index = "1", paramLabel = "NAME", description = "Its whole name.")
+  @Parameters(index = "1", paramLabel = "NAME", description = "The resource's full name.")
   private String name = "";
 
   @Option(
@@ -52,7 +52,7 @@ public final class WaitCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long (default: ${DEFAULT-VALUE}).",
+      description = "The timeout in seconds (default: ${DEFAULT-VALUE}).",
       converter = SecondsConverter.class,
       defaultValue = "60")
   private Duration limit = Duration.ZERO;

@@ -18,14 +18,15 @@ final class DirectorOptions {
       names = "--director",
       paramLabel = "PUB",
       description =
-          "The public key of a director, who bounds what runs, in place of those of now; may be"
-              + " repeated. Until one is named, the root directs.")
+          "The public key of a director, who limits the versions that may run. Replaces the"
+              + " current directors; may be repeated. Until one is named, the root is the"
+              + " director.")
   private @Nullable List<Path> directors;
 
   @Option(
       names = THRESHOLD,
       paramLabel = "N",
-      description = "How many directors must sign together (default: as many as now).")
+      description = "How many directors must sign (default: unchanged).")
   private @Nullable Integer threshold;
 
   /**
@@ -49,7 +50,8 @@ final class DirectorOptions {
     }
     if (byRoot) {
       throw new IllegalArgumentException(
-          "the root directs, and --threshold says how many of it must sign; name directors of their own with --director");
+          "the root is the director, and --threshold sets how many of its keys must sign;"
+              + " name separate directors with --director");
     }
     return KeyGroup.of(threshold, now.directors().keys());
   }

@@ -44,34 +44,37 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
   @Command(
       name = "sign",
       description =
-          "Shows what a file of --draft says and who is still to sign it, and adds a signature.",
+          "Shows a statement written by --draft and who still has to sign it, and adds a"
+              + " signature.",
       mixinStandardHelpOptions = true)
   public int sign(
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "FILE") Path file,
       @Option(names = "--key", paramLabel = "KEY", required = true) Path key,
-      @Option(names = "--yes", description = "Doesn't ask; for who has read 'keys show FILE'.")
+      @Option(
+              names = "--yes",
+              description = "Signs without asking for confirmation; read 'keys show FILE' first.")
           boolean yes) {
     StatementDraft draft = Statements.read(file);
     PrintWriter err = spec.commandLine().getErr();
     StatementWords.of(draft).forEach(err::println);
     err.flush();
     if (!yes && !keys.agrees("sign this? type yes:")) {
-      throw new RefusedException("not signed; say --yes where nobody can be asked");
+      throw new RefusedException("not signed; pass --yes to sign without a terminal");
     }
     StatementDraft signed = draft.signedBy(keys.read(key));
     Statements.write(file, signed);
     String next =
         signed.isComplete()
-            ? "signed; enough have: mycelium keys submit " + file
-            : "signed; hand %s to the next\n%s"
+            ? "signed; the statement has enough signatures: mycelium keys submit " + file
+            : "signed; pass %s to the next signer\n%s"
                 .formatted(file, String.join("\n", StatementWords.missing(signed)));
     return print(output.done(SigningOptions.resource(signed, file), next));
   }
 
   @Command(
       name = "submit",
-      description = "Sends a file that enough people have signed to the release log.",
+      description = "Submits a fully signed draft to the release log.",
       mixinStandardHelpOptions = true)
   public int submit(
       @Mixin FleetOptions fleet,
@@ -89,14 +92,14 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
   @Command(
       name = "revoke",
       description =
-          "A publisher's key is in the wrong hands: it signs nothing any more, and what only it has"
-              + " published ends at once. Signed by the fleet's root.",
+          "Revokes a compromised publisher key: it can no longer sign, and releases that"
+              + " only it signed are stopped at once. Signed by the fleet's root.",
       mixinStandardHelpOptions = true)
   public int revoke(
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Mixin SigningOptions by,
-      @Parameters(paramLabel = "KEY", description = "Its id, or the file with its public half.")
+      @Parameters(paramLabel = "KEY", description = "The key's id, or its public key file.")
           String revoked,
       @Option(names = "--reason", required = true) String reason) {
     try {
@@ -110,8 +113,8 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
   @Command(
       name = "revoke-node",
       description =
-          "The key of a node is in the wrong hands: the node takes no part in the fleet any more,"
-              + " for ever. Signed by the fleet's root.",
+          "Revokes a compromised node key: the node is permanently excluded from the fleet."
+              + " Signed by the fleet's root.",
       mixinStandardHelpOptions = true)
   public int revokeNode(
       @Mixin FleetOptions fleet,
@@ -131,8 +134,8 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
   @Command(
       name = "rotate",
       description =
-          "Lets other keys decide for the fleet. Writes FILE, which enough of the keys of now and"
-              + " enough of the new ones have to sign.",
+          "Changes the fleet's root keys. Writes the draft FILE, which a threshold of both"
+              + " the current and the new keys must sign.",
       mixinStandardHelpOptions = true)
   public int rotate(
       @Mixin FleetOptions fleet,
@@ -140,13 +143,13 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
       @Parameters(
               paramLabel = "PUB",
               arity = "1..*",
-              description = "The public keys of the new root, old ones that stay among them.")
+              description = "The public keys of the new root, including current keys that remain.")
           List<Path> root,
       @Option(names = "--draft", paramLabel = "FILE", required = true) Path file,
       @Option(
               names = THRESHOLD,
               paramLabel = "N",
-              description = "How many of them must sign together (default: as many as now).")
+              description = "How many of these keys must sign (default: unchanged).")
           @Nullable Integer threshold,
       @Mixin DirectorOptions directors,
       @Mixin WitnessOptions witnesses) {
@@ -165,7 +168,7 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
       named.keys().forEach(log.trust()::requireNotRevoked);
       StatementDraft draft = Statements.draft(log, new ReleaseStatement.Rotate(named), file);
       List<String> words = new ArrayList<>(StatementWords.of(draft));
-      words.add("Each signs with: mycelium keys sign %s --key KEY".formatted(file));
+      words.add("Each signer runs: mycelium keys sign %s --key KEY".formatted(file));
       return print(output.done(SigningOptions.resource(draft, file), String.join("\n", words)));
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);

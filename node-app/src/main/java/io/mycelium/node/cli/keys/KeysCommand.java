@@ -39,7 +39,8 @@ import picocli.CommandLine.Parameters;
 /** The verbs of keys. */
 @Command(
     name = "keys",
-    description = "Makes, shows, replaces and revokes keys, and signs with several.",
+    description =
+        "Generates, shows, rotates and revokes keys, and collects signatures for" + " statements.",
     mixinStandardHelpOptions = true)
 public final class KeysCommand extends KeyStatementsCommand implements Runnable {
   private static final String SECRET = ".key";
@@ -54,32 +55,35 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "which verb: generate, show, nodes, renew, sign, submit, rotate, revoke or revoke-node?");
+        "missing command: generate, show, nodes, renew, sign, submit, rotate, revoke or"
+            + " revoke-node");
   }
 
   @Command(
       name = "generate",
       description =
-          "Makes a publisher key: NAME.key, readable by its owner alone, and NAME.pub. NAME.key is"
-              + " encrypted if the environment variable MYCELIUM_PASSPHRASE has a passphrase.",
+          "Generates a publisher key: NAME.key, readable only by its owner, and NAME.pub."
+              + " NAME.key is encrypted if the environment variable MYCELIUM_PASSPHRASE is set.",
       mixinStandardHelpOptions = true)
   int generate(
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME") Path name,
-      @Option(names = "--encrypt", description = "Asks for a passphrase if there is none.")
+      @Option(
+              names = "--encrypt",
+              description = "Prompts for a passphrase if MYCELIUM_PASSPHRASE is not set.")
           boolean encrypt,
       @Option(
               names = "--token",
               description =
-                  "Only the PKCS #11 token of MYCELIUM_PKCS11 can open NAME.key;"
+                  "Protects NAME.key with the PKCS #11 token configured in MYCELIUM_PKCS11;"
                       + " MYCELIUM_PASSPHRASE is its PIN.")
           boolean token,
       @Option(
               names = "--group",
               description =
-                  "Makes the key of a group of nodes instead: NAME.pub is for 'bundle create"
-                      + " --for', NAME.key for the folder 'groups' of each node that may read the"
-                      + " bundles. It has no passphrase: nodes start without anybody.")
+                  "Generates a node group key instead: NAME.pub is for 'bundle create"
+                      + " --for', NAME.key for the 'groups' folder of each node that may read the"
+                      + " bundles. It has no passphrase, because nodes start unattended.")
           boolean group) {
     Path secret = ending(name, SECRET);
     Path open = ending(name, PUBLIC);
@@ -110,7 +114,9 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
 
   @Command(
       name = "show",
-      description = "Says which key a file holds, or what a file of --draft says and who signs it.",
+      description =
+          "Shows the key in a key file, or the statement and signers in a file written"
+              + " by --draft.",
       mixinStandardHelpOptions = true)
   int show(@Mixin OutputOptions output, @Parameters(paramLabel = "FILE") Path file) {
     try {
@@ -139,8 +145,8 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
   @Command(
       name = "nodes",
       description =
-          "Lists the nodes of this machine with their keys, and until when their certificates hold;"
-              + " a start renews one that ends before long.",
+          "Lists this machine's nodes with their keys and certificate expiry dates. A start"
+              + " renews certificates that expire soon.",
       mixinStandardHelpOptions = true)
   int nodes(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     FleetDirectory directory =
@@ -167,8 +173,9 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
   @Command(
       name = "renew",
       description =
-          "Gives a node of this machine another key: it ends, and a new node takes its name and"
-              + " place. What components have kept on it is lost; the other nodes go on.",
+          "Gives a node on this machine a new key: the node stops, and a new node with the"
+              + " same name replaces it. Data that components stored on it is lost; the other"
+              + " nodes keep running.",
       mixinStandardHelpOptions = true)
   int renew(
       @Mixin FleetOptions fleet,
@@ -177,7 +184,7 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
       @Option(
               names = "--timeout",
               paramLabel = "SECONDS",
-              description = "How long it is waited for (default: ${DEFAULT-VALUE}).",
+              description = "The timeout in seconds (default: ${DEFAULT-VALUE}).",
               converter = SecondsConverter.class,
               defaultValue = "120")
           Duration limit)
@@ -199,7 +206,8 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
       }
     }
     throw new UndecidedException(
-        "%s is no new node after %d s: its log says what it does; 'mycelium node-process kill %s' ends it at once"
+        ("%s was not replaced within %d s: see its log; 'mycelium node-process kill %s'"
+                + " stops it at once")
             .formatted(name, limit.toSeconds(), name));
   }
 
@@ -208,7 +216,7 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
         .flatMap(state -> state.nodes().stream())
         .filter(node -> node.name().equals(name))
         .findFirst()
-        .orElseThrow(() -> new UndecidedException("the warden ends, and its nodes with it"));
+        .orElseThrow(() -> new UndecidedException("the warden and its nodes are shutting down"));
   }
 
   private int group(OutputOptions output, Path secret, Path open) {

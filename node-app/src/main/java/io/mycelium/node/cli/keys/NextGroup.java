@@ -20,7 +20,8 @@ final class NextGroup {
   static KeyGroup of(String option, @Nullable Integer said, int now, List<PublicKeySet> keys) {
     if (said == null && now > keys.size()) {
       throw new IllegalArgumentException(
-          "%d keys must sign together now, and %d %s named; name more, or say how many must with %s"
+          ("the current threshold is %d keys, but only %d %s named; name more, or set the"
+                  + " threshold with %s")
               .formatted(now, keys.size(), keys.size() == 1 ? "is" : "are", option));
     }
     return KeyGroup.of(said == null ? now : said, keys);

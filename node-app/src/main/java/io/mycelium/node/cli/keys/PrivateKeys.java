@@ -84,7 +84,7 @@ public final class PrivateKeys {
     String configuration = environment.apply(KeyFiles.TOKEN_VARIABLE);
     if (configuration == null || configuration.isEmpty()) {
       throw new RefusedException(
-          "a token is needed: set %s to a file with its library and slot"
+          "no PKCS #11 token is configured: set %s to a file that names its library and slot"
               .formatted(KeyFiles.TOKEN_VARIABLE));
     }
     return KeyToken.open(Path.of(configuration), passphrase(question));
@@ -107,8 +107,8 @@ public final class PrivateKeys {
       return given;
     }
     char[] first = passphrase("new passphrase:");
-    if (!Arrays.equals(first, passphrase("the same again:"))) {
-      throw new RefusedException("the two passphrases are not the same; no key was made");
+    if (!Arrays.equals(first, passphrase("repeat the passphrase:"))) {
+      throw new RefusedException("the passphrases do not match; no key was generated");
     }
     return first;
   }

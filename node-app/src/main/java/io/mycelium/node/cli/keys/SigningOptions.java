@@ -23,15 +23,15 @@ import picocli.CommandLine.Option;
 
 /** Who signs a statement: one key, here and now, or several people one after the other. */
 public final class SigningOptions {
-  @Option(names = "--key", paramLabel = "KEY", description = "The private key that signs.")
+  @Option(names = "--key", paramLabel = "KEY", description = "The private key to sign with.")
   private @Nullable Path key;
 
   @Option(
       names = "--draft",
       paramLabel = "FILE",
       description =
-          "Signs and sends nothing, but writes FILE for 'keys sign', where several people have to"
-              + " sign.")
+          "Writes an unsigned draft to FILE for 'keys sign' instead of submitting; for"
+              + " statements that need several signers.")
   private @Nullable Path draft;
 
   /**
@@ -52,11 +52,12 @@ public final class SigningOptions {
     Path signing = key == null ? usual : key;
     if (signing == null) {
       throw new RefusedException(
-          "who signs? name a key with --key, or write a file for several people with --draft");
+          "no signing key: name one with --key, or write a draft for several signers with --draft");
     }
     if (key == null && Files.notExists(signing)) {
       String absent =
-          "%s is not here: name a key with --key, or write a file with --draft FILE, and let 'mycelium keys sign' sign it where the key is"
+          ("%s does not exist: name a key with --key, or write a draft with --draft FILE and"
+                  + " run 'mycelium keys sign' where the key is")
               .formatted(signing);
       throw advised(fleet, statement, new RefusedException(absent));
     }
@@ -92,13 +93,13 @@ public final class SigningOptions {
   private static Optional<String> advice(StatementDraft asked, boolean byFounder) {
     if (asked.groups().stream().allMatch(group -> group.threshold() > 1)) {
       return Optional.of(
-          "several people decide this: write a file for them with --draft FILE. %s"
+          "this statement needs several signers: write a draft with --draft FILE. %s"
               .formatted(String.join("; ", StatementWords.missing(asked))));
     }
     return byFounder
             && asked.groups().stream().noneMatch(each -> each.key(asked.fleet()).isPresent())
         ? Optional.of(
-            "root.key does not count here: name a key that does with --key. %s"
+            "root.key is not authorized to sign this: name an authorized key with --key. %s"
                 .formatted(String.join("; ", StatementWords.missing(asked))))
         : Optional.empty();
   }
@@ -106,7 +107,8 @@ public final class SigningOptions {
   private static String drafted(OutputOptions output, StatementDraft draft, Path file) {
     List<String> lines = new ArrayList<>(StatementWords.of(draft));
     lines.add(
-        "Nothing is sent yet. Each signs with: mycelium keys sign %s --key KEY".formatted(file));
+        "Nothing has been submitted yet. Each signer runs: mycelium keys sign %s --key KEY"
+            .formatted(file));
     return output.done(resource(draft, file), String.join("\n", lines));
   }
 

@@ -16,17 +16,17 @@ final class WitnessOptions {
       names = "--witness",
       paramLabel = "PUB",
       description =
-          "The public key of a witness outside of the fleet, in place of those of now; may be"
+          "The public key of an external witness. Replaces the current witnesses; may be"
               + " repeated.")
   private @Nullable List<Path> witnesses;
 
   @Option(
       names = THRESHOLD,
       paramLabel = "N",
-      description = "How many witnesses must have signed (default: as many as now, or 1).")
+      description = "How many external witnesses must sign (default: unchanged, or 1).")
   private @Nullable Integer threshold;
 
-  @Option(names = "--no-witness", description = "Nobody outside of the fleet has to sign any more.")
+  @Option(names = "--no-witness", description = "Removes all external witnesses.")
   private boolean none;
 
   /**
@@ -51,7 +51,7 @@ final class WitnessOptions {
     }
     if (now == null) {
       throw new IllegalArgumentException(
-          "there are no witnesses outside of the fleet; name them with --witness");
+          "the fleet has no external witnesses; name them with --witness");
     }
     return KeyGroup.of(threshold, now.keys());
   }

@@ -78,7 +78,7 @@ final class Preheat {
       }
       if (System.nanoTime() > end || never.await(POLL_MS, TimeUnit.MILLISECONDS)) {
         throw new RefusedException(
-            "after %d s: %s; it goes on, look with 'get instances'"
+            "after %d s: %s; preheating continues, see 'get instances'"
                 .formatted(limit.toSeconds(), line));
       }
     }
@@ -132,7 +132,8 @@ final class Preheat {
                       .add(from.getKey()));
     }
     long here = copies.stream().filter(Preheat::isCached).count();
-    return "%s %d of %d copies, %d of %d bytes at %d KiB/s from %d peers and %d sources, %d %% of the bound"
+    return ("%s %d of %d copies, %d of %d bytes at %d KiB/s from %d peers and %d sources,"
+            + " %d %% efficiency")
         .formatted(
             ProgressBar.of(bytes == 0 ? 0 : (double) done / bytes),
             here,

@@ -43,8 +43,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "release",
     description =
-        "Publishes, yanks and revokes releases, delegates names to publishers, says which versions"
-            + " are used.",
+        "Publishes, yanks and revokes releases, delegates names to publishers, and controls"
+            + " which versions are used.",
     subcommands = {ReleaseProofCommand.class, ReleaseWitnessCommand.class},
     mixinStandardHelpOptions = true)
 public final class ReleaseCommand extends ReleaseRulesCommand implements Runnable {
@@ -62,13 +62,15 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "which verb: publish, yank, revoke, delegate, bound, policy, pin, unpin, check, preheat,"
-            + " mirror, export, import, proof or witness?");
+        "missing command: publish, yank, revoke, delegate, bound, policy, pin, unpin,"
+            + " check, preheat, mirror, export, import, proof or witness");
   }
 
   @Command(
       name = "delegate",
-      description = "Lets a publisher sign for the names of a pattern; signed by the fleet's root.",
+      description =
+          "Allows a publisher to sign components whose names match a pattern. Signed by"
+              + " the fleet's root.",
       mixinStandardHelpOptions = true)
   int delegate(
       @Mixin FleetOptions fleet,
@@ -81,7 +83,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
               paramLabel = "N",
               description =
                   "How many publishers must sign each release of these names (default:"
-                      + " ${DEFAULT-VALUE}). It never falls again.",
+                      + " ${DEFAULT-VALUE}). It can never be lowered.",
               defaultValue = "1")
           int threshold) {
     return say(
@@ -97,15 +99,17 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
   @Command(
       name = "bound",
       description =
-          "Says which versions of some components the fleet runs, whoever publishes others; signed"
-              + " by the directors.",
+          "Limits the versions of the matching components that may run, whatever is"
+              + " published. Signed by the directors.",
       mixinStandardHelpOptions = true)
   int bound(
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Mixin SigningOptions by,
       @Parameters(paramLabel = "PATTERN") String pattern,
-      @Parameters(paramLabel = "RANGE", description = "Such as [1.2.0,2.0.0); * for no bound.")
+      @Parameters(
+              paramLabel = "RANGE",
+              description = "A version range such as [1.2.0,2.0.0); * removes the bound.")
           String range) {
     return say(
         fleet,
@@ -122,7 +126,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
 
   @Command(
       name = "publish",
-      description = "Publishes a bundle and puts it into the fleet's source.",
+      description = "Publishes a bundle and copies it to the fleet's source.",
       mixinStandardHelpOptions = true)
   int publish(
       @Mixin FleetOptions fleet,
@@ -161,8 +165,8 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
   @Command(
       name = "yank",
       description =
-          "Takes a release back: no new task uses it. What runs has 'drain-deadline' (10 minutes)"
-              + " to end, then it is placed again.",
+          "Withdraws a release from new tasks. Running tasks have 'drain-deadline' (10"
+              + " minutes) to finish, then they are placed again.",
       mixinStandardHelpOptions = true)
   int yank(
       @Mixin FleetOptions fleet,
@@ -182,7 +186,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
 
   @Command(
       name = "revoke",
-      description = "A release is dangerous: what runs of it ends at once, on every node.",
+      description = "Revokes a dangerous release: it is stopped at once on every node.",
       mixinStandardHelpOptions = true)
   int revoke(
       @Mixin FleetOptions fleet,
@@ -229,7 +233,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
       return answer;
     } catch (UndecidedException e) {
       throw new UndecidedException(
-          "%s; whether it is published is not known, so %s stays there: publish it again"
+          "%s; the release may or may not be published, so %s is kept: publish it again"
               .formatted(e.getMessage(), place.file()),
           e);
     } catch (RefusedException e) {

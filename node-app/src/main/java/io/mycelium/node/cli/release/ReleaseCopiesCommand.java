@@ -96,7 +96,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
 
   @Command(
       name = "export",
-      description = "Writes the release log and the bundles into a folder, to be carried away.",
+      description = "Writes the release log and the bundles to a folder for offline transfer.",
       mixinStandardHelpOptions = true)
   public int export(
       @Mixin FleetOptions fleet,
@@ -135,7 +135,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
 
   @Command(
       name = "import",
-      description = "Takes over what 'export' wrote in another part of the same fleet.",
+      description = "Imports a folder that 'export' wrote in another part of the same fleet.",
       mixinStandardHelpOptions = true)
   public int importFrom(
       @Mixin FleetOptions fleet,
@@ -181,8 +181,8 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
   @Command(
       name = "preheat",
       description =
-          "Puts the bundle of a release on nodes of each zone before anybody needs it; none of them"
-              + " loads it.",
+          "Downloads a release's bundle to nodes in each zone before a task needs it,"
+              + " without loading it.",
       mixinStandardHelpOptions = true)
   public int preheat(
       @Mixin FleetOptions fleet,
@@ -199,7 +199,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
               names = "--copies",
               paramLabel = "N",
               defaultValue = "1",
-              description = "On how many nodes of each zone (default: ${DEFAULT-VALUE}).")
+              description = "The number of nodes in each zone (default: ${DEFAULT-VALUE}).")
           int copies,
       @Mixin TaskWaiting waiting)
       throws InterruptedException {
@@ -247,8 +247,8 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
       return true;
     }
     why.accept(
-        ("%s is left out: Maven renames snapshots, so that no node finds them; publish it under"
-                + " another version")
+        ("%s is skipped: Maven renames snapshots, so nodes could not find it; publish it"
+                + " under another version")
             .formatted(ContentLayout.of(manifest).name()));
     return false;
   }
@@ -259,8 +259,8 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
       return StatementFile.read(file, directory.rootPublicKey().id());
     } catch (VerificationException e) {
       throw new RefusedException(
-          ("%s is not of this fleet: %s; releases of another fleet are published anew, by a key"
-                  + " that 'release delegate' lets sign here")
+          ("%s is not from this fleet: %s; publish another fleet's releases again here, with"
+                  + " a key authorized by 'release delegate'")
               .formatted(file, e.getMessage()),
           e);
     } catch (IOException e) {

@@ -36,8 +36,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "proof",
     description =
-        "Proves that a release is in the release log, and who has witnessed it. With -o json the"
-            + " answer is a file that anybody can check by --verify, without the fleet.",
+        "Proves that a release is in the release log, and shows its witnesses. With -o"
+            + " json, prints a proof that anyone can check offline with --verify.",
     mixinStandardHelpOptions = true)
 final class ReleaseProofCommand implements Callable<Integer> {
   /** A proof with a release of the largest size and as many delegations as one may have. */
@@ -59,23 +59,23 @@ final class ReleaseProofCommand implements Callable<Integer> {
   @Option(
       names = "--verify",
       paramLabel = "FILE",
-      description = "Checks a proof instead; asks nobody.")
+      description = "Verifies a proof file offline instead.")
   private @Nullable Path file;
 
   @Option(
       names = "--root",
       paramLabel = "PUB",
       description =
-          "The first root key of the fleet, its root.pub (default: that of the directory).")
+          "The fleet's first root key, root.pub (default: the one in the fleet directory).")
   private @Nullable Path root;
 
   @Option(
       names = "--witness",
       paramLabel = "WHO",
       description =
-          "With --verify: who must have signed the log with the release, as somebody told you whom"
-              + " you trust. The id of a node, or the public key of a witness outside of the fleet;"
-              + " may be repeated, and each must have signed.")
+          "With --verify: a witness that you trust and that must have signed the log"
+              + " containing the release. A node id, or the public key of an external witness;"
+              + " may be repeated, and all must have signed.")
   private @Nullable List<String> witnesses;
 
   @Override
@@ -96,8 +96,8 @@ final class ReleaseProofCommand implements Callable<Integer> {
       if (file != null) {
         throw new ParameterException(
             spec.commandLine(),
-            "whom do you trust to have seen the release log? name a node or a witness outside of"
-                + " the fleet with --witness: any publisher can make up a log");
+            "name a node or an external witness that you trust with --witness: without one,"
+                + " any publisher could forge a release log");
       }
       return Set.of();
     }
@@ -113,7 +113,7 @@ final class ReleaseProofCommand implements Callable<Integer> {
   private JsonNode made(PublicKeySet first) {
     if (component == null || version == null) {
       throw new ParameterException(
-          spec.commandLine(), "of which release? name COMPONENT and VERSION, or --verify FILE");
+          spec.commandLine(), "missing release: give COMPONENT and VERSION, or --verify FILE");
     }
     ApiClient client = fleet.client();
     ReleaseLog log = FleetReleases.log(client, first);

@@ -28,7 +28,8 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand pe
 
   @Command(
       name = "policy",
-      description = "Sets how far and when a component is updated by itself.",
+      description =
+          "Sets a component's update policy: how far and when it is updated automatically.",
       mixinStandardHelpOptions = true)
   public int policy(
       @Mixin FleetOptions fleet,
@@ -36,17 +37,21 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand pe
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(
               paramLabel = "POLICY",
-              description = "manual, patch, minor or always (the newest, as without a policy).")
+              description =
+                  "manual, patch, minor or always (the newest version, as without a" + " policy).")
           String policy,
       @Option(
               names = "--window",
               paramLabel = "WINDOW",
-              description = "When, as 'Mon-Fri 22:00-04:00 Europe/Berlin'; may be repeated.")
+              description =
+                  "A maintenance window, such as 'Mon-Fri 22:00-04:00 Europe/Berlin';"
+                      + " may be repeated.")
           @Nullable List<String> windows,
       @Option(
               names = "--from",
               paramLabel = "VERSION",
-              description = "The version to count from (default: where the fleet is).")
+              description =
+                  "The base version for the policy (default: the fleet's current version).")
           @Nullable String from) {
     Map<String, Object> order = new LinkedHashMap<>();
     order.put("policy", policy);
@@ -57,7 +62,7 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand pe
 
   @Command(
       name = "pin",
-      description = "Keeps a component at a version: new tasks get that one or none.",
+      description = "Pins a component to a version: new tasks use no other.",
       mixinStandardHelpOptions = true)
   public int pin(
       @Mixin FleetOptions fleet,
@@ -83,7 +88,7 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand pe
       @Option(
               names = "--on",
               paramLabel = "NODE",
-              description = "The pin of this node: an id, or a name like node-2.")
+              description = "Removes the pin for this node: an id, or a name like node-2.")
           @Nullable String node) {
     return post(fleet, output, component, "unpin", Map.of("node", id(fleet, node)));
   }
@@ -91,7 +96,8 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand pe
   @Command(
       name = "check",
       description =
-          "Lists what is loaded, or on a disk, and could be newer, and what is done about each.",
+          "Lists loaded or cached components that have a newer version, with the update"
+              + " decision for each.",
       mixinStandardHelpOptions = true)
   public int check(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     JsonNode items = fleet.client().get(Names.path(ResourceKind.UPDATES)).path("items");

@@ -40,8 +40,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "witness",
     description =
-        "Verifies the whole release log, from any machine, and signs how far it goes. The root of"
-            + " the fleet names the keys that count, with 'keys rotate --witness'.",
+        "Verifies the whole release log, from any machine, and signs its head as an"
+            + " external witness. The fleet's root names the witnesses with 'keys rotate"
+            + " --witness'.",
     mixinStandardHelpOptions = true)
 public final class ReleaseWitnessCommand implements Callable<Integer> {
   private final PrivateKeys keys;
@@ -56,22 +57,22 @@ public final class ReleaseWitnessCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "What is signed; what was signed the last time is read there. Keep it on this machine,"
-              + " and hand out copies.")
+          "The file for the signed head, from which the previous head is also read. Keep it"
+              + " on this machine and distribute copies.")
   private Path file = Path.of("");
 
   @Option(
       names = "--key",
       paramLabel = "KEY",
       required = true,
-      description = "That of the witness.")
+      description = "The witness's private key.")
   private Path key = Path.of("");
 
   @Option(
       names = "--root",
       paramLabel = "PUB",
       description =
-          "The first root key of the fleet, its root.pub (default: that of the directory).")
+          "The fleet's first root key, root.pub (default: the one in the fleet directory).")
   private @Nullable Path root;
 
   public ReleaseWitnessCommand(PrivateKeys keys) {
@@ -112,7 +113,7 @@ public final class ReleaseWitnessCommand implements Callable<Integer> {
           });
     } catch (IOException | VerificationException e) {
       throw new RefusedException(
-          "%s can't be read, and says how far this witness has signed: %s"
+          "%s, which holds this witness's last signed head, can't be read: %s"
               .formatted(file, e.getMessage()),
           e);
     }
@@ -122,12 +123,14 @@ public final class ReleaseWitnessCommand implements Callable<Integer> {
     TreeHead seen = before.head();
     if (log.head().lastIndex() < seen.lastIndex()) {
       throw new RefusedException(
-          "the log was rolled back: this witness has signed %d statements at %s, handed out are %d; nothing is signed"
+          ("the log was rolled back: this witness signed %d statements at %s, but the fleet"
+                  + " returned %d; nothing was signed")
               .formatted(seen.lastIndex(), before.at(), log.head().lastIndex()));
     }
     if (!log.rootAt(seen.lastIndex()).equals(seen.root())) {
       throw new RefusedException(
-          "it is another log than this witness has signed at %s: head at %d was %s, is %s; nothing is signed"
+          ("the log differs from the one this witness signed at %s: head at %d was %s, is"
+                  + " %s; nothing was signed")
               .formatted(before.at(), seen.lastIndex(), seen.root(), log.rootAt(seen.lastIndex())));
     }
   }

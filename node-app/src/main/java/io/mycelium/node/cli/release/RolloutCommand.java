@@ -24,7 +24,9 @@ import picocli.CommandLine.Spec;
 /** How a version comes to the whole fleet: first to canaries, then to all, and back if it fails. */
 @Command(
     name = "rollout",
-    description = "Brings a version to canaries, watches them, and then to all nodes, or back.",
+    description =
+        "Rolls out a version to canary nodes and then to all nodes, or rolls it back on"
+            + " failures.",
     mixinStandardHelpOptions = true)
 public final class RolloutCommand implements Runnable {
   @Spec
@@ -33,7 +35,7 @@ public final class RolloutCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "which verb: start, status or abort?");
+    throw new ParameterException(spec.commandLine(), "missing command: start, status or abort");
   }
 
   /** Options of {@code start}. */
@@ -41,55 +43,61 @@ public final class RolloutCommand implements Runnable {
     @Option(
         names = "--canaries",
         paramLabel = "COUNT",
-        description = "How many nodes that have it loaded take it first (default: 1).")
+        description =
+            "The number of canaries, chosen from the nodes that have the component"
+                + " loaded (default: 1).")
     private int count = 1;
 
     @Option(
         names = "--canary",
         paramLabel = "NODE",
-        description = "This node takes it first: an id, or a name like node-2; may be repeated.")
+        description = "A canary node: an id, or a name like node-2; may be repeated.")
     private @Nullable List<String> canaries;
 
     @Option(
         names = "--error-budget",
         paramLabel = "COUNT",
-        description = "How many failed tasks and loads are borne (default: 0).")
+        description = "How many failed tasks and loads are tolerated (default: 0).")
     private int errorBudget;
 
     @Option(
         names = "--window-limit",
         paramLabel = "DURATION",
-        description = "How long a maintenance window is waited for (default: PT24H).")
+        description = "How long to wait for a maintenance window (default: PT24H).")
     private @Nullable Duration windowLimit;
 
     @Option(
         names = "--canary-limit",
         paramLabel = "DURATION",
-        description = "How long the canaries have while a window is open (default: PT15M).")
+        description =
+            "How long the canaries have to use the version, counted while a window is"
+                + " open (default: PT15M).")
     private @Nullable Duration canaryLimit;
 
     @Option(
         names = "--soak",
         paramLabel = "DURATION",
-        description = "How long the canaries are watched then (default: PT10M).")
+        description = "How long the canaries are monitored after that (default: PT10M).")
     private @Nullable Duration soak;
 
     @Option(
         names = "--watch",
         paramLabel = "DURATION",
-        description = "How long all nodes are watched then (default: PT10M).")
+        description = "How long all nodes are monitored after that (default: PT10M).")
     private @Nullable Duration watch;
 
     @Option(
         names = "--plan",
         description =
-            "Shows which nodes, instances, tasks and components it would touch, and begins nothing.")
+            "Shows the affected nodes, instances, tasks and components without starting the"
+                + " rollout.")
     private boolean plan;
   }
 
   @Command(
       name = "start",
-      description = "Begins a rollout; the component needs a policy that bounds it.",
+      description =
+          "Starts a rollout; the component needs an update policy that limits its version.",
       mixinStandardHelpOptions = true)
   int start(
       @Mixin FleetOptions fleet,
@@ -133,7 +141,7 @@ public final class RolloutCommand implements Runnable {
 
   @Command(
       name = "abort",
-      description = "Ends the rollout of a component and goes back.",
+      description = "Aborts a component's rollout and rolls back.",
       mixinStandardHelpOptions = true)
   int abort(
       @Mixin FleetOptions fleet,

@@ -13,7 +13,7 @@ public final class SourceOptions {
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      description = "Certificates that judge the server, in PEM (default: those of the system).")
+      description = "CA certificates for verifying the server, in PEM (default: the system's).")
   private @Nullable Path ca;
 
   @Option(names = "--login", paramLabel = "FILE", description = "A file with USER:PASSWORD.")
@@ -22,7 +22,7 @@ public final class SourceOptions {
   @Option(
       names = "--host",
       paramLabel = "HOST",
-      description = "Another host that the server may send us to; may be repeated.")
+      description = "Another host that the server may redirect to; may be repeated.")
   private @Nullable Set<String> hosts;
 
   public SourceSettings of(URI address) {

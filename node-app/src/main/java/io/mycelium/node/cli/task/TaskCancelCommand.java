@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Tells a task to stop. */
-@Command(name = "cancel", description = "Tells a task to stop.", mixinStandardHelpOptions = true)
+@Command(name = "cancel", description = "Cancels a task.", mixinStandardHelpOptions = true)
 final class TaskCancelCommand implements Callable<Integer> {
   @Spec
   @SuppressWarnings("NullAway.Init")

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** The verbs of tasks. */
 @Command(
     name = "task",
-    description = "Submits, cancels and reads tasks.",
+    description = "Submits and cancels tasks, and shows their logs.",
     mixinStandardHelpOptions = true,
     subcommands = {TaskSubmitCommand.class, TaskCancelCommand.class, TaskLogsCommand.class})
 public final class TaskCommand implements Runnable {
@@ -18,6 +18,6 @@ public final class TaskCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "which verb: submit, cancel or logs?");
+    throw new ParameterException(spec.commandLine(), "missing command: submit, cancel or logs");
   }
 }

@@ -30,7 +30,7 @@ final class TaskLogsCommand implements Callable<Integer> {
   @Parameters(paramLabel = "TASK")
   private String task = "";
 
-  @Option(names = "--wait", description = "Goes on until the task has ended.")
+  @Option(names = "--wait", description = "Keeps printing new lines until the task ends.")
   private boolean wait;
 
   @Override

@@ -50,13 +50,16 @@ final class TaskSubmitCommand implements Callable<Integer> {
       defaultValue = "run-component")
   private String kind = "run-component";
 
-  @Option(names = "--component", description = "What a run-component task runs.")
+  @Option(names = "--component", description = "The component that a run-component task runs.")
   private String component = "";
 
-  @Option(names = "--versions", description = "Which versions will do.", defaultValue = "*")
+  @Option(
+      names = "--versions",
+      description = "The range of acceptable versions.",
+      defaultValue = "*")
   private String versions = "*";
 
-  @Option(names = "--operation", description = "What the component shall do.")
+  @Option(names = "--operation", description = "The component's operation to run.")
   private String operation = "";
 
   @Option(names = "--input", description = "The input as text, or @FILE.")
@@ -65,7 +68,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
   @Option(
       names = "--option",
       paramLabel = "KEY=VALUE",
-      description = "What else the kind takes, for example node=node-2.")
+      description = "A task option, for example node=node-2.")
   private Map<String, String> options = new HashMap<>();
 
   @Override

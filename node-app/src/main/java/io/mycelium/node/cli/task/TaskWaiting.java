@@ -26,7 +26,7 @@ public final class TaskWaiting {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long (default: ${DEFAULT-VALUE}).",
+      description = "The timeout in seconds (default: ${DEFAULT-VALUE}).",
       converter = SecondsConverter.class,
       defaultValue = "300")
   private Duration limit = Duration.ZERO;

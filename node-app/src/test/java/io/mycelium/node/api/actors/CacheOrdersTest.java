@@ -146,7 +146,7 @@ final class CacheOrdersTest {
     assertThat(first.text("reason")).isEqualTo("least-recently-used");
     Resource second = report.items().getLast();
     assertThat(second.text("verdict") + " " + second.text("reason")).isEqualTo("stays loaded");
-    assertThat(second.text("why")).isEqualTo("a slot in memory is made of it");
+    assertThat(second.text("why")).isEqualTo("it is loaded in a slot");
     assertThat(cache.holdings()).hasSize(2);
   }
 
@@ -171,8 +171,8 @@ final class CacheOrdersTest {
     assertThat(verdicts()).containsExactly("leaves echo-1.0.0", "leaves later-1.0.0");
     assertThat(orders.plan(Optional.empty(), 0).items().getFirst().text("why"))
         .isEqualTo(
-            "its publisher's retention ends at 2100-01-01T00:00:00Z; until then: nothing more has"
-                + " to go");
+            "its publisher's retention ends at 2100-01-01T00:00:00Z; until then: no more"
+                + " space is needed");
     cache.pin(rootOf("echo-1.0.0"));
     assertThat(verdicts()).containsExactly("leaves later-1.0.0", "stays echo-1.0.0");
     copies = Optional.of(new Copies.Holders(1, 1));
@@ -229,7 +229,7 @@ final class CacheOrdersTest {
     loaded.add(rootOf("echo-1.0.0"));
 
     assertRefused(
-        orders.remove("echo-1.0.0", true, OLGA), Outcome.Reason.CONFLICT, "a slot in memory");
+        orders.remove("echo-1.0.0", true, OLGA), Outcome.Reason.CONFLICT, "loaded in a slot");
     assertThat(evicted).isEmpty();
   }
 

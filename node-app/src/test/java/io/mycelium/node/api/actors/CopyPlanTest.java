@@ -28,7 +28,7 @@ class CopyPlanTest {
     assertThat(plan.places()).containsExactly(holder, free, other);
     assertThat(plan.shortages())
         .containsExactly(
-            "zone 'b' has 1 nodes that may have this bundle and take it, wanted are 2 copies");
+            "zone 'b' has 1 nodes that are eligible for this bundle, but 2 copies were requested");
   }
 
   @Test
@@ -40,7 +40,10 @@ class CopyPlanTest {
     CopyPlan plan = CopyPlan.of(List.of(other, free), List.of(), 2, ROOT);
 
     assertThat(plan.places()).containsExactly(free);
-    assertThat(plan.shortages()).singleElement().asString().contains("has 1 nodes that may have");
+    assertThat(plan.shortages())
+        .singleElement()
+        .asString()
+        .contains("has 1 nodes that are eligible");
   }
 
   @Test

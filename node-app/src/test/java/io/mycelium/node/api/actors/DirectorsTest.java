@@ -58,7 +58,7 @@ class DirectorsTest extends OrdersOfSeveral {
     Files.delete(file);
     Object[] revoke = with("keys", "revoke", dora, "--reason", "stolen");
     assertThat(run(revoke)).isEqualTo(1);
-    assertThat(err.toString()).contains("publishes nothing", "keys rotate");
+    assertThat(err.toString()).contains("is not a publisher key", "keys rotate");
 
     onFleet("release", "delegate", "acme.*", dora);
     done(revoke);
@@ -81,7 +81,8 @@ class DirectorsTest extends OrdersOfSeveral {
     assertThat(err.toString()).contains("up to entry 77", "Don't sign it if");
 
     assertThat(run(with("keys", "submit", file))).isEqualTo(1);
-    assertThat(err.toString()).contains("FROM_THE_FUTURE", "after entry 77; the log has 0");
+    assertThat(err.toString())
+        .contains("FROM_THE_FUTURE", "after entry 77, but the log has only 0");
   }
 
   @Test
@@ -94,7 +95,7 @@ class DirectorsTest extends OrdersOfSeveral {
     }
     assertThat(onFleet("doctor"))
         .containsPattern("hint +keys")
-        .contains("lies in " + rootKey, "keys rotate KEY... --threshold 2")
+        .contains("is stored in " + rootKey, "keys rotate KEY... --threshold 2")
         .contains("acme.hello, b, c, d, e and 2 more (", "release delegate", "release bound");
 
     // A version that nobody has published yet could still be anybody's.
@@ -104,7 +105,9 @@ class DirectorsTest extends OrdersOfSeveral {
     assertThat(onFleet("doctor")).contains("as b, c, d, e, f.* and 1 more (");
 
     onFleet("release", "delegate", "*", publisher, "--threshold", 2);
-    assertThat(onFleet("doctor")).contains("as the root").doesNotContain("one key publishes");
+    assertThat(onFleet("doctor"))
+        .contains("controls the root")
+        .doesNotContain("a single key can publish");
     Object beas = temp.resolve("bea.pub");
     onFleet("keys", "rotate", publisher, beas, "--threshold", 2, "--draft", file);
     sign(rootKey);

@@ -102,8 +102,8 @@ class InstanceViewTest {
             new ComponentEvent.BundleFound(one, root, 10),
             new ComponentEvent.LoadStarted(one, 1, root, 1),
             new ComponentEvent.SlotActivated(1, 5, 100),
-            new ComponentEvent.DrainStarted(1, "memory: room for search 2.0.0"),
-            new ComponentEvent.UnloadStarted(1, "memory: room for search 2.0.0"),
+            new ComponentEvent.DrainStarted(1, "memory: needed for search 2.0.0"),
+            new ComponentEvent.UnloadStarted(1, "memory: needed for search 2.0.0"),
             new ComponentEvent.SlotUnloaded(1, 5, 100, 1),
             new ComponentEvent.BundleRemoved(one, root, 10, "LEAST_RECENTLY_USED: room"))) {
       state = state.after(event);
@@ -112,10 +112,12 @@ class InstanceViewTest {
 
     assertThat(facts.get("slots"))
         .asString()
-        .contains("proven after 1 collections; why it left: memory: room for search 2.0.0");
+        .contains(
+            "proven after 1 collections; reason for the unload: memory: needed for"
+                + " search 2.0.0");
     assertThat(facts.get("bundles"))
         .asString()
-        .contains("10 bytes freed; why it left: LEAST_RECENTLY_USED: room");
+        .contains("10 bytes freed; reason for the unload: LEAST_RECENTLY_USED: room");
   }
 
   @Test

@@ -32,13 +32,13 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
                 2,
                 "--draft",
                 file))
-        .contains("decide for the fleet", "1 of 1 must sign, 1 is missing", "2 are missing");
+        .contains("are the fleet's root", "1 of 1 must sign, 1 is missing", "2 are missing");
     sign(rootKey);
     sign(ada);
     assertThat(run("keys", "submit", file)).isEqualTo(1);
     assertThat(err.toString()).contains("2 of 3 must sign, 1 is missing");
     sign(bea);
-    assertThat(out.toString()).contains("enough have");
+    assertThat(out.toString()).contains("has enough signatures");
     onFleet("keys", "submit", file);
     assertThat(log.root().root().threshold()).isEqualTo(2);
     assertThat(log.root().directors()).isEqualTo(log.root().root());
@@ -47,7 +47,7 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
     onFleet("release", "delegate", "acme.*", temp.resolve("cyd.pub"), "--draft", file);
     assertThat(done("keys", "show", file)).contains("may publish components named 'acme.*'");
     assertThat(run("keys", "sign", file, "--key", rootKey, "--yes")).isEqualTo(1);
-    assertThat(err.toString()).contains("does not count here");
+    assertThat(err.toString()).contains("is not authorized to sign this");
     sign(bea);
     sign(ada);
     onFleet("keys", "submit", file);
@@ -70,14 +70,14 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
     Files.delete(file);
 
     assertThat(run(with("keys", "rotate", cydPub, "--draft", file))).isEqualTo(1);
-    assertThat(err.toString()).contains("2 keys must sign", "1 is named", "with --threshold");
+    assertThat(err.toString()).contains("threshold is 2 keys", "1 is named", "with --threshold");
     Object[] alone = with("keys", "rotate", adaPub, beaPub, "--draft", file);
     assertThat(run(and(alone, "--director", cydPub))).isEqualTo(1);
     assertThat(err.toString()).contains("1 is named", "with --director-threshold");
     assertThat(run(and(alone, "--witness-threshold", 1))).isEqualTo(1);
-    assertThat(err.toString()).contains("no witnesses", "with --witness");
+    assertThat(err.toString()).contains("no external witnesses", "with --witness");
     assertThat(run(and(alone, "--director-threshold", 1))).isEqualTo(1);
-    assertThat(err.toString()).contains("the root directs", "with --director");
+    assertThat(err.toString()).contains("the root is the director", "with --director");
     assertThat(file).doesNotExist();
 
     onFleet(
@@ -135,7 +135,7 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
     Files.delete(file);
     Object[] delegate = with("release", "delegate", "acme.*", adaPub);
     assertThat(run(delegate)).isEqualTo(1);
-    assertThat(err.toString()).contains("root.key does not count here", "with --key");
+    assertThat(err.toString()).contains("root.key is not authorized to sign this", "with --key");
 
     onFleet("keys", "rotate", adaPub, temp.resolve("bea.pub"), "--threshold", 2, "--draft", file);
     sign(ada);
@@ -169,7 +169,7 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
     Object[] publish = with("release", "publish", bundle, "--key", bea);
 
     assertThat(run(with("release", "publish", bundle, "--key", ada))).isEqualTo(1);
-    assertThat(err.toString()).contains("TOO_FEW_SIGNERS: 1 of 2 keys have signed");
+    assertThat(err.toString()).contains("TOO_FEW_SIGNERS: 1 of 2 required keys have signed");
     assertThat(run(publish)).isEqualTo(1);
     assertThat(err.toString()).contains("is signed by key", ", not by", "bea.key");
     assertThat(done("bundle", "sign", bundle, "--key", bea)).contains("acme.hello");
@@ -216,10 +216,10 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
             "STATEMENT|TIME|SIGNERS|SAYS",
             "1|1970-01-01T00:00:01Z|%s|Key %s may publish components named 'acme.*'."
                 .formatted(root, id("ada")),
-            "2|1970-01-01T00:00:02Z|%s|Of 'acme.*' only versions in [1.0.0,2.0.0) may run."
+            "2|1970-01-01T00:00:02Z|%s|For 'acme.*', only versions in [1.0.0,2.0.0) may run."
                 .formatted(root),
-            ("3|1970-01-01T00:00:03Z|%s|Key %s signs nothing any more, for ever, and all that only it"
-                    + " has published ends at once. Reason: stolen")
+            ("3|1970-01-01T00:00:03Z|%s|Key %s is permanently revoked, and releases that"
+                    + " only it signed are stopped at once. Reason: stolen")
                 .formatted(root, id("ada")));
     assertThat(onFleet("get", "statements", "-o", "json")).contains(log.firstKey().id().hex());
     assertThat(onFleet("describe", "statement", 2)).contains("only versions in [1.0.0,2.0.0)");
@@ -258,7 +258,7 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
     Path root = temp.resolve("fleet/root.pub");
     String rotated =
         onFleet("keys", "rotate", root, "--witness", temp.resolve("auditor.pub"), "--draft", file);
-    assertThat(rotated).contains("Of the release log, only what 1 of the keys");
+    assertThat(rotated).contains("The release log is used only as far as 1 of the keys");
     sign(rootKey);
     onFleet("keys", "submit", file);
     assertThat(onFleet("get", "keys")).contains("witness");
@@ -278,13 +278,13 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
     byte[] before = Files.readAllBytes(signed);
     fleet.said().removeLast();
     assertThat(run(with(witness))).isEqualTo(1);
-    assertThat(err.toString()).contains("rolled back", "nothing is signed");
+    assertThat(err.toString()).contains("rolled back", "nothing was signed");
     log = ReleaseLog.rootedIn(log.firstKey());
     fleet.said().clear();
     onFleet("keys", "revoke-node", "cd".repeat(32), "--reason", "stolen");
     onFleet("keys", "revoke-node", "ef".repeat(32), "--reason", "stolen");
     assertThat(run(with(witness))).isEqualTo(1);
-    assertThat(err.toString()).contains("another log", "nothing is signed");
+    assertThat(err.toString()).contains("the log differs", "nothing was signed");
     assertThat(signed).hasBinaryContent(before);
   }
 
@@ -295,7 +295,7 @@ class KeysOfSeveralTest extends OrdersOfSeveral {
     byte[] before = Files.readAllBytes(file);
 
     assertThat(run("keys", "sign", file, "--key", rootKey)).isEqualTo(1);
-    assertThat(err.toString()).contains("acme.*").contains("not signed; say --yes");
+    assertThat(err.toString()).contains("acme.*").contains("not signed; pass --yes");
     assertThat(file).hasBinaryContent(before);
   }
 }

@@ -191,7 +191,7 @@ final class ProofsOfReleasesTest {
   @Test
   void proof_thatNobodyHasWitnessed_isNotMade() {
     assertThat(askFleet("release", "proof", "acme.hello", "1.0.0")).isEqualTo(1);
-    assertThat(err.toString()).contains("nobody has witnessed the release log");
+    assertThat(err.toString()).contains("no witness has signed the release log");
   }
 
   @Test
@@ -206,10 +206,13 @@ final class ProofsOfReleasesTest {
     assertThat(verify(proof, node.node())).isEqualTo(1);
     assertThat(err.toString())
         .contains(
-            "witness " + node.node().value() + " has not signed the log with acme.hello@6.6.6");
+            "witness "
+                + node.node().value()
+                + " has not signed the log containing acme.hello@6.6.6");
     assertThat(verify(proof, thief.node(), node.node())).isEqualTo(1);
     assertThat(verify(proof)).isNotZero();
-    assertThat(err.toString()).contains("whom do you trust", "--witness");
+    assertThat(err.toString())
+        .contains("name a node or an external witness that you trust", "--witness");
   }
 
   @Test
@@ -234,6 +237,6 @@ final class ProofsOfReleasesTest {
     ((ObjectNode) changed.path("facts")).withArray("witnesses").remove(1);
     Files.writeString(proof, Json.write(changed));
     assertThat(verify(proof, node.node(), temp.resolve("auditor.pub"))).isEqualTo(1);
-    assertThat(err.toString()).contains("0 of the witnesses", "1 must");
+    assertThat(err.toString()).contains("0 of the root's witnesses", "1 are required");
   }
 }

@@ -232,7 +232,8 @@ class UpdateCheckTest {
 
     fleetIsAt(UpdatePolicy.MANUAL, "1.0.0");
     assertThat(only(first))
-        .containsExactly("1.0.0", "2.0.0", "held", "policy MANUAL does not go from 1.0.0 to 2.0.0");
+        .containsExactly(
+            "1.0.0", "2.0.0", "held", "policy MANUAL does not allow an update from 1.0.0 to 2.0.0");
     fleetIsAt(UpdatePolicy.PATCH, "1.0.0");
     assertThat(only(first)).containsExactly("1.0.0", "1.0.1", "automatic", "policy PATCH");
     fleetIsAt(UpdatePolicy.MINOR, "1.0.0");
@@ -249,7 +250,8 @@ class UpdateCheckTest {
     assertThat(only(loaded(ONE, COUNTER, "1.0.0")))
         .containsExactly("1.0.0", "1.0.1", "automatic", "policy PATCH, the fleet is at 1.0.1");
     assertThat(only(loaded(ONE, COUNTER, "1.0.1")))
-        .containsExactly("1.0.1", "2.0.0", "held", "policy PATCH does not go from 1.0.1 to 2.0.0");
+        .containsExactly(
+            "1.0.1", "2.0.0", "held", "policy PATCH does not allow an update from 1.0.1 to 2.0.0");
   }
 
   @Test

@@ -162,7 +162,7 @@ class VersionOrdersTest {
     answer = null;
     Outcome.Refused silent = refused(policy("minor", ""));
     assertThat(silent.reason()).isEqualTo(Outcome.Reason.UNAVAILABLE);
-    assertThat(silent.message()).contains("'counter'", "4 times");
+    assertThat(silent.message()).contains("'counter'", "4 attempts");
     assertThat(told).hasSize(4);
   }
 
@@ -177,7 +177,10 @@ class VersionOrdersTest {
     answer = null;
     whenTold = server::close;
     assertThat(refused(policy("minor", "")).message())
-        .contains("may be done", "events --id 'Release|counter'", "the event log can't be reached")
+        .contains(
+            "may still take effect",
+            "events --id 'Release|counter'",
+            "the event log can't be reached")
         .doesNotContain("nothing");
     assertThat(told).hasSize(1);
     server = JournalServer.start(directory.resolve("journal"), 0);
@@ -210,8 +213,8 @@ class VersionOrdersTest {
             new ReleaseOrders(asking())
                 .outlook(COUNTER, Version.parse("2.0.0"), Optional.of(bound)))
         .contains(
-            "barred: no node takes 2.0.0, for the directors allow [1.0.0,2.0.0) of counter (entry"
-                + " 3)");
+            "barred: no node uses 2.0.0, because the directors allow [1.0.0,2.0.0) of"
+                + " counter (entry 3)");
     assertThat(told).isEmpty();
   }
 

@@ -33,7 +33,7 @@ class NamesTest {
   void whole_ofWhatCouldBeSeveral_isRefusedWithSomeOfThem() {
     assertThatThrownBy(() -> Names.whole(List.of("task-12", "task-13", "task-14"), "task-1"))
         .isInstanceOf(RefusedException.class)
-        .hasMessage("'task-1' could be 3 names, such as task-12 and task-13; write more of it");
+        .hasMessage("'task-1' matches 3 names, such as task-12 and task-13; give a longer prefix");
     assertThatThrownBy(() -> Names.whole(INSTANCES, "text-search"))
         .hasMessageContaining("abababababab/text-search and cdcdcdcdcdcd/text-search");
   }

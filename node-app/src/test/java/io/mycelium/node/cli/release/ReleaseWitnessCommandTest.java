@@ -118,7 +118,8 @@ final class ReleaseWitnessCommandTest {
 
     assertThat(witness()).isEqualTo(ExitCodes.FAILED);
 
-    assertThat(err.toString()).contains("more than %d bytes".formatted(ApiClient.MAX_ANSWER_BYTES));
+    assertThat(err.toString())
+        .contains("exceeds the limit of %d bytes".formatted(ApiClient.MAX_ANSWER_BYTES));
     assertThat(sent).hasValueLessThan(MANY);
   }
 
@@ -143,7 +144,7 @@ final class ReleaseWitnessCommandTest {
     try {
       assertThatThrownBy(() -> client.get("/v1/statements"))
           .isInstanceOf(UndecidedException.class)
-          .hasMessageContaining("has not ended its answer after PT0.2S");
+          .hasMessageContaining("did not finish its response within PT0.2S");
     } finally {
       over.countDown();
     }

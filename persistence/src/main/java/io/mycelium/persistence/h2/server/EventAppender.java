@@ -77,7 +77,7 @@ final class EventAppender implements AutoCloseable {
     try {
       if (!turn.tryLock(TURN_LIMIT_SECONDS, TimeUnit.SECONDS)) {
         throw new SQLException(
-            "other events have been added for %d s, nothing was stored"
+            "other appends have blocked this one for %d s, nothing was stored"
                 .formatted(TURN_LIMIT_SECONDS));
       }
     } catch (InterruptedException e) {

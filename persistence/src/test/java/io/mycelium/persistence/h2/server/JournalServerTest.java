@@ -136,7 +136,7 @@ class JournalServerTest {
       append.setObject(1, new byte[][] {new byte[] {1}, stored.bytes()});
       assertThatThrownBy(append::execute)
           .isInstanceOf(SQLException.class)
-          .hasMessageContaining("event 0 of an append has no place");
+          .hasMessageContaining("event 0 of an append has a malformed header");
       assertThat(reader.eventsAfter(0, 10)).containsExactly(stored);
     }
   }
