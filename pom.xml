@@ -76,6 +76,8 @@
     <test.jvm.shared>true</test.jvm.shared>
     <!-- The JUnit tags of the tests to run. The quick tests have none; scripts/suites lists the others. -->
     <test.tags>none()</test.tags>
+    <!-- The classes to run after packaging. -->
+    <test.end-to-end>*EndToEnd</test.end-to-end>
     <!-- How many JVMs test a module at once. -->
     <test.jvm.count>1</test.jvm.count>
     <!-- MYCELIUM_STARTUP_CACHE of the programs that tests start; with "wait" they share one cache in build/cache. -->
@@ -292,6 +294,22 @@
               <XDG_CACHE_HOME>${maven.multiModuleProjectDirectory}/build/cache</XDG_CACHE_HOME>
             </environmentVariables>
           </configuration>
+          <executions>
+            <!-- Tests that need the built program run after it was packaged. -->
+            <execution>
+              <id>end-to-end</id>
+              <phase>integration-test</phase>
+              <goals><goal>test</goal></goals>
+              <configuration>
+                <test>${test.end-to-end}</test>
+                <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+                <systemPropertyVariables>
+                  <mycelium.home>${maven.multiModuleProjectDirectory}</mycelium.home>
+                  <mycelium.testbed.folder>${project.build.directory}/fleets</mycelium.testbed.folder>
+                </systemPropertyVariables>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <!-- Compares a module with its released jar; see docs/internals/compatibility.md. -->
         <plugin>

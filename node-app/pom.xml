@@ -152,24 +152,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <!-- What needs the packaged program runs after it was packaged. -->
-          <execution>
-            <id>end-to-end</id>
-            <phase>integration-test</phase>
-            <goals><goal>test</goal></goals>
-            <configuration>
-              <includes><include>**/*EndToEnd.java</include></includes>
-              <systemPropertyVariables>
-                <mycelium.home>${project.basedir}/..</mycelium.home>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>
