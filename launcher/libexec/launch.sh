@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Starts the JVM of the program, in the same way from a checkout and from an installation.
 
+trust_store=""
 libexec="${BASH_SOURCE[0]%/*}"
 # shellcheck source=launcher/libexec/common.sh
 source "$libexec/common.sh"
@@ -64,6 +65,7 @@ make_cache() {
 
 # launch HOME RUNTIME LIB MORE_JARS ARGUMENT...: replaces this process with the program.
 # MORE_JARS is a folder of jars for the end of the class path, or empty.
+# The variable trust_store, if set, names the authorities for HTTPS in place of the runtime's.
 launch() {
   local runtime="$2" lib="$3" more_jars="$4" module_path="" class_path="" cache=""
   local mode="${MYCELIUM_STARTUP_CACHE:-background}"
@@ -78,6 +80,7 @@ launch() {
 
   add_jars "$lib"
   local java=("$runtime/bin/java" "${flags[@]}" --module-path "$module_path" --add-modules io.mycelium.api)
+  if [[ -n "$trust_store" ]]; then java+=(-Djavax.net.ssl.trustStore="$trust_store"); fi
   if [[ -n "$cache" ]]; then
     case "${1:-}" in
       up | demo) make_cache "$mode" "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;

@@ -35,7 +35,8 @@ final class Processes {
   /** Sends a signal. */
   static void signal(String signal, long pid) {
     try {
-      int code = new ProcessBuilder("kill", "-" + signal, Long.toString(pid)).start().waitFor();
+      int code =
+          new ProcessBuilder("sh", "-c", "kill -%s %d".formatted(signal, pid)).start().waitFor();
       if (code != 0) {
         throw new FleetException("kill -%s %d ended with %d".formatted(signal, pid, code));
       }

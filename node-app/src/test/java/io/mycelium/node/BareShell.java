@@ -16,8 +16,8 @@ import java.util.Map;
 final class BareShell {
   private static final String TOOLS =
       """
-      bash cat chmod cksum cp cut dirname find flock grep gzip head ln ls mkdir mktemp mv nice
-      nohup readlink rm sed setsid sleep tail tar tee touch wc
+      awk bash cat chmod cksum cp cut dirname find flock grep gzip head ln ls mkdir mktemp mv nice
+      nohup paste readlink rm sed setsid sleep tail tar tee touch tr wc
       """;
 
   private final Path temp;

@@ -47,6 +47,23 @@ final class LauncherTest {
   }
 
   @Test
+  void suite_thatLacksAProgramOrDoesNotExist_failsBeforeMaven() throws Exception {
+    FakeCheckout.script(temp.resolve("tools/mvn"), "echo \"maven $*\"");
+    Files.writeString(
+        checkout.home().resolve("scripts/suites"),
+        "plain | | Needs nothing\nweb | no-such-program=its-package | Needs a server\n");
+
+    assertThat(checkout.done("test", "--suite", "Plain")).contains("maven ", "-Dtest.tags=plain");
+    assertThat(checkout.done("test", "--list")).contains("Needs a server", "needs: its-package");
+    assertThat(checkout.refused("test", "--all"))
+        .contains("suite web needs no-such-program: apt-get install its-package")
+        .doesNotContain("maven ");
+    assertThat(checkout.refused("test", "--suite", "wbe")).contains("no suite 'wbe'", "plain web");
+    assertThat(checkout.refused("test", "-Dtest=NoSuchTest"))
+        .contains("no test matches 'NoSuchTest'");
+  }
+
+  @Test
   void help_inACheckout_namesTestAndPackage() throws Exception {
     assertThat(checkout.done("--help")).containsSubsequence("--help", "  test ", "  package ");
   }

@@ -78,6 +78,17 @@ final class PackageEndToEnd {
   }
 
   @Test
+  void core_trustsTheAuthoritiesThatItIsGiven() throws Exception {
+    shell.environment().put("MYCELIUM_TRUST_STORE", "missing.jks");
+    assertThat(shell.refused(command("--version"))).contains("'missing.jks', which can't be read");
+
+    Path store = installation.resolve("runtime/lib/security/cacerts");
+    shell.environment().put("MYCELIUM_TRUST_STORE", store.toString());
+    shell.environment().put("JDK_JAVA_OPTIONS", "-XshowSettings:properties");
+    assertThat(done("--version")).contains("javax.net.ssl.trustStore = " + store);
+  }
+
+  @Test
   void fleet_ofTheCore_runsTasksInALayerAndAProcess_andWalksItsHeap() throws Exception {
     shell.environment().put("MYCELIUM_ISOLATION_MINIMUM", "process");
     done("up", "--nodes", "1", "--detach");

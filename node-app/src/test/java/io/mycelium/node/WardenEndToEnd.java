@@ -195,7 +195,10 @@ final class WardenEndToEnd {
         .atMost(Program.LIMIT)
         .until(() -> Files.readString(output).contains("READY node-" + nodes));
     assertThat(Files.readString(output)).contains(warning);
-    assertThat(new ProcessBuilder("kill", "-" + signal, Long.toString(up.pid())).start().waitFor())
+    assertThat(
+            new ProcessBuilder("sh", "-c", "kill -%s %d".formatted(signal, up.pid()))
+                .start()
+                .waitFor())
         .isZero();
     assertThat(up.waitFor(Program.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     program.assertNoOrphan();

@@ -92,8 +92,9 @@ class DeltaDownloadTest {
 
   @AfterEach
   void close() {
-    nginx.close();
-    cache.close();
+    // Either is null if the set-up has failed, which try-with-resources allows.
+    try (var _ = cache;
+        var _ = nginx) {}
   }
 
   private DownloadReport download() {

@@ -24,7 +24,7 @@ public final class Software {
 
   /** The path of a program. */
   public static String program(String name, String debianPackage) {
-    for (String folder : List.of("/usr/bin", "/usr/sbin", "/usr/local/bin")) {
+    for (String folder : (System.getenv("PATH") + ":/usr/sbin:/sbin").split(":", -1)) {
       Path program = Path.of(folder, name);
       if (Files.isExecutable(program)) {
         return program.toString();

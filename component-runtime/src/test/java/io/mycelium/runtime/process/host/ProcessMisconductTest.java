@@ -48,7 +48,7 @@ class ProcessMisconductTest {
             return "flooded".getBytes();
           }
           case "stopSelf": {
-            new ProcessBuilder("kill", "-STOP", "" + ProcessHandle.current().pid()).start().waitFor();
+            new ProcessBuilder("sh", "-c", "kill -STOP " + ProcessHandle.current().pid()).start().waitFor();
             return null;
           }
           default: return t.input();
