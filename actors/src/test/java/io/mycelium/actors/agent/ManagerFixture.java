@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent;
 
-
 import io.mycelium.actors.agent.memory.MemoryPorts;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.memory.MemorySettings;

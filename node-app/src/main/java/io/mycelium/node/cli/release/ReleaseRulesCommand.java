@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The verbs of {@code release} that say which versions are used; they need no key. */
-public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand permits ReleaseCommand {
+public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
+    permits ReleaseCommand {
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec rulesSpec;
