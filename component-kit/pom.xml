@@ -17,7 +17,7 @@
 
   <properties>
     <!-- As a node runs: the API is a module of the boot layer, everything else a class path. -->
-    <test.jvm.modules>--module-path ${project.basedir}/../component-api/target/classes --add-modules io.mycelium.api</test.jvm.modules>
+    <test.jvm.modules>--module-path "${project.basedir}/../component-api/target/classes" --add-modules io.mycelium.api</test.jvm.modules>
   </properties>
 
   <dependencies>

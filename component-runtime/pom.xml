@@ -16,7 +16,7 @@
 
   <properties>
     <!-- As a node runs: the API is a module of the boot layer, everything else a class path. -->
-    <test.jvm.modules>--module-path ${project.basedir}/../component-api/target/classes --add-modules io.mycelium.api</test.jvm.modules>
+    <test.jvm.modules>--module-path "${project.basedir}/../component-api/target/classes" --add-modules io.mycelium.api</test.jvm.modules>
     <!-- What one class leaves in the JVM on purpose (threads that ignore interrupts, carriers) must not
          reach the proofs of another. -->
     <test.jvm.shared>false</test.jvm.shared>

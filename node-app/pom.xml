@@ -16,7 +16,7 @@
 
   <properties>
     <!-- As a node runs: the API is a module of the boot layer, everything else a class path. -->
-    <test.jvm.modules>--module-path ${project.basedir}/../component-api/target/classes --add-modules io.mycelium.api</test.jvm.modules>
+    <test.jvm.modules>--module-path "${project.basedir}/../component-api/target/classes" --add-modules io.mycelium.api</test.jvm.modules>
   </properties>
 
   <!-- The resolver's supplier brings Maven 3, which would bring the resolver of before. Not for all modules:
