@@ -78,8 +78,8 @@
     <test.tags>none()</test.tags>
     <!-- The classes to run after packaging. -->
     <test.end-to-end>*EndToEnd</test.end-to-end>
-    <!-- How many JVMs test a module at once. -->
-    <test.jvm.count>1</test.jvm.count>
+    <!-- How many JVMs run the unit tests of a module at once. -->
+    <test.jvm.count>2</test.jvm.count>
     <!-- MYCELIUM_STARTUP_CACHE of the programs that tests start; with "wait" they share one cache in build/cache. -->
     <test.startup.cache>off</test.startup.cache>
   </properties>
@@ -302,6 +302,7 @@
               <goals><goal>test</goal></goals>
               <configuration>
                 <test>${test.end-to-end}</test>
+                <forkCount>1</forkCount>
                 <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                 <systemPropertyVariables>
                   <mycelium.home>${maven.multiModuleProjectDirectory}</mycelium.home>

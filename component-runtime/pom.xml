@@ -20,8 +20,6 @@
     <!-- What one class leaves in the JVM on purpose (threads that ignore interrupts, carriers) must not
          reach the proofs of another. -->
     <test.jvm.shared>false</test.jvm.shared>
-    <!-- They wait for limits more than they work. -->
-    <test.jvm.count>2</test.jvm.count>
   </properties>
 
   <dependencies>
