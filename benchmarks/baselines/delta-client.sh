@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Clients that have an old version for `bench swarm B9`: delta-client.sh zsync|zchunk|casync|rsync OLD FOLDER
+# Clients that have an old version for `bench swarm delta`: delta-client.sh zsync|zchunk|casync|rsync OLD FOLDER
 # The address of the new version is on the first card. Each program checks itself what it has put together. The protocol
 # of lines is that of the package io.mycelium.benchmarks.swarm.
 set -euo pipefail

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Servers of new versions for `bench swarm B9`: delta-server.sh zsync|zchunk|casync|rsync FILE FOLDER ADDRESS
+# Servers of new versions for `bench swarm delta`: delta-server.sh zsync|zchunk|casync|rsync FILE FOLDER ADDRESS
 # What a program needs beside FILE is made once and stays there. The protocol of lines is that of the package
 # io.mycelium.benchmarks.swarm.
 set -euo pipefail

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 /** What it costs to hold a loaded component: a handle under a lease, and a lease on disk. */
 @Command(
     name = "acquire",
-    description = "Measures a handle on a loaded component, and a lease that is on disk.",
+    description = "Measures taking a slot handle and a persisted lease.",
     mixinStandardHelpOptions = true)
 final class AcquireBench implements Callable<Integer> {
   static final String BENCH = "acquire";
@@ -50,7 +50,7 @@ final class AcquireBench implements Callable<Integer> {
   @Option(
       names = "--operations",
       paramLabel = "N",
-      description = "Handles in a round (default: ${DEFAULT-VALUE}).",
+      description = "Number of handles per round (default: ${DEFAULT-VALUE}).",
       defaultValue = "10000000")
   private int operations;
 

@@ -71,7 +71,7 @@ final class BarePipe implements AutoCloseable {
       }
       out.force(false);
       if (digest.digest().length == 0 || out.size() == 0) {
-        throw new RunFailedException("nothing came through the pipe");
+        throw new RunFailedException("the plain copy received no data");
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

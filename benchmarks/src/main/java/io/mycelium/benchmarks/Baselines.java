@@ -18,7 +18,7 @@ final class Baselines {
         ServiceLoader.load(kind).stream().map(ServiceLoader.Provider::get).map(kind::cast).toList();
     if (found.isEmpty()) {
       progress.println(
-          "no rivals on the class path, so no rows about them: build the module 'benchmarks'");
+          "no baselines on the class path, so their rows are missing: build the module 'benchmarks'");
       progress.flush();
     }
     return found;

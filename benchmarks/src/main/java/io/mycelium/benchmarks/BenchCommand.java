@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 /** Measures what the project promises, on fleets of its own. */
 @Command(
     name = "bench",
-    description = "Measures what the project promises, on a fleet of its own.",
+    description = "Runs a benchmark and compares its results with their targets.",
     mixinStandardHelpOptions = true)
 public final class BenchCommand implements Runnable {
   @Spec
@@ -38,8 +38,6 @@ public final class BenchCommand implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(),
-        "which bench: start, task, acquire, load, swarm, unload, evict, tiers, density,"
-            + " verify, revoke or swarm-simulation?");
+        spec.commandLine(), "name a benchmark: " + String.join(", ", spec.subcommands().keySet()));
   }
 }

@@ -94,7 +94,7 @@ final class BenchNode {
     try {
       return Json.MAPPER.readValue(rows, new TypeReference<List<Row>>() {});
     } catch (JsonProcessingException e) {
-      throw new RunFailedException("no rows but '%s'".formatted(rows), e);
+      throw new RunFailedException("expected result rows, got '%s'".formatted(rows), e);
     }
   }
 }

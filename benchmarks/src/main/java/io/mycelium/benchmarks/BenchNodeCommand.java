@@ -56,7 +56,7 @@ public final class BenchNodeCommand implements Callable<Integer> {
   public Integer call() {
     FleetDirectory fleet =
         FleetDirectory.open(data)
-            .orElseThrow(() -> new RunFailedException(data + " is no fleet directory"));
+            .orElseThrow(() -> new RunFailedException(data + " is not a fleet directory"));
     NodeId node = new NodeId(fleet.identity(TemporaryFleet.NODE).nodeId());
     Path journal = fleet.journal().resolve(JournalServer.CONNECTION_FILE);
     String order =

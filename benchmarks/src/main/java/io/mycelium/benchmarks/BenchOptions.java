@@ -25,17 +25,20 @@ public final class BenchOptions {
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "How often everything is measured (default: ${DEFAULT-VALUE}).",
+      description = "Number of rounds (default: ${DEFAULT-VALUE}).",
       defaultValue = "5")
   private int rounds;
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Also writes the rows to a file.")
+  @Option(
+      names = "--json",
+      paramLabel = "FILE",
+      description = "Also writes the results to a JSON file.")
   private @Nullable Path json;
 
   @Option(
       names = "--home",
       paramLabel = "DIR",
-      description = "The project with the built program and components.",
+      description = "The checkout with the built program and components.",
       defaultValue = "${env:MYCELIUM_HOME}")
   private @Nullable Path home;
 
@@ -46,7 +49,7 @@ public final class BenchOptions {
   public Path home() {
     if (home == null) {
       throw new ParameterException(
-          spec.commandLine(), "what is measured? start it as ./mycelium bench, or say --home");
+          spec.commandLine(), "no checkout to measure: run ./mycelium bench, or pass --home");
     }
     return home;
   }

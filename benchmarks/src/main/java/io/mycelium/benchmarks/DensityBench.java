@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 /** How many small components one JVM with a node's flags holds at once, all of them at work. */
 @Command(
     name = "density",
-    description = "Loads small components into this JVM, each under its own name, all at once.",
+    description = "Measures how many small components fit into one JVM.",
     mixinStandardHelpOptions = true)
 final class DensityBench implements Callable<Integer> {
   private static final String BENCH = "density";
@@ -49,7 +49,7 @@ final class DensityBench implements Callable<Integer> {
   @Option(
       names = "--components",
       paramLabel = "N",
-      description = "How many are loaded at once (default: ${DEFAULT-VALUE}).",
+      description = "Number of components loaded at once (default: ${DEFAULT-VALUE}).",
       defaultValue = "3000")
   private int components;
 
@@ -158,7 +158,7 @@ final class DensityBench implements Callable<Integer> {
           working++;
         }
       } catch (ExecutionException | TimeoutException e) {
-        throw new RunFailedException("no end of a task of " + component.name(), e);
+        throw new RunFailedException("a task of %s did not finish".formatted(component.name()), e);
       }
     }
     return working;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** What is loaded again because it was evicted: our choices beside those of others. */
 @Command(
     name = "evict",
-    description = "Plays traces to the choice of what leaves memory, and adds up the reloads.",
+    description = "Replays access traces against the eviction policy and sums the reload times.",
     mixinStandardHelpOptions = true)
 final class EvictBench implements Callable<Integer> {
   private static final String BENCH = "evict";
@@ -32,14 +32,15 @@ final class EvictBench implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "The first round's; the next has the next (default: ${DEFAULT-VALUE}).",
+      description =
+          "Random seed of the first round; each round adds 1 (default: ${DEFAULT-VALUE}).",
       defaultValue = "20261128")
   private long seed;
 
   @Option(
       names = "--shorten",
       paramLabel = "N",
-      description = "Traces have so many times fewer uses (default: ${DEFAULT-VALUE}).",
+      description = "Divides the length of the traces by N (default: ${DEFAULT-VALUE}).",
       defaultValue = "1")
   private int shorten;
 

@@ -81,7 +81,7 @@ final class LeaseCosts implements NodeCosts {
       progress.println(
           String.format(
               Locale.ROOT,
-              "round %d of %d: a lease takes %.2f ms, a durable command %.2f ms",
+              "round %d of %d: a lease takes %.2f ms, a persisted command %.2f ms",
               round,
               rounds,
               acquires.getLast(),
@@ -134,7 +134,7 @@ final class LeaseCosts implements NodeCosts {
     if (reply instanceof LeaseReply.Granted granted) {
       return granted.lease();
     }
-    throw new RunFailedException("no lease but " + reply);
+    throw new RunFailedException("expected a lease, got " + reply);
   }
 
   private LeaseReply asked() {
@@ -161,7 +161,7 @@ final class LeaseCosts implements NodeCosts {
         new ComponentCommand.Release(lease, Cause.of("bench", "release")));
     ComponentDescription description = described();
     if (!description.state().leases().isEmpty()) {
-      throw new RunFailedException("a lease stays: " + description.state().leases());
+      throw new RunFailedException("a lease was not released: " + description.state().leases());
     }
   }
 

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "load",
-    description = "Measures a load of a large bundle from a peer, from the disk and from memory.",
+    description = "Measures loading a large bundle from a peer, from disk and from memory.",
     mixinStandardHelpOptions = true)
 final class LoadBench implements Callable<Integer> {
   private static final String BENCH = "load";
@@ -84,7 +84,7 @@ final class LoadBench implements Callable<Integer> {
             .stream()
             .filter(row -> row.baseline() != null)
             .findFirst()
-            .orElseThrow(() -> new RunFailedException("no figure of a lease"));
+            .orElseThrow(() -> new RunFailedException("the node reported no lease time"));
     Double command = lease.baseline();
     rows.add(
         Row.limitedRatio(

@@ -177,7 +177,7 @@ final class LoadParts implements AutoCloseable {
         .run(new TaskId("bench"), 1, EmptyBundle.OPERATION, new byte[0], new Ending(ended));
     String outcome = ended.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     if (!outcome.isEmpty()) {
-      throw new RunFailedException("the task has not succeeded: " + outcome);
+      throw new RunFailedException("the task did not succeed: " + outcome);
     }
     return loaded;
   }

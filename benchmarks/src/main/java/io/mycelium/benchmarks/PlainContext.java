@@ -67,7 +67,7 @@ final class PlainContext {
                   case "keyValue" -> NO_VALUES;
                   default ->
                       throw new UnsupportedOperationException(
-                          "a bench lends no " + method.getName());
+                          "a benchmark does not provide " + method.getName());
                 });
   }
 
@@ -82,7 +82,7 @@ final class PlainContext {
                   case "input" -> input;
                   default ->
                       throw new UnsupportedOperationException(
-                          "a bench lends no " + method.getName());
+                          "a benchmark does not provide " + method.getName());
                 });
   }
 }

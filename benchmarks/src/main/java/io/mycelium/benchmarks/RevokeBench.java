@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "revoke",
-    description = "Measures how long a revocation takes from the command to every node.",
+    description = "Measures how long a revocation takes to reach every node.",
     mixinStandardHelpOptions = true)
 final class RevokeBench implements Callable<Integer> {
   private static final String BENCH = "revoke";
@@ -63,7 +63,7 @@ final class RevokeBench implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "How many nodes (default: ${DEFAULT-VALUE}).",
+      description = "Number of nodes (default: ${DEFAULT-VALUE}).",
       defaultValue = "20")
   private int nodes;
 
@@ -156,7 +156,7 @@ final class RevokeBench implements Callable<Integer> {
       if (Duration.between(begun, clock.instant()).compareTo(LIMIT) > 0
           || never.await(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)) {
         throw new RunFailedException(
-            "%d of %d nodes have heard of the revocation of %s within %s"
+            "%d of %d nodes received the revocation of %s within %s"
                 .formatted(reached.size(), nodes, version, LIMIT));
       }
       for (JsonNode event : events(fleet, after)) {
@@ -190,7 +190,7 @@ final class RevokeBench implements Callable<Integer> {
     try {
       return Json.MAPPER.readTree(line);
     } catch (JsonProcessingException e) {
-      throw new RunFailedException("no event but '%s'".formatted(line), e);
+      throw new RunFailedException("expected an event, got '%s'".formatted(line), e);
     }
   }
 

@@ -24,10 +24,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "swarm-simulation",
-    description = {
-      "Simulates swarms with the scheduler of the downloads, up to 10,000 nodes,",
-      "and how soon all nodes hear of news (@|bold B12|@)."
-    },
+    description = "Simulates swarm downloads and the spread of node cards and log heads.",
     mixinStandardHelpOptions = true)
 final class SwarmSimulationBench implements Callable<Integer> {
   private static final String BENCH = "swarm-simulation";
@@ -50,14 +47,15 @@ final class SwarmSimulationBench implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "How large the large swarm is (default: ${DEFAULT-VALUE}).",
+      description = "Number of nodes in the large swarm (default: ${DEFAULT-VALUE}).",
       defaultValue = "10000")
   private int nodes;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "The first round's; the next has the next (default: ${DEFAULT-VALUE}).",
+      description =
+          "Random seed of the first round; each round adds 1 (default: ${DEFAULT-VALUE}).",
       defaultValue = "1")
   private long seed;
 
@@ -89,12 +87,14 @@ final class SwarmSimulationBench implements Callable<Integer> {
             samples(cold, SwarmFigures::sourceCopies),
             MAX_COLD_COPIES));
     rows.addAll(SporeRows.measure(rounds, seed));
-    tell(progress, "%d nodes and spores: done, now %d nodes, once".formatted(FEW, nodes));
+    tell(
+        progress,
+        "%d nodes and gossip: done; next is one round with %d nodes".formatted(FEW, nodes));
     SwarmScenario many = SwarmScenario.of(nodes, seed).withBundle(FOR_MANY);
     SwarmFigures figures =
         SwarmSimulation.run(
             many,
-            percent -> tell(progress, "%d nodes: %d %% have arrived".formatted(nodes, percent)));
+            percent -> tell(progress, "%d nodes: %d %% have finished".formatted(nodes, percent)));
     rows.addAll(rows(many, List.of(figures)));
     return rows;
   }

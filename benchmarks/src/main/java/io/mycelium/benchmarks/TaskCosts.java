@@ -137,7 +137,7 @@ final class TaskCosts implements NodeCosts {
     progress.println(
         String.format(
             Locale.ROOT,
-            "%s: a task takes %.2f ms, a durable command %.2f ms",
+            "%s: a task takes %.2f ms, a persisted command %.2f ms",
             what,
             Samples.of(samples.task()).median(),
             Samples.of(samples.command()).median()));
@@ -187,7 +187,7 @@ final class TaskCosts implements NodeCosts {
     }
     TaskReply.Description now = ended(id);
     if (now.phase() != TaskReply.Phase.SUCCEEDED) {
-      throw new RunFailedException("the task has not succeeded: " + now);
+      throw new RunFailedException("the task did not succeed: " + now);
     }
     return id;
   }
@@ -198,7 +198,7 @@ final class TaskCosts implements NodeCosts {
     if (reply instanceof TaskReply.Description description) {
       return description;
     }
-    throw new RunFailedException("the task was asked how it ended and said " + reply);
+    throw new RunFailedException("expected the outcome of the task, got " + reply);
   }
 
   private NodeId settled(TaskId task) {

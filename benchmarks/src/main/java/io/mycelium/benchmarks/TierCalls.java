@@ -65,7 +65,7 @@ final class TierCalls {
           TaskOutcome outcome =
               slot.run(new TaskInvocation(TASK, 1, operation, new byte[0], DEAF)).outcome().join();
           if (!(outcome instanceof TaskOutcome.Succeeded)) {
-            throw new RunFailedException("a call has not succeeded: " + outcome);
+            throw new RunFailedException("a call did not succeed: " + outcome);
           }
         });
   }

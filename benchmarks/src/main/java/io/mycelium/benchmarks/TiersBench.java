@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
 /** What a call of a component costs in each tier of isolation, and what a tier takes of memory. */
 @Command(
     name = "tiers",
-    description = "Measures a call in each tier of isolation, beside a bare socket.",
+    description = "Measures a call in each isolation tier against a socket round trip.",
     mixinStandardHelpOptions = true)
 final class TiersBench implements Callable<Integer> {
   private static final String BENCH = "tiers";
@@ -58,7 +58,7 @@ final class TiersBench implements Callable<Integer> {
       names = "--calls",
       paramLabel = "N",
       description =
-          "Calls of each in a round, after as many that warm up (default: ${DEFAULT-VALUE}).",
+          "Calls per tier and round, after as many for warm-up (default: ${DEFAULT-VALUE}).",
       defaultValue = "20000")
   private int calls;
 
@@ -110,7 +110,7 @@ final class TiersBench implements Callable<Integer> {
             RuntimeLimits.DEFAULTS,
             services,
             answers,
-            Confinement.none("a bench"),
+            Confinement.none("a benchmark"),
             System::nanoTime,
             () -> UUID.randomUUID().toString()));
   }

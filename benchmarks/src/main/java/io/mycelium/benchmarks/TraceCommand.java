@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "trace",
     hidden = true,
-    description = "Prints the uses of components in an event log as a trace for 'bench evict'.",
+    description = "Converts an event log into a trace of component uses for 'bench evict'.",
     mixinStandardHelpOptions = true)
 final class TraceCommand implements Callable<Integer> {
   private static final int MAX_EVENTS = 100_000;
@@ -30,7 +30,7 @@ final class TraceCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "FILE",
-      description = "What 'events --id Component -o json' or 'demo --events' has written.")
+      description = "The output of 'events --id Component -o json' or 'demo --events'.")
   private Path events = Path.of("");
 
   @Override

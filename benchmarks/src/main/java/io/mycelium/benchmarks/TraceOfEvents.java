@@ -45,7 +45,7 @@ final class TraceOfEvents {
     TraceOfEvents trace = new TraceOfEvents();
     events.forEach(trace::read);
     if (trace.uses.isEmpty()) {
-      throw new RunFailedException("no lease is among %d events".formatted(events.size()));
+      throw new RunFailedException("none of the %d events is a lease".formatted(events.size()));
     }
     return trace.text(
         events.size(), at(events.getFirst()).toString(), at(events.getLast()).toString());
@@ -93,7 +93,7 @@ final class TraceOfEvents {
     String release = lease.path("component").asText() + "@" + lease.path("version").asText();
     if (!releases.containsKey(release)) {
       throw new RunFailedException(
-          "the log uses '%s' and has no load of it: it begins too late".formatted(release));
+          "the log uses '%s' but starts after its load".formatted(release));
     }
     String node = lease.path("node").asText();
     nodes.putIfAbsent(node, "n" + (nodes.size() + 1));
@@ -104,7 +104,7 @@ final class TraceOfEvents {
     Load load = loads.get(key(entity, event));
     if (load == null) {
       throw new RunFailedException(
-          "the log has no begin of load %s: it begins too late".formatted(key(entity, event)));
+          "the log starts after the beginning of load %s".formatted(key(entity, event)));
     }
     return load;
   }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** Many loads and unloads of one component in this JVM: what stays, and what one takes. */
 @Command(
     name = "unload",
-    description = "Loads, uses and unloads network-services again and again in one JVM.",
+    description = "Measures the time and the leaks of repeated load and unload cycles.",
     mixinStandardHelpOptions = true)
 final class UnloadBench implements Callable<Integer> {
   private static final String BENCH = "unload";
@@ -40,7 +40,7 @@ final class UnloadBench implements Callable<Integer> {
   @Option(
       names = "--cycles",
       paramLabel = "N",
-      description = "Loads and unloads whose traces are counted (default: ${DEFAULT-VALUE}).",
+      description = "Number of cycles in the leak check (default: ${DEFAULT-VALUE}).",
       defaultValue = "10000")
   private int cycles;
 
@@ -75,7 +75,7 @@ final class UnloadBench implements Callable<Integer> {
     for (int part = 1; part <= 10; part++) {
       ours.run(Math.ceilDiv(cycles, 10));
       progress.println(
-          "%d of %d cycles, %d class loaders wait for their proof"
+          "%d of %d cycles, %d class loaders not yet collected"
               .formatted(part * Math.ceilDiv(cycles, 10), cycles, ours.unproven()));
       progress.flush();
     }

@@ -76,7 +76,7 @@ final class UnloadCycles implements AutoCloseable {
   UnloadCycles(Path home, Path folder) throws IOException {
     Path prepared = home.resolve("components/" + COMPONENT + "/target/bundle");
     if (!Files.isDirectory(prepared)) {
-      throw new RunFailedException(prepared + " is not there: build the project first");
+      throw new RunFailedException(prepared + " is missing: build the project first");
     }
     PreparedBundle bundle = PreparedBundle.read(prepared);
     this.folder = folder;
@@ -102,7 +102,7 @@ final class UnloadCycles implements AutoCloseable {
       LoadedComponent component = runtime.load(request(++generation));
       TaskOutcome outcome = joined(component.run(task()).outcome());
       if (!(outcome instanceof TaskOutcome.Succeeded)) {
-        throw new RunFailedException("the task has not succeeded: " + outcome);
+        throw new RunFailedException("the task did not succeed: " + outcome);
       }
       unproven.incrementAndGet();
       CompletableFuture<Void> proof =
@@ -149,7 +149,7 @@ final class UnloadCycles implements AutoCloseable {
     try {
       return future.get(LIMIT.toSeconds() * 2, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new RunFailedException("no end of a cycle: " + e, e);
+      throw new RunFailedException("a cycle did not finish: " + e, e);
     }
   }
 

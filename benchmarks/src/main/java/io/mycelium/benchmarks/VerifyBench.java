@@ -33,7 +33,7 @@ import picocli.CommandLine.Mixin;
 /** What it costs to believe a release: its manifest, both signatures, and its place in the log. */
 @Command(
     name = "verify",
-    description = "Reads and verifies the manifest of a bundle of 500 chunks, and its proof.",
+    description = "Measures verifying a manifest of 500 chunks and its inclusion proof.",
     mixinStandardHelpOptions = true)
 final class VerifyBench implements Callable<Integer> {
   private static final String BENCH = "verify";

@@ -17,8 +17,8 @@ final class WarmUp {
       names = "--warm-up",
       paramLabel = "N",
       description = {
-        "Tasks or leases before the first that counts (default: ${DEFAULT-VALUE}). Nodes run for",
-        "months; the JVM of one that has just started still compiles what they run through."
+        "Number of unmeasured tasks or leases that let the JIT compiler finish",
+        "(default: ${DEFAULT-VALUE})."
       },
       defaultValue = "20000")
   private int count;

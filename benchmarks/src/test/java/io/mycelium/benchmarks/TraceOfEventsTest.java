@@ -90,10 +90,10 @@ class TraceOfEventsTest {
     assertThatThrownBy(() -> TraceOfEvents.of(log(lease("aa"), 1)))
         .isInstanceOf(RunFailedException.class)
         .hasMessageContaining("counter@1.0.0")
-        .hasMessageContaining("begins too late");
+        .hasMessageContaining("starts after");
     assertThatThrownBy(() -> TraceOfEvents.of(log(started(1, 0))))
         .isInstanceOf(RunFailedException.class)
-        .hasMessageContaining("no lease is among 1 events");
+        .hasMessageContaining("none of the 1 events is a lease");
   }
 
   private static List<JsonNode> demoEvents() throws Exception {

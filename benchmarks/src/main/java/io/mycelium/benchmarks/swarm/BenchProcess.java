@@ -78,7 +78,7 @@ final class BenchProcess implements AutoCloseable {
         return new Line(line.text().substring(word.length()).strip(), line.nanos());
       }
       throw new RunFailedException(
-          "%s is not '%s' within %s but says '%s': %s"
+          "%s did not report '%s' within %s, but '%s': %s"
               .formatted(
                   name,
                   word,
@@ -126,7 +126,7 @@ final class BenchProcess implements AutoCloseable {
   private void awaitEnd(long limitMs) {
     try {
       if (process.waitFor(limitMs, TimeUnit.MILLISECONDS)) {
-        throw new RunFailedException(name + " ended before its time");
+        throw new RunFailedException(name + " ended early");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -157,7 +157,7 @@ final class BenchProcess implements AutoCloseable {
       input.write(line + "\n");
       input.flush();
     } catch (IOException e) {
-      throw new RunFailedException(name + " does not listen any more", e);
+      throw new RunFailedException(name + " no longer reads its input", e);
     }
   }
 

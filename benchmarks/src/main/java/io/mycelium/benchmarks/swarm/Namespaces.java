@@ -134,7 +134,7 @@ final class Namespaces implements Hosts {
       JsonNode link = Json.MAPPER.readTree(links).path(0);
       return link.path("stats64").path("rx").path("bytes").asLong();
     } catch (IOException e) {
-      throw new RunFailedException("no counters but '%s'".formatted(links), e);
+      throw new RunFailedException("expected link counters, got '%s'".formatted(links), e);
     }
   }
 

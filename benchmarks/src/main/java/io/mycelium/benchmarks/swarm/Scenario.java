@@ -170,7 +170,7 @@ final class Scenario implements AutoCloseable {
       Race race = Race.run(this, entrant);
       work.progress()
           .println(
-              "%s: %s, %d MB to %d hosts in %.2f s, %.1f s of processor time"
+              "%s: %s, %d MB to %d hosts in %.2f s, %.1f s of CPU time"
                   .formatted(
                       title,
                       entrant.name(),
@@ -181,7 +181,7 @@ final class Scenario implements AutoCloseable {
       work.progress().flush();
       if (entrant.successor() == null && race.most("resumed") > 0) {
         throw new RunFailedException(
-            "a node had %d bytes before its race".formatted(race.most("resumed")));
+            "a node had %d bytes before its download started".formatted(race.most("resumed")));
       }
       if (entrant.name().startsWith(Candidates.OURS)) {
         check(entrant);

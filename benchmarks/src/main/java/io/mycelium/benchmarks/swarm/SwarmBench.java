@@ -25,13 +25,20 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "swarm",
     description = {
-      "Measures how a bundle reaches many nodes, beside rivals: @|bold B1|@ to one, @|bold B2|@"
-          + " processor time,",
-      "@|bold B3|@ over links of 25 MB/s with @|bold B4|@ what leaves the source, @|bold B5|@ cold"
-          + " nodes and a web",
-      "server, @|bold B6|@ many nodes, @|bold B7|@ with liars, @|bold B8|@ after a kill, @|bold"
-          + " B9|@ a new version for a",
-      "node that has an old one. B3 to B7 and B9 need root, ip and tc."
+      "Measures bundle downloads against baselines such as libtorrent.",
+      "",
+      "Scenarios and their aliases:",
+      "  one-node       B1      one node over loopback",
+      "  cpu-time       B2      CPU time per GiB delivered",
+      "  shaped-links   B3, B4  time and copies sent by the source at 25 MB/s",
+      "  cold-start     B5      nodes with empty caches and one web server",
+      "  many-nodes     B6      32 nodes",
+      "  corrupt-peers  B7      peers that send corrupt chunks",
+      "  resume         B8      a node that is killed halfway",
+      "  delta          B9      a new version for a node that has the old one",
+      "",
+      "All but one-node, cpu-time and resume need root, ip and tc.",
+      ""
     },
     mixinStandardHelpOptions = true)
 public final class SwarmBench implements Callable<Integer> {
@@ -50,25 +57,25 @@ public final class SwarmBench implements Callable<Integer> {
   @Mixin private final BenchOptions options = new BenchOptions();
 
   @Parameters(
-      paramLabel = "GATE",
+      paramLabel = "SCENARIO",
       arity = "0..*",
-      description =
-          "What to measure: ${COMPLETION-CANDIDATES} (default: B1, B3 and B8 with 64 MB).")
+      parameterConsumer = SwarmGate.Parser.class,
+      description = "Scenarios to run (default: one-node, shaped-links and resume with 64 MB).")
   private List<SwarmGate> gates = List.of();
 
-  @Option(names = "--all", description = "Measures all gates.")
+  @Option(names = "--all", description = "Runs all scenarios.")
   private boolean all;
 
   @Option(
       names = "--megabytes",
       paramLabel = "N",
-      description = "The size of the bundle, instead of those of each gate.")
+      description = "Overrides each scenario's bundle size.")
   private int megabytes;
 
   @Option(
       names = "--peers",
       paramLabel = "N",
-      description = "How many nodes want it, instead of those of each gate.")
+      description = "Overrides each scenario's number of downloading nodes.")
   private int peers;
 
   /** For the command line. */

@@ -4,27 +4,66 @@ import io.mycelium.benchmarks.Row;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Stack;
+import java.util.stream.Stream;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 
 /** What the swarm is held to; the limits are in {@link SwarmRows}. */
 enum SwarmGate {
   /** To one node, over the loopback interface. */
-  B1,
+  B1("one-node"),
   /** The processor time of all, over the loopback interface. */
-  B2,
+  B2("cpu-time"),
   /** Over links: when the last node has it, and what leaves the source. */
-  B3,
+  B3("shaped-links"),
   /** Nodes that begin in the same second, and a web server as the only source. */
-  B5,
+  B5("cold-start"),
   /** Many nodes: how much later than the others the slowest is. */
-  B6,
+  B6("many-nodes"),
   /** A fifth of the peers flips bits. */
-  B7,
+  B7("corrupt-peers"),
   /** A node that is killed when it has half. */
-  B8,
+  B8("resume"),
   /** A new version for a node that has the old one, from a web server. */
-  B9;
+  B9("delta");
 
   static final int MAX_PEERS = 64;
+
+  private final String word;
+
+  SwarmGate(String word) {
+    this.word = word;
+  }
+
+  /**
+   * Reads a scenario's name or alias, in any case. A type converter would not do: picocli drops its
+   * error message if the parameter is optional.
+   */
+  static final class Parser implements IParameterConsumer {
+    @Override
+    public void consumeParameters(Stack<String> arguments, ArgSpec parameter, CommandSpec command) {
+      List<SwarmGate> scenarios = new ArrayList<>(parameter.<List<SwarmGate>>getValue());
+      scenarios.add(parse(arguments.pop(), command));
+      parameter.setValue(scenarios);
+    }
+
+    private static SwarmGate parse(String text, CommandSpec command) {
+      // One scenario yields the rows B3 and B4.
+      String name = text.equalsIgnoreCase("B4") ? B3.name() : text;
+      for (SwarmGate scenario : values()) {
+        if (name.equalsIgnoreCase(scenario.word) || name.equalsIgnoreCase(scenario.name())) {
+          return scenario;
+        }
+      }
+      List<String> words = Stream.of(values()).map(scenario -> scenario.word).toList();
+      throw new ParameterException(
+          command.commandLine(),
+          "unknown scenario '%s'; choose from %s".formatted(text, String.join(", ", words)));
+    }
+  }
 
   /** Whether it takes hosts with links. */
   boolean hasLinks() {
