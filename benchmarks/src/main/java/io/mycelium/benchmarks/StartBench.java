@@ -106,10 +106,12 @@ final class StartBench implements Callable<Integer> {
   }
 
   private List<Path> installation() throws IOException {
-    Path root = options.home();
-    List<Path> files = new ArrayList<>(List.of(root.resolve("mycelium")));
-    try (Stream<Path> jars = Files.list(root.resolve("node-app/target/mycelium/lib"))) {
-      jars.forEach(files::add);
+    List<Path> files = new ArrayList<>();
+    for (String folder :
+        List.of("launcher/bin", "launcher/libexec", "node-app/target/mycelium/lib")) {
+      try (Stream<Path> inFolder = Files.list(options.home().resolve(folder))) {
+        inFolder.forEach(files::add);
+      }
     }
     return files;
   }
