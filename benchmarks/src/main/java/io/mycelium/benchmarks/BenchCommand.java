@@ -27,6 +27,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new UnloadBench())
         .addSubcommand(new EvictBench())
         .addSubcommand(new TiersBench())
+        .addSubcommand(new NeighbourBench())
         .addSubcommand(new DensityBench())
         .addSubcommand(new VerifyBench())
         .addSubcommand(new TaskBench(program))

@@ -38,6 +38,19 @@ public final class Samples {
     return sorted[Math.max(0, Math.ceilDiv(sorted.length * percent, 100) - 1)];
   }
 
+  /**
+   * For durations that follow each other: the median time from a random moment to the end of the
+   * duration that contains it. Unlike the median, this shows a single long stall.
+   */
+  double medianRemaining() {
+    double rest = Arrays.stream(sorted).sum() / 2;
+    int shorter = 0;
+    while (sorted[shorter] * (sorted.length - shorter) < rest) {
+      rest -= sorted[shorter++];
+    }
+    return rest / (sorted.length - shorter);
+  }
+
   /** The smallest. */
   public double least() {
     return sorted[0];

@@ -100,8 +100,7 @@ final class TiersBench implements Callable<Integer> {
   /** One slot in each tier, with an operation that does nothing. */
   private record Slots(LoadedSlot layer, LoadedSlot wasm, LoadedSlot process) {}
 
-  private static ProcessTier processes(
-      Path folder, ServiceEndpoint services, ExecutorService answers) {
+  static ProcessTier processes(Path folder, ServiceEndpoint services, ExecutorService answers) {
     return new ProcessTier(
         new ProcessTier.Settings(
             folder.resolve("process"),

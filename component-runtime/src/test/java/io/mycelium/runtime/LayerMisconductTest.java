@@ -23,6 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LayerMisconductTest {
   private static final Duration DEADLINE = Duration.ofSeconds(8);
 
+  /** An expected leak waits out its whole deadline, which only has to outlast the stop limit. */
+  private static final Duration LEAK_DEADLINE = Fixture.LIMITS.stop().plusSeconds(1);
+
   /** Threads that nothing ends keep their code: that is a leak, and said. */
   private static final Set<String> LEAKS = Set.of("ignores", "deadlocks");
 
@@ -52,8 +55,8 @@ class LayerMisconductTest {
   @ParameterizedTest(name = "{0} at {1}")
   @MethodSource("all")
   void misconduct_isContained_andTheNeighbourWorks(String what, String phase) throws Exception {
-    new NeighbourLatency(() -> Fixture.text(fixture.run(neighbour, "echo")))
-        .holdsDuring("layer, %s at %s".formatted(what, phase), () -> misbehave(what, phase));
+    new NeighbourCalls(() -> Fixture.text(fixture.run(neighbour, "echo")))
+        .succeedDuring(() -> misbehave(what, phase));
     works();
   }
 
@@ -72,7 +75,7 @@ class LayerMisconductTest {
         assertThat(Fixture.text(Fixture.await(task.outcome())))
             .startsWith(phase.equals("run") && !Misconduct.isHarmless(what) ? "failed: " : "in");
       }
-      assertThat(Fixture.await(slot.unload(DEADLINE)))
+      assertThat(Fixture.await(slot.unload(LEAKS.contains(what) ? LEAK_DEADLINE : DEADLINE)))
           .isInstanceOf(
               LEAKS.contains(what) ? UnloadOutcome.Leaked.class : UnloadOutcome.Unloaded.class);
       assertThat(task.outcome()).isDone();

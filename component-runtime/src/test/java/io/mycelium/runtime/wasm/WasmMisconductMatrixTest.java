@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadedSlot;
-import io.mycelium.runtime.NeighbourLatency;
+import io.mycelium.runtime.NeighbourCalls;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.UnloadOutcome;
 import java.nio.file.Path;
@@ -82,9 +82,8 @@ class WasmMisconductMatrixTest {
   void misconduct_isContained_andTheNeighbourWorks(String what, String phase, String then)
       throws Exception {
     LoadedSlot neighbour = fixture.load(TestModule.running(NO_RESULT).memory(0, 1));
-    new NeighbourLatency(() -> fixture.run(neighbour).isEmpty() ? "in" : "no answer")
-        .holdsDuring(
-            "wasm, %s at %s".formatted(what, phase), () -> misbehave(module(what, phase), then));
+    new NeighbourCalls(() -> fixture.run(neighbour).isEmpty() ? "in" : "no answer")
+        .succeedDuring(() -> misbehave(module(what, phase), then));
     assertThat(WasmFixture.unload(neighbour)).isInstanceOf(UnloadOutcome.Unloaded.class);
     assertThat(fixture.runtime.leaked()).isEmpty();
   }

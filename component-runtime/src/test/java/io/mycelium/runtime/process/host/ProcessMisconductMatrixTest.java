@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.Misconduct;
-import io.mycelium.runtime.NeighbourLatency;
+import io.mycelium.runtime.NeighbourCalls;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.UnloadOutcome;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** All that a process claims to contain, at each moment of a component, beside a neighbour. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProcessMisconductMatrixTest {
-  private static final Duration START = Duration.ofSeconds(8);
+  private static final Duration START = Duration.ofSeconds(5);
   private static final Duration DEADLINE = Duration.ofSeconds(4);
 
   @TempDir private static Path directory;
@@ -66,11 +66,14 @@ class ProcessMisconductMatrixTest {
   @ParameterizedTest(name = "{0} at {1}")
   @MethodSource("all")
   void misconduct_isContained_andTheNeighbourWorks(String what, String phase) throws Exception {
-    new NeighbourLatency(() -> fixture.run(neighbour, "echo"))
-        .holdsDuring("process, %s at %s".formatted(what, phase), () -> misbehave(what, phase));
+    new NeighbourCalls(() -> fixture.run(neighbour, "echo"))
+        .succeedDuring(() -> misbehave(what, phase));
     works();
     // Those of the neighbour; what a refused load has left is killed behind its back.
-    await().atMost(START).untilAsserted(() -> assertThat(fixture.processes()).isEqualTo(1));
+    await()
+        .pollDelay(Duration.ZERO)
+        .atMost(ProcessFixture.DEADLINE)
+        .untilAsserted(() -> assertThat(fixture.processes()).isEqualTo(1));
   }
 
   private void misbehave(String what, String phase) throws Exception {
