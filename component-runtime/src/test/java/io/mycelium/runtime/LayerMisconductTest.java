@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a layer claims to contain, at each moment of a component, beside a neighbour. */
+@Tag("isolation")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LayerMisconductTest {
   private static final Duration DEADLINE = Duration.ofSeconds(8);
