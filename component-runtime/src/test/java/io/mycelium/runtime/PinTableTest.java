@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the node, so no component can do them. Case 41, a mapper of the core that serializes a class of a
  * component, can't happen either: what crosses the border are bytes.
  */
+@Tag("isolation")
 class PinTableTest {
   private static final Duration SOON = Duration.ofMillis(500);
   private static final AtomicLong GENERATION = new AtomicLong();

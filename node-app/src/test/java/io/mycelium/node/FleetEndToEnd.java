@@ -9,10 +9,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged program as its users run it: one warden, three real nodes, the command line. */
+@Tag("fleet")
 final class FleetEndToEnd {
   private static final long MAX_INSTALLATION_BYTES = 70_000_000;
 

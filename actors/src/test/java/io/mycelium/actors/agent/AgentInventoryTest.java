@@ -1,7 +1,7 @@
 package io.mycelium.actors.agent;
 
-import static io.mycelium.actors.agent.ManagerFixture.ONE;
-import static io.mycelium.actors.agent.ManagerFixture.ROOT;
+import static io.mycelium.actors.agent.FakeBundles.ONE;
+import static io.mycelium.actors.agent.FakeBundles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.fetch.BundleException;

@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent;
 
+import static io.mycelium.actors.agent.FakeBundles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.fetch.BundleException;

@@ -49,8 +49,8 @@ class FailedStartTest {
         new DynamicComponentManager.Order(
             new AgentCommand.Ensure(
                 new ComponentId("counter"),
-                ManagerFixture.ONE,
-                ManagerFixture.ROOT,
+                FakeBundles.ONE,
+                FakeBundles.ROOT,
                 1,
                 Isolation.LAYER,
                 1,

@@ -1,9 +1,5 @@
 package io.mycelium.actors.agent;
 
-import static io.mycelium.actors.agent.ManagerFixture.ONE;
-import static io.mycelium.actors.agent.ManagerFixture.RETENTION;
-import static io.mycelium.actors.agent.ManagerFixture.ROOT;
-
 import io.mycelium.actors.agent.fetch.BundleException;
 import io.mycelium.actors.agent.fetch.BundleUses;
 import io.mycelium.actors.agent.fetch.Bundles;
@@ -12,7 +8,9 @@ import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.Download;
 import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.download.Progress;
 import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.distribution.trust.KeyId;
 import java.time.Duration;
@@ -24,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A disk that holds one bundle or none. */
 public final class FakeBundles implements Bundles {
+  public static final Version ONE = Version.parse("1.0.0");
+  public static final Digest ROOT = Digest.ofHex("ab".repeat(32));
+  static final Duration RETENTION = Duration.ofMinutes(10);
+
   final List<String> asked = new CopyOnWriteArrayList<>();
   final BundleUses uses = new BundleUses();
   public volatile boolean cached;

@@ -1,13 +1,14 @@
 package io.mycelium.actors.agent;
 
+import static io.mycelium.actors.agent.FakeBundles.ONE;
+import static io.mycelium.actors.agent.FakeBundles.ROOT;
+
 import io.mycelium.actors.agent.memory.MemoryPorts;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.Version;
-import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.runtime.memory.MemoryLimits;
 import java.time.Duration;
@@ -25,11 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
 /** A manager over fake bundles and slots, with manual time. */
-public abstract class ManagerFixture {
+abstract class ManagerFixture {
   static final ComponentId COUNTER = new ComponentId("counter");
-  public static final Version ONE = Version.parse("1.0.0");
-  public static final Digest ROOT = Digest.ofHex("ab".repeat(32));
-  static final Duration RETENTION = Duration.ofMinutes(10);
   static final Duration LOOK = Duration.ofMinutes(10);
 
   /** Two slots of 77 bytes are more than the soft limit, three are more than the hard one. */

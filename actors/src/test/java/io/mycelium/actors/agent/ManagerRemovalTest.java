@@ -1,5 +1,8 @@
 package io.mycelium.actors.agent;
 
+import static io.mycelium.actors.agent.FakeBundles.ONE;
+import static io.mycelium.actors.agent.FakeBundles.RETENTION;
+import static io.mycelium.actors.agent.FakeBundles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.fetch.BundleException;

@@ -1,8 +1,8 @@
 package io.mycelium.actors.agent;
 
-import static io.mycelium.actors.agent.ManagerFixture.ONE;
-import static io.mycelium.actors.agent.ManagerFixture.RETENTION;
-import static io.mycelium.actors.agent.ManagerFixture.ROOT;
+import static io.mycelium.actors.agent.FakeBundles.ONE;
+import static io.mycelium.actors.agent.FakeBundles.RETENTION;
+import static io.mycelium.actors.agent.FakeBundles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.fetch.KeyedSerialExecutor;

@@ -200,7 +200,8 @@ class EvictionPlannerTest {
     assertThat(plan.line(root(1)).reason()).isEqualTo(Reason.LOADED);
     assertThat(plan.line(root(2)).reason()).isEqualTo(Reason.FETCHING);
     assertThat(plan.line(root(3)).reason()).isEqualTo(Reason.PINNED);
-    assertThat(plan.holders()).contains("bundle-1 (a slot", "bundle-2 (it is being", "pinned");
+    assertThat(plan.holders())
+        .contains("bundle-1 (it is loaded in a slot", "bundle-2 (it is being", "pinned");
   }
 
   @Test

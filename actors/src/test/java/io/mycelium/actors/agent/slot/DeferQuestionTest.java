@@ -3,7 +3,6 @@ package io.mycelium.actors.agent.slot;
 import io.mycelium.actors.agent.DynamicComponentManager;
 import io.mycelium.actors.agent.FakeBundles;
 import io.mycelium.actors.agent.FakeSlots;
-import io.mycelium.actors.agent.ManagerFixture;
 import io.mycelium.actors.agent.PlainManager;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
@@ -50,7 +49,7 @@ class DeferQuestionTest {
     slots.defers = Duration.ofDays(9);
     order(
         new AgentCommand.Ensure(
-            COUNTER, ManagerFixture.ONE, ManagerFixture.ROOT, 1, Isolation.LAYER, 1, brain.ref()));
+            COUNTER, FakeBundles.ONE, FakeBundles.ROOT, 1, Isolation.LAYER, 1, brain.ref()));
     brain.expectMessage(new AgentReport.MayDefer(1));
     brain.expectMessageClass(AgentReport.Loaded.class);
     order(new AgentCommand.Inventory(COUNTER, 1, brain.ref()));

@@ -127,7 +127,7 @@ final class ServiceComponents {
                 try {
                   call.run();
                 } catch (ServiceFailedException e) {
-                  if (e.getMessage().contains("at once, which is its limit")) limited.incrementAndGet();
+                  if (e.getMessage().matches(".*(concurrent calls|which is its limit)")) limited.incrementAndGet();
                   else synchronized (others) { others.add(e.getMessage()); }
                 }
               });
