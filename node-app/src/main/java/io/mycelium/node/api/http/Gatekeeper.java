@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /** Lets a request through to its route, or answers with the error that kept it out. */
 final class Gatekeeper extends Handler.Abstract {
   private static final Logger LOG = LoggerFactory.getLogger(Gatekeeper.class);
+  private static final int MAX_DISCARDED_BYTES = 4 << 20;
   private static final String BEARER = "Bearer ";
   private static final Principal ANONYMOUS = new Principal("anonymous", Role.VIEWER);
 
@@ -48,15 +49,16 @@ final class Gatekeeper extends Handler.Abstract {
   @Override
   public boolean handle(Request request, Response response, Callback callback) {
     Answer answer = new Answer(response, callback);
+    Answer refusal = new Answer(response, afterDiscardingBody(request, callback));
     if (!requests.tryAcquire()) {
-      answer.error(ApiError.OVERLOADED, overloaded("requests", settings.maxRequests()));
+      refusal.error(ApiError.OVERLOADED, overloaded("requests", settings.maxRequests()));
       return true;
     }
     ApiResponse result;
     try {
       result = passGates(request);
     } catch (ApiException e) {
-      answer.error(e.error(), String.valueOf(e.getMessage()));
+      refusal.error(e.error(), String.valueOf(e.getMessage()));
       return true;
     } catch (IllegalArgumentException e) {
       answer.error(ApiError.INVALID, String.valueOf(e.getMessage()));
@@ -73,6 +75,17 @@ final class Gatekeeper extends Handler.Abstract {
     }
     send(result, answer);
     return true;
+  }
+
+  /**
+   * Closing a connection with an unread body resets it, and a client that is still sending then
+   * loses the answer. The body is read after the answer, without a thread or a permit.
+   */
+  private static Callback afterDiscardingBody(Request request, Callback callback) {
+    long length = request.getLength();
+    return length > 0 && length <= MAX_DISCARDED_BYTES
+        ? Callback.from(() -> Content.Source.consumeAll(request, callback), callback::failed)
+        : callback;
   }
 
   private void send(ApiResponse result, Answer answer) {

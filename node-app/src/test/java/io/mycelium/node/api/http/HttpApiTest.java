@@ -185,6 +185,16 @@ final class HttpApiTest {
   }
 
   @Test
+  void body_ofARefusedRequest_isDiscardedAndTheConnectionLives() throws Exception {
+    String refused =
+        "POST /v1/tasks HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 1000000\r\n\r\n";
+    String next = "GET /health/live HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n";
+
+    assertThat(raw(refused + " ".repeat(1_000_000) + next))
+        .containsSubsequence("HTTP/1.1 401", "HTTP/1.1 200");
+  }
+
+  @Test
   void statement_overTheLimitOfTheLog_isTooLarge() throws Exception {
     HttpResponse<String> response =
         post("/v1/releases", "olga", new byte[SignedStatement.MAX_BYTES + 1]);

@@ -287,7 +287,6 @@ final class OpenApiAnswersTest {
         body.isEmpty()
             ? HttpRequest.BodyPublishers.noBody()
             : HttpRequest.BodyPublishers.ofString(body));
-    // A connection whose body was not read is closed behind the answer, so none is used twice.
     try (HttpClient client = HttpClient.newHttpClient()) {
       return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
