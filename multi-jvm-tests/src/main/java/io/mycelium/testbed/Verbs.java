@@ -56,8 +56,9 @@ public final class Verbs {
 
   /** Runs a verb to its end. */
   public Ended run(String... verb) {
-    // The processes of a fleet inherit the flags and class path of "up".
-    boolean needsProcess = verb[0].equals("up") || !environment.isEmpty();
+    // A fleet inherits the flags and class path of "up", and an installation has its own version.
+    boolean needsProcess =
+        verb[0].equals("up") || !environment.isEmpty() || launcher().endsWith("bin/mycelium");
     return IN_PROCESS
         .filter(tool -> !needsProcess)
         .map(tool -> runWith(tool, verb))

@@ -78,7 +78,7 @@ final class BadInputTest {
   void nodes_outOfRange_areRefused() throws IOException {
     for (String nodes : List.of("0", "-1", "33")) {
       assertThat(assertRefused(temp.resolve("f"), "up", "--nodes", nodes))
-          .contains(nodes + " nodes")
+          .contains("the number of nodes is " + nodes)
           .contains("1 to 32");
     }
   }
