@@ -18,7 +18,8 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.node.startup.EmptyBundle;
 import io.mycelium.node.startup.RunFailedException;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class LeaseCosts implements NodeCosts {
 
   LeaseCosts(ActorSystem<?> system, Entities entities, Path connectionFile, NodeId node) {
     this.entities = entities;
-    this.journal = JournalReader.open(connectionFile);
+    this.journal = H2Reader.open(connectionFile);
     this.command = new DurableCommand(system);
     this.node = node;
     NodeDescription description =

@@ -16,9 +16,10 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.node.startup.EmptyBundle;
 import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.h2.BareInserts;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class TaskCosts implements NodeCosts {
 
   TaskCosts(ActorSystem<?> system, Entities entities, Path connectionFile) {
     this.entities = entities;
-    this.journal = JournalReader.open(connectionFile);
+    this.journal = H2Reader.open(connectionFile);
     this.inserts = BareInserts.open(connectionFile);
     this.entity = new DurableCommand(system);
   }

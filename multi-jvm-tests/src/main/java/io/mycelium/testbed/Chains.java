@@ -1,7 +1,7 @@
 package io.mycelium.testbed;
 
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.audit.ChainVerifier;
-import io.mycelium.persistence.h2.JournalReader;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,8 +3,9 @@ package io.mycelium.testbed;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ public final class EventLog implements AutoCloseable {
   }
 
   static EventLog open(Path connectionFile) {
-    return new EventLog(JournalReader.open(connectionFile));
+    return new EventLog(H2Reader.open(connectionFile));
   }
 
   /** All events of all entities whose id begins so, in their order. */

@@ -3,7 +3,8 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.node.warden.WardenState;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ final class BackupEndToEnd {
   }
 
   private static List<String> events(Path connection) {
-    try (JournalReader reader = JournalReader.open(connection)) {
+    try (JournalReader reader = H2Reader.open(connection)) {
       List<String> events = new ArrayList<>();
       reader
           .eventsAfter(0, MAX_ROWS)

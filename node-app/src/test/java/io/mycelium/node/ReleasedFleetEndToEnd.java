@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.persistence.audit.ChainVerifier;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ final class ReleasedFleetEndToEnd {
     }
     // The last event of an intact chain vouches for all before it.
     assertThat(Files.readAllLines(release.resolve("chains.txt"))).isNotEmpty().isSubsetOf(events);
-    try (var journal = JournalReader.open(fleet.data().resolve("journal/journal.connection"))) {
+    try (var journal = H2Reader.open(fleet.data().resolve("journal/journal.connection"))) {
       assertThat(new ChainVerifier(journal).verifyAll(""))
           .hasOnlyElementsOfType(ChainVerifier.Verdict.Intact.class);
     }

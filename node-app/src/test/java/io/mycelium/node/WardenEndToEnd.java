@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.warden.WardenState;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -84,7 +85,7 @@ final class WardenEndToEnd {
     assertThat(program.pids()).isEqualTo(pids);
     program.done("doctor");
     try (JournalReader journal =
-        JournalReader.open(program.data().resolve("journal/journal.connection"))) {
+        H2Reader.open(program.data().resolve("journal/journal.connection"))) {
       assertThat(journal.eventsAfter(0, 1)).hasSize(1);
     }
 

@@ -20,7 +20,7 @@ import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.node.identity.FleetCertificates;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

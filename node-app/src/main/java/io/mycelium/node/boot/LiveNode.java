@@ -25,8 +25,9 @@ import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.settings.NodeSettings;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -56,7 +57,7 @@ final class LiveNode implements AutoCloseable {
             new SporeBoard(setup.expulsion().revoked()::has),
             new ComponentRegistry(ReleaseLog.rootedIn(setup.root())),
             Executors.newVirtualThreadPerTaskExecutor());
-    this.journal = JournalReader.open(setup.journal());
+    this.journal = H2Reader.open(setup.journal());
     CardSigner signer = CardSigner.of(identity.certificate().getPublicKey(), identity.key());
     this.features = new NodeFeatures(context, setup, signer);
     ObservationSigner observations = observationSigner(setup, signer);

@@ -14,7 +14,7 @@ import io.mycelium.node.api.actors.MemoryOrders;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.node.metrics.NodeMetrics;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.JournalReader;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

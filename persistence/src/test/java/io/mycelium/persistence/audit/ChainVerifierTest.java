@@ -7,9 +7,10 @@ import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.audit.ChainVerifier.Verdict;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.Ledger;
 import io.mycelium.persistence.h2.Ledgers;
 import io.mycelium.persistence.h2.server.JournalServer;
@@ -116,7 +117,7 @@ class ChainVerifierTest {
   @Test
   void verifyAndReplay_ofARealJournal_agreeWithTheEntity() {
     try (JournalServer server = JournalServer.start(directory.resolve("journal"), 0);
-        JournalReader reader = JournalReader.open(server.connectionFile())) {
+        JournalReader reader = H2Reader.open(server.connectionFile())) {
       try (Ledgers ledgers = new Ledgers(Ledgers.h2(server.connectionFile()))) {
         var ledger = ledgers.open(ID);
         for (long amount = 1; amount <= 30; amount++) {

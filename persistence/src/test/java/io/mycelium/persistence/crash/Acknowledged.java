@@ -2,8 +2,9 @@ package io.mycelium.persistence.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.audit.ChainVerifier;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.Ledger;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -40,7 +41,7 @@ final class Acknowledged {
 
   /** Every acknowledged entry is stored, and every log is whole. */
   void assertAllStored(Path connectionFile) {
-    try (JournalReader reader = JournalReader.open(connectionFile)) {
+    try (JournalReader reader = H2Reader.open(connectionFile)) {
       amounts.forEach(
           (id, entries) -> {
             // Taken before the log is read: what is acknowledged meanwhile may be missing there.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
@@ -34,7 +35,7 @@ class H2JournalTest extends JournalContract {
   @BeforeEach
   void start() {
     server = JournalServer.start(directory.resolve("journal"), 0);
-    reader = JournalReader.open(server.connectionFile());
+    reader = H2Reader.open(server.connectionFile());
   }
 
   @AfterEach

@@ -2,8 +2,8 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Entities;
 import io.mycelium.node.api.UnavailableException;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.persistence.h2.JournalReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.Report;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.JournalReader;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,8 @@ import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.node.api.Outcome;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -54,7 +55,7 @@ final class StatementOrdersTest {
   @BeforeEach
   void open() {
     server = JournalServer.start(directory.resolve("journal"), 0);
-    journal = JournalReader.open(server.connectionFile());
+    journal = H2Reader.open(server.connectionFile());
   }
 
   @AfterEach

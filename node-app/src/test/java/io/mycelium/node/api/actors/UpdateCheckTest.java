@@ -22,7 +22,8 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.node.api.Resource;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ class UpdateCheckTest {
   @BeforeAll
   static void open() {
     server = JournalServer.start(directory.resolve("journal"), 0);
-    journal = JournalReader.open(server.connectionFile());
+    journal = H2Reader.open(server.connectionFile());
   }
 
   @AfterAll

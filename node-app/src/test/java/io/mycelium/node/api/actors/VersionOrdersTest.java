@@ -26,7 +26,8 @@ import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.PinOrder;
 import io.mycelium.node.api.PolicyOrder;
 import io.mycelium.node.api.RolloutOrder;
-import io.mycelium.persistence.h2.JournalReader;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ class VersionOrdersTest {
   @BeforeEach
   void open() {
     server = JournalServer.start(directory.resolve("journal"), 0);
-    journal = JournalReader.open(server.connectionFile());
+    journal = H2Reader.open(server.connectionFile());
   }
 
   @AfterEach

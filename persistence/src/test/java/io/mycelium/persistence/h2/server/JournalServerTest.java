@@ -3,9 +3,10 @@ package io.mycelium.persistence.h2.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.JournalEndpoint;
-import io.mycelium.persistence.h2.JournalReader;
 import io.mycelium.persistence.h2.Ledgers;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -125,7 +126,7 @@ class JournalServerTest {
   void append_ofAnEventThatIsSealedForAnotherPlace_isRefusedAndChangesNothing()
       throws SQLException {
     enter(5);
-    try (JournalReader reader = JournalReader.open(server.connectionFile());
+    try (JournalReader reader = H2Reader.open(server.connectionFile());
         Connection node = asNode(server.endpoint());
         PreparedStatement append = node.prepareStatement("CALL JOURNAL.APPEND(?)")) {
       StoredRow stored = reader.eventsAfter(0, 1).getFirst();
@@ -212,7 +213,7 @@ class JournalServerTest {
     Path elsewhere = directory.resolve("restored");
     JournalServer.restore(backup, elsewhere);
     try (JournalServer restored = JournalServer.start(elsewhere, 0);
-        JournalReader reader = JournalReader.open(restored.connectionFile())) {
+        JournalReader reader = H2Reader.open(restored.connectionFile())) {
       assertThat(reader.events("Ledger|a", 1, 9, 9)).hasSize(1);
     }
   }
@@ -238,7 +239,7 @@ class JournalServerTest {
     Path elsewhere = directory.resolve("restored");
     JournalServer.restore(backup, elsewhere);
     try (JournalServer restored = JournalServer.start(elsewhere, 0);
-        JournalReader reader = JournalReader.open(restored.connectionFile())) {
+        JournalReader reader = H2Reader.open(restored.connectionFile())) {
       assertThat(reader.events("Ledger|a", 1, 9, 9)).hasSize(1);
     }
   }

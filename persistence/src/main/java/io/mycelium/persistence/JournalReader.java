@@ -1,0 +1,60 @@
+package io.mycelium.persistence;
+
+import io.mycelium.actors.event.Envelope;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Reads a journal, whichever store holds it. The methods block, and throw {@link
+ * JournalUnavailableException} if the store does not answer.
+ */
+public interface JournalReader extends AutoCloseable {
+  /** The most rows of one answer. */
+  int MAX_LIMIT = 10_000;
+
+  /** The rows of one entity, both ends included, at most {@code limit}. */
+  List<StoredRow> events(String persistenceId, long from, long to, int limit);
+
+  /**
+   * The feed: the rows after an index, at most {@code limit}. Indexes grow and may have gaps. A
+   * reader that continues after the last index it saw misses nothing.
+   */
+  default List<StoredRow> eventsAfter(long ordering, int limit) {
+    return eventsAfter(ordering, "", limit);
+  }
+
+  /** The same for entities whose id has this prefix. */
+  List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit);
+
+  /** The ids with this prefix, sorted, those after {@code after}, at most {@code limit}. */
+  List<String> persistenceIds(String prefix, String after, int limit);
+
+  /** The ids with this prefix of entities that have open work, in the same way. */
+  List<String> openIds(String prefix, String after, int limit);
+
+  /** Hands out every row of one entity from {@code from}, in order. */
+  default void forEach(String persistenceId, long from, Consumer<StoredRow> action) {
+    int page = 500;
+    long next = from;
+    List<StoredRow> rows;
+    do {
+      rows = events(persistenceId, next, Long.MAX_VALUE, page);
+      rows.forEach(action);
+      next = rows.isEmpty() ? next : rows.getLast().sequenceNr() + 1;
+    } while (rows.size() == page);
+  }
+
+  /** The envelopes of one entity, both ends included, at most {@code limit}. */
+  default List<Envelope> envelopes(String persistenceId, long from, long to, int limit) {
+    return events(persistenceId, from, to, limit).stream().map(StoredRow::envelope).toList();
+  }
+
+  /** Returns when the store has answered. */
+  void check();
+
+  /** A monotonic clock that stands still from a read that fails to the next that succeeds. */
+  long nanos();
+
+  @Override
+  void close();
+}
