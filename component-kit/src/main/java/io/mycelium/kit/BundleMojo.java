@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
     requiresDependencyResolution = ResolutionScope.RUNTIME,
     threadSafe = true)
 public final class BundleMojo extends AbstractMojo {
+  /** Not {@code mycelium.version}, which a POM may well use for the version of this plugin. */
+  static final String VERSION_PROPERTY = "mycelium.bundle.version";
+
   private static final String API_GROUP = "io.mycelium";
   private static final String API_ARTIFACT = "component-api";
   private static final Set<String> RUNTIME_SCOPES =
@@ -65,9 +68,13 @@ public final class BundleMojo extends AbstractMojo {
   @Parameter(defaultValue = "${project.artifactId}", required = true)
   String component = "";
 
-  /** The version of the release, {@code major.minor.patch} with an optional pre-release part. */
+  /** The version of the release, which is mapped to a semantic version. */
   @Parameter(defaultValue = "${project.version}", required = true)
   String version = "";
+
+  /** Replaces the version of the release, even one that the POM configures. */
+  @Parameter(property = VERSION_PROPERTY)
+  String versionOverride = "";
 
   /** The class that implements {@code io.mycelium.api.Component}; must be given. */
   @Parameter String mainClass = "";
@@ -180,7 +187,7 @@ public final class BundleMojo extends AbstractMojo {
   private ComponentDescription description() {
     return new ComponentDescription(
         component,
-        version,
+        versionOverride.isBlank() ? version : versionOverride,
         mainClass,
         moduleName,
         api.isBlank() ? compatibleApi() : api,

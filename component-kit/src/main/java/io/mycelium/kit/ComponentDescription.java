@@ -1,7 +1,6 @@
 package io.mycelium.kit;
 
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
@@ -82,7 +81,7 @@ record ComponentDescription(
     try {
       return new Declaration(
           read("component", component, ComponentId::new),
-          read("version", version, Version::parse),
+          read("version", version, MavenVersion::parse),
           mainClass,
           module,
           read("api", api, VersionRange::parse),

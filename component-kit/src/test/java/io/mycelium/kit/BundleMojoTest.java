@@ -290,9 +290,17 @@ class BundleMojoTest {
   }
 
   @Test
-  void values_thatABundleCannotCarry_areRefusedByTheirTag() {
+  void version_ofMavenOrOfTheCommandLine_isDeclaredAsASemanticVersion() throws Exception {
     mojo.version = "1.0-SNAPSHOT";
-    assertRefused("<version>", "'1.0-SNAPSHOT'");
+    assertThat(prepared().declaration().version()).hasToString("1.0.0-SNAPSHOT");
+    mojo.versionOverride = "1.0.1-dev.7";
+    assertThat(prepared().declaration().version()).hasToString("1.0.1-dev.7");
+  }
+
+  @Test
+  void values_thatABundleCannotCarry_areRefusedByTheirTag() {
+    mojo.version = "1.2.3.4";
+    assertRefused("<version>", "'1.2.3.4'");
     mojo.version = "1.0.0-SNAPSHOT";
     mojo.component = "Acme";
     assertRefused("<component>", "Acme");
