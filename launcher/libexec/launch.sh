@@ -16,6 +16,11 @@ flags=(
   --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
   --add-opens java.base/java.lang=ALL-UNNAMED
 )
+if [[ -n "${MYCELIUM_HEAP:-}" ]]; then
+  [[ "$MYCELIUM_HEAP" =~ ^(([2-9][0-9]{2}|[1-9][0-9]{3,4})[mM]|[1-9][0-9]?[gG])$ ]] ||
+    fail "MYCELIUM_HEAP is '$MYCELIUM_HEAP'; set it to a size from 200m to 99g, such as 768m or 3g"
+  flags=("${flags[@]/#-Xmx*/-Xmx$MYCELIUM_HEAP}")
+fi
 
 # Adds the jars of a folder to module_path and class_path. The order must not depend on the locale:
 # the start-up cache is valid only for class paths that begin with its own.

@@ -30,6 +30,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new NeighbourBench())
         .addSubcommand(new DensityBench())
         .addSubcommand(new VerifyBench())
+        .addSubcommand(new ReleaseLogBench())
         .addSubcommand(new TaskBench(program))
         .addSubcommand(new RevokeBench(program))
         .addSubcommand(new SwarmSimulationBench())

@@ -41,6 +41,11 @@ final class BenchRun {
     return this;
   }
 
+  BenchRun withHeap(String size) {
+    environment.put("MYCELIUM_HEAP", size);
+    return this;
+  }
+
   /** The rows of a benchmark, given as its name and its arguments with blanks between them. */
   List<Row> rows(String arguments) throws IOException, InterruptedException {
     Path json = temp.resolve("rows.json");

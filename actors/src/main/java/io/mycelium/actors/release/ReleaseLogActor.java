@@ -32,15 +32,20 @@ public final class ReleaseLogActor
   private static final Cause CAUSE = Cause.of("core:release-log", "read");
 
   private final ReleaseLog empty;
+  private final long maxBytes;
 
-  private ReleaseLogActor(PublicKeySet root, InstantSource clock) {
+  private ReleaseLogActor(PublicKeySet root, long maxBytes, InstantSource clock) {
     super(PersistenceId.of(KEY.name(), ID), EVENTS, clock);
     this.empty = ReleaseLog.rootedIn(root);
+    this.maxBytes = maxBytes;
   }
 
   /** The log of the fleet with this root key. */
   public static Behavior<ReleaseLogCommand> create(PublicKeySet root, InstantSource clock) {
-    return Behaviors.setup(context -> new ReleaseLogActor(root, clock));
+    return Behaviors.setup(
+        context ->
+            new ReleaseLogActor(
+                root, ReleaseLogLimit.from(context.getSystem().settings().config()), clock));
   }
 
   @Override
@@ -68,7 +73,7 @@ public final class ReleaseLogActor
       ReleaseLogState state, ReleaseLogCommand command) {
     return switch (command) {
       case ReleaseLogCommand.Append(byte[] statement, var cause, var replyTo) ->
-          switch (ReleaseLogDecisions.append(state, statement)) {
+          switch (ReleaseLogDecisions.append(state, statement, maxBytes)) {
             case ReleaseLogDecisions.Verdict.New(var event, var reply) ->
                 Decision.<ReleaseLogEvent, ReleaseLogState>persist(event)
                     .thenReply(replyTo::tell, after -> reply);

@@ -23,7 +23,7 @@ final class ReleaseLogDecisions {
     record Unchanged(ReleaseLogReply reply) implements Verdict {}
   }
 
-  static Verdict append(ReleaseLogState state, byte[] statement) {
+  static Verdict append(ReleaseLogState state, byte[] statement, long maxBytes) {
     if (statement.length > SignedStatement.MAX_BYTES) {
       return new Verdict.Unchanged(
           new ReleaseLogReply.Refused(
@@ -32,7 +32,7 @@ final class ReleaseLogDecisions {
                       + "put small files of the bundle into one archive, or split the component")
                   .formatted(statement.length, SignedStatement.MAX_BYTES)));
     }
-    return switch (state.log().append(new SignedStatement(statement))) {
+    return switch (state.log().append(new SignedStatement(statement), maxBytes)) {
       case AppendResult.Appended(ReleaseLog log, long index, var head, boolean fresh) -> {
         ReleaseLogReply.Appended reply = new ReleaseLogReply.Appended(index, head(log), fresh);
         yield fresh

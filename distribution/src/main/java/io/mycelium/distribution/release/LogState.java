@@ -29,7 +29,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   }
 
   /** What becomes of a statement of unknown origin. */
-  Verdict judge(SignedStatement signed) {
+  Verdict judge(SignedStatement signed, long maxBytes) {
     try {
       CoseSign message =
           CoseSign.parse(signed.cose(), StatementCodec.CONTENT_TYPE, StatementCodec.MAX_BYTES);
@@ -41,7 +41,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
             "the statement is for the fleet with root %s; this is %s"
                 .formatted(decoded.fleet(), authority.fleet()));
       }
-      return judge(new Told(signers, decoded.statement(), signed));
+      return judge(new Told(signers, decoded.statement(), signed), maxBytes);
     } catch (VerificationException e) {
       return refused(reasonOf(e), String.valueOf(e.getMessage()));
     }
@@ -67,13 +67,13 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
   }
 
   /** What becomes of a statement whose signatures were verified. */
-  Verdict judge(Told told) {
+  Verdict judge(Told told, long maxBytes) {
     Verdict verdict = judgeSaid(told);
     return verdict instanceof Verdict.Added(LogState next)
         ? next.history()
             .taken()
-            .excess(told, authority.root().root())
-            .map(why -> refused(Reason.LOG_FULL, why))
+            .excess(told, authority.root().root(), maxBytes)
+            .map(why -> refused(Reason.LOG_FULL, why + "; " + ReleaseLog.REMEDY))
             .orElse(verdict)
         : verdict;
   }

@@ -21,12 +21,6 @@ record LogUsage(
     long bytes, PersistentMap<KeyId, Long> published, PersistentMap<KeyId, Long> other) {
   static final LogUsage NOTHING = new LogUsage(0, PersistentMap.empty(), PersistentMap.empty());
 
-  /** The most bytes of all publications together. */
-  static final long MAX_PUBLISHED_BYTES = ReleaseLog.MAX_BYTES - 2 * ReleaseLog.RESERVED_BYTES;
-
-  /** The most bytes of the publications of one key. */
-  static final long MAX_SHARE_BYTES = MAX_PUBLISHED_BYTES / 2;
-
   /**
    * The most bytes of the withdrawals and bounds of one key: some 1,000. With its publications they
    * leave room for those of others, and alone for the withdrawals of others.
@@ -66,21 +60,22 @@ record LogUsage(
    * Why the last statement should not have been taken; nothing if there was room for it.
    *
    * @param root who may fill the log to its end
+   * @param maxBytes the size of a full log
    */
-  Optional<String> excess(Told last, KeyGroup root) {
+  Optional<String> excess(Told last, KeyGroup root, long maxBytes) {
     if (root.isSatisfiedBy(last.signers())) {
-      return over("the log", bytes, ReleaseLog.MAX_BYTES);
+      return over("the log", bytes, maxBytes);
     }
     if (!(last.statement() instanceof ReleaseStatement.Publish)) {
       return over(
               "the log, excluding the space reserved for the root,",
               bytes,
-              ReleaseLog.MAX_BYTES - ReleaseLog.RESERVED_BYTES)
+              maxBytes - ReleaseLog.RESERVED_BYTES)
           .or(() -> over("the withdrawals and bounds of key ", other, last, MAX_OTHER_BYTES));
     }
-    return over(
-            "the log, excluding the space reserved for withdrawals,", bytes, MAX_PUBLISHED_BYTES)
-        .or(() -> over("the publications of key ", published, last, MAX_SHARE_BYTES));
+    long publishable = maxBytes - 2 * ReleaseLog.RESERVED_BYTES;
+    return over("the log, excluding the space reserved for withdrawals,", bytes, publishable)
+        .or(() -> over("the publications of key ", published, last, publishable / 2));
   }
 
   private static Optional<String> over(

@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 public final class ReleaseLog {
   /**
-   * The most bytes of all statements. Every node has them in its heap, those of publications up to
+   * The default size of a full log. Every node has the statements in its heap, publications up to
    * four times.
    */
   public static final long MAX_BYTES = 64 << 20;
@@ -34,8 +34,24 @@ public final class ReleaseLog {
    */
   static final long RESERVED_BYTES = 8 << 20;
 
-  /** More statements than {@link #MAX_BYTES} have room for: their signatures alone take more. */
-  public static final int MAX_STATEMENTS = 65_536;
+  /** The largest log that can be configured. */
+  public static final long CEILING_BYTES = 1L << 30;
+
+  /** The heap for each byte of the log, on the node that holds the log's entity and a copy. */
+  public static final int HEAP_PER_BYTE = 8;
+
+  /**
+   * The largest log that this JVM reads. It does not follow the setting, so that lowering that
+   * hides no stored statement.
+   */
+  public static final long READABLE_BYTES =
+      Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_PER_BYTE, MAX_BYTES, CEILING_BYTES);
+
+  /** More statements than {@link #CEILING_BYTES} hold: their signatures alone take more. */
+  public static final int MAX_STATEMENTS = 1 << 20;
+
+  static final String REMEDY =
+      "a larger log needs mycelium.release-log.max-bytes, and a heap (MYCELIUM_HEAP) of 9 times that";
 
   private final LogState state;
 
@@ -78,7 +94,7 @@ public final class ReleaseLog {
    */
   public ReleaseLog replayed(SignedStatement statement) {
     long index = state.history().lastIndex() + 1;
-    return switch (state.judge(statement)) {
+    return switch (state.judge(statement, READABLE_BYTES)) {
       case LogState.Verdict.Refused(Refused refused) ->
           throw new VerificationException(
               Reason.MALFORMED_ENVELOPE,
@@ -94,7 +110,12 @@ public final class ReleaseLog {
 
   /** Takes a statement, or says why not. This log does not change. */
   public AppendResult append(SignedStatement statement) {
-    return switch (state.judge(statement)) {
+    return append(statement, READABLE_BYTES);
+  }
+
+  /** The same for a log that is full at {@code maxBytes}. */
+  public AppendResult append(SignedStatement statement, long maxBytes) {
+    return switch (state.judge(statement, maxBytes)) {
       case LogState.Verdict.Refused(Refused refused) -> refused;
       case LogState.Verdict.Known(long first) -> new Appended(this, first, head(), false);
       case LogState.Verdict.Added(LogState next) ->

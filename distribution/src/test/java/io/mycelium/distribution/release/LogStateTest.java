@@ -118,6 +118,25 @@ class LogStateTest {
     after(log, new ReleaseStatement.Yank(OTHER, version(0), "broken"), STRANGER);
   }
 
+  @Test
+  void judge_underALargerLimit_takesWhatAFullLogRefusedWithTheRemedy() {
+    LogState full =
+        filled(
+            after(LogState.rootedIn(ROOT.publicKeys()), delegate(0), ROOT),
+            PUBLISHER,
+            i -> published(HELLO, i, PUBLISHER),
+            "the publications of key " + PUBLISHER.id());
+    LogState.Told more = new LogState.Told(only(PUBLISHER), published(OTHER, 0, PUBLISHER), BIG);
+
+    assertThat(full.judge(more, ReleaseLog.MAX_BYTES))
+        .isInstanceOfSatisfying(
+            LogState.Verdict.Refused.class,
+            refused ->
+                assertThat(refused.refusal().message()).contains("mycelium.release-log.max-bytes"));
+    assertThat(full.judge(more, 2 * ReleaseLog.MAX_BYTES))
+        .isInstanceOf(LogState.Verdict.Added.class);
+  }
+
   /** The log after as many large withdrawals as it takes from one key. */
   private static LogState withdrawing(LogState log, SigningKey signer, ComponentId component) {
     String full = "the withdrawals and bounds of key " + signer.id();
@@ -132,7 +151,8 @@ class LogStateTest {
       LogState log, SigningKey signer, IntFunction<ReleaseStatement> statement, String full) {
     LogState last = log;
     for (int i = 0; i < ReleaseLog.MAX_BYTES / BIG.length(); i++) {
-      switch (last.judge(new LogState.Told(only(signer), statement.apply(i), BIG))) {
+      switch (last.judge(
+          new LogState.Told(only(signer), statement.apply(i), BIG), ReleaseLog.MAX_BYTES)) {
         case LogState.Verdict.Added(LogState next) -> last = next;
         case LogState.Verdict.Known known -> throw new AssertionError("repeated " + i);
         case LogState.Verdict.Refused(var refusal) -> {
@@ -193,7 +213,9 @@ class LogStateTest {
 
   private static LogState after(LogState log, ReleaseStatement statement, SigningKey signer) {
     LogState.Verdict verdict =
-        log.judge(new LogState.Told(only(signer), statement, new SignedStatement(new byte[] {1})));
+        log.judge(
+            new LogState.Told(only(signer), statement, new SignedStatement(new byte[] {1})),
+            ReleaseLog.MAX_BYTES);
     assertThat(verdict).isInstanceOf(LogState.Verdict.Added.class);
     return ((LogState.Verdict.Added) verdict).next();
   }

@@ -2,6 +2,7 @@ package io.mycelium.node.settings;
 
 import com.typesafe.config.Config;
 import io.mycelium.actors.agent.slot.IsolationPolicy;
+import io.mycelium.actors.release.ReleaseLogLimit;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.wasm.WasmLimits;
@@ -53,6 +54,8 @@ public record NodeSettings(
   }
 
   public static NodeSettings from(Config config) {
+    // The entity reads it when it starts, which is too late to stop the node.
+    var _ = ReleaseLogLimit.from(config);
     return new NodeSettings(
         config.getString("mycelium.zone"),
         SourceList.of(config, "mycelium.sources"),
