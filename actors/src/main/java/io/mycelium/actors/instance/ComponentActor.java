@@ -31,10 +31,12 @@ public final class ComponentActor
   public static final EntityTypeKey<ComponentCommand> KEY =
       EntityTypeKey.create(ComponentCommand.class, "Component");
 
-  static final EventCodec<ComponentEvent> EVENTS =
+  /** How events are stored. */
+  public static final EventCodec<ComponentEvent> EVENTS =
       EventCodec.of(ComponentEvent.class)
           .withUpcast("component.bundle-cached", 1, ComponentStateForms::withLinks)
           .withUpcast("component.bundle-removed", 1, ComponentStateForms::withWhy);
+
   static final EventCodec<ComponentState> STATES =
       EventCodec.of(ComponentState.class)
           .withUpcast("component.state", 1, ComponentStateForms::withIsolation)

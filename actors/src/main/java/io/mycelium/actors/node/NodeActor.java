@@ -20,7 +20,9 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
   public static final EntityTypeKey<NodeCommand> KEY =
       EntityTypeKey.create(NodeCommand.class, "Node");
 
-  static final EventCodec<NodeEvent> EVENTS = EventCodec.of(NodeEvent.class);
+  /** How events are stored. */
+  public static final EventCodec<NodeEvent> EVENTS = EventCodec.of(NodeEvent.class);
+
   private static final EventCodec<NodeState> STATES = EventCodec.of(NodeState.class);
 
   private final NodeId node;

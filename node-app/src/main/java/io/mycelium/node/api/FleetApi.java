@@ -8,10 +8,12 @@ package io.mycelium.node.api;
  * @param story what was
  * @param cache what lies on the disk of the node that is asked
  * @param memory what components hold in its memory
+ * @param audit queries that replay the event log
  */
 public record FleetApi(
     FleetQueries queries,
     FleetCommands commands,
     EventFeed story,
     CacheControl cache,
-    MemoryControl memory) {}
+    MemoryControl memory,
+    FleetAudit audit) {}

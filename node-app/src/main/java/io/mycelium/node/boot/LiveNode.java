@@ -23,6 +23,7 @@ import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.Routes;
+import io.mycelium.node.audit.JournalAudit;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.persistence.JournalReader;
@@ -64,7 +65,9 @@ final class LiveNode implements AutoCloseable {
     EntityWiring entities = new EntityWiring(context, journal);
     entities.start(features.agent(), identity, setup.root(), observations);
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
-    FleetApi api = LiveFleet.api(features.api(journal, setup.expulsion(), this::readiness), agent);
+    LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness);
+    FleetApi api =
+        LiveFleet.api(parts, agent, new JournalAudit(journal, parts.registry()::verified));
     this.http = HttpApi.start(setup.http(), setup.tokens(), Routes.over(api));
     long incarnation = join(agent, observations);
     entities.startWakers();

@@ -1,6 +1,7 @@
 package io.mycelium.node.cli;
 
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.node.cli.audit.AuditCommand;
 import io.mycelium.node.cli.bundle.BundleCommand;
 import io.mycelium.node.cli.fleet.BackupCommand;
 import io.mycelium.node.cli.fleet.CacheCommand;
@@ -52,6 +53,7 @@ public final class RootCommand implements Callable<Integer> {
           DescribeCommand.class,
           WaitCommand.class,
           EventsCommand.class,
+          AuditCommand.class,
           TaskCommand.class,
           KeysCommand.class,
           BundleCommand.class,

@@ -39,7 +39,7 @@ public final class FakeFleet
   private volatile CountDownLatch gate = new CountDownLatch(0);
 
   public FleetApi api() {
-    return new FleetApi(this, this, this, this, this);
+    return new FleetApi(this, this, this, this, this, (_, _) -> Map.of("notes", List.of()));
   }
 
   public void notReady(String reason) {

@@ -12,6 +12,7 @@ import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.node.api.CacheControl;
 import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.FleetAudit;
 import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.Readiness;
@@ -70,7 +71,7 @@ public final class LiveFleet {
       LongSupplier nanos) {}
 
   /** The ports; {@code agent} is where the hands of this node are told of news. */
-  public static FleetApi api(Parts parts, ActorRef<NodeAgent.Command> agent) {
+  public static FleetApi api(Parts parts, ActorRef<NodeAgent.Command> agent, FleetAudit audit) {
     EntityClient asking = new EntityClient(parts.entities(), parts.journal());
     ClusterReach reach = new ClusterReach(parts.system());
     ActorFleetQueries readings =
@@ -99,6 +100,7 @@ public final class LiveFleet {
             new PreheatOrders(asking, parts.registry(), parts.spores(), reach, parts.access())),
         new JournalEventFeed(parts.journal(), asking, parts.nanos()),
         parts.cache(),
-        parts.memory());
+        parts.memory(),
+        audit);
   }
 }

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The route table: the one place that says what the API can do and who may do it. */
 public final class Routes {
@@ -35,6 +36,12 @@ public final class Routes {
 
   /** All routes over a fleet. */
   public static List<Route> over(FleetApi fleet) {
+    // The audit comes first, because /v1/{kind}/{name} would match its paths too.
+    return Stream.concat(AuditRoutes.over(fleet.audit()).stream(), current(fleet).stream())
+        .toList();
+  }
+
+  private static List<Route> current(FleetApi fleet) {
     FeedRoutes story = new FeedRoutes(fleet.story());
     CacheRoutes cache = new CacheRoutes(fleet.cache());
     return List.of(

@@ -86,7 +86,7 @@ final class OpenApiAnswersTest {
     String type(String parameter) {
       for (JsonNode each : node.path("parameters")) {
         if (each.path("name").asText().equals(parameter)) {
-          return each.at("/schema/type").asText();
+          return each.at("/schema/format").asText(each.at("/schema/type").asText());
         }
       }
       return "";
@@ -195,7 +195,8 @@ final class OpenApiAnswersTest {
         refusing(FleetCommands.class, reason),
         fleet,
         refusing(CacheControl.class, reason),
-        refusing(MemoryControl.class, reason));
+        refusing(MemoryControl.class, reason),
+        fleet.api().audit());
   }
 
   private static <T> T refusing(Class<T> port, Outcome.Reason reason) {
@@ -223,7 +224,7 @@ final class OpenApiAnswersTest {
       note(each, send(server, each, uri, VIEWER, body(each)), seen);
     }
     for (String name : each.parameters("query")) {
-      if (each.type(name).equals("integer")) {
+      if (Set.of("integer", "mycelium-time").contains(each.type(name))) {
         note(each, send(server, each, uri + "?" + name + "=x", OPERATOR, ""), seen);
       }
     }

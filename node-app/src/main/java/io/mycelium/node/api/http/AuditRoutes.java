@@ -1,0 +1,100 @@
+package io.mycelium.node.api.http;
+
+import io.mycelium.node.api.AuditException;
+import io.mycelium.node.api.AuditQuery;
+import io.mycelium.node.api.FleetAudit;
+import io.mycelium.node.api.Times;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+
+/**
+ * The routes below {@code /v1/audit}. A caller that accepts server-sent events gets {@code
+ * progress} events, then one {@code result} or {@code error}; any other gets the result as JSON.
+ */
+final class AuditRoutes {
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+
+  private AuditRoutes() {}
+
+  static List<Route> over(FleetAudit audit) {
+    return List.of(query("/v1/audit/at", audit, AuditRoutes::at));
+  }
+
+  private static AuditQuery at(ApiRequest request) {
+    return new AuditQuery.At(
+        time(request, "time"),
+        AuditQuery.kinds(request.query("kind", "")),
+        request.query("name", ""));
+  }
+
+  /** A query parameter as a time, by default now; a local time is in the node's time zone. */
+  static Instant time(ApiRequest request, String name) {
+    // A query decodes the plus of an offset that was not escaped to a space.
+    String text =
+        request.query(name, "now").replaceFirst("(:\\d[\\d.]*) (\\d\\d:\\d\\d)$", "$1+$2");
+    Instant now = Instant.ofEpochMilli(InstantSource.system().millis());
+    return Times.parse(text, now, ZoneId.systemDefault());
+  }
+
+  private static Route query(
+      String template, FleetAudit audit, Function<ApiRequest, AuditQuery> reader) {
+    return new Route(
+        "GET",
+        template,
+        Access.VIEWER,
+        0,
+        request -> {
+          AuditQuery query = reader.apply(request);
+          return withProgress(request, progress -> audit.answer(query, progress));
+        });
+  }
+
+  /** Runs long work that reports how many events it has read. */
+  static ApiResponse withProgress(ApiRequest request, Function<LongConsumer, Object> work) {
+    if (request.streaming()) {
+      return new ApiResponse.Stream(sink -> stream(sink, work));
+    }
+    try {
+      return ApiResponse.ok(work.apply(_ -> {}));
+    } catch (AuditException e) {
+      throw new ApiException(ApiError.of(e.reason()), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void stream(ApiResponse.EventSink sink, Function<LongConsumer, Object> work)
+      throws IOException {
+    try {
+      sink.event("", "result", Map.of("result", work.apply(progress(sink))));
+    } catch (AuditException e) {
+      Map<String, String> error =
+          Map.of("code", ApiError.of(e.reason()).code(), "message", String.valueOf(e.getMessage()));
+      sink.event("", "error", Map.of("error", error));
+    } catch (UncheckedIOException e) {
+      throw new IOException("the audit was aborted", e);
+    }
+  }
+
+  /** A write fails when the caller has gone, which ends the work. */
+  private static LongConsumer progress(ApiResponse.EventSink sink) {
+    AtomicLong sentAtNanos = new AtomicLong(System.nanoTime());
+    return events -> {
+      if (System.nanoTime() - sentAtNanos.get() >= PROGRESS_INTERVAL.toNanos()) {
+        sentAtNanos.set(System.nanoTime());
+        try {
+          sink.event("", "progress", Map.of("events", events));
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    };
+  }
+}

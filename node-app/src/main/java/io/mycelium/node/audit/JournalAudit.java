@@ -1,0 +1,96 @@
+package io.mycelium.node.audit;
+
+import io.mycelium.actors.event.BrokenChainException;
+import io.mycelium.actors.event.EventFormatException;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.node.api.AuditException;
+import io.mycelium.node.api.AuditQuery;
+import io.mycelium.node.api.FleetAudit;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.ResourceKind;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/** Answers audit queries by replaying a journal: that of a running fleet, or an exported one. */
+public final class JournalAudit implements FleetAudit {
+  /** Bounds the heap and the processors that replays take from a node. */
+  private static final int MAX_RUNNING = 2;
+
+  private final JournalReader journal;
+  private final Supplier<ReleaseLog> known;
+  private final Semaphore running = new Semaphore(MAX_RUNNING);
+
+  /**
+   * An audit of one journal.
+   *
+   * @param journal must hold each of its entities from the first event on
+   * @param known the fleet's release log as far as it is verified already; without a node, {@code
+   *     ReleaseLog.rootedIn(root)}
+   */
+  public JournalAudit(JournalReader journal, Supplier<ReleaseLog> known) {
+    this.journal = journal;
+    this.known = known;
+  }
+
+  @Override
+  public Map<String, Object> answer(AuditQuery query, LongConsumer progress) {
+    if (!running.tryAcquire()) {
+      throw new AuditException(
+          Outcome.Reason.OVERLOADED,
+          "this node is already running %d audit queries; try again, or ask another node"
+              .formatted(MAX_RUNNING));
+    }
+    try {
+      History history = new History(journal, progress);
+      Set<String> notes = new LinkedHashSet<>();
+      Map<String, Object> answer =
+          switch (query) {
+            case AuditQuery.At at -> at(history, at, notes);
+          };
+      answer.put("notes", List.copyOf(notes));
+      return answer;
+    } catch (JournalUnavailableException e) {
+      throw new AuditException(
+          Outcome.Reason.UNAVAILABLE, "the event log can't be reached: " + e.getMessage(), e);
+    } catch (BrokenChainException | EventFormatException e) {
+      throw new AuditException(
+          Outcome.Reason.CONFLICT,
+          "the event log can't be replayed: %s; check it with 'mycelium audit verify'"
+              .formatted(e.getMessage()),
+          e);
+    } finally {
+      running.release();
+    }
+  }
+
+  private Map<String, Object> at(History history, AuditQuery.At query, Set<String> notes) {
+    PastFleet fleet = fleet(history, query.time(), notes);
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("time", query.time().toString());
+    for (ResourceKind kind : query.kinds()) {
+      answer.put(
+          kind.path(),
+          query.name().isEmpty() ? fleet.list(kind) : List.of(fleet.one(kind, query.name())));
+    }
+    return answer;
+  }
+
+  private PastFleet fleet(History history, Instant time, Set<String> notes) {
+    Instant start = history.start();
+    if (time.isBefore(start)) {
+      throw new AuditException(
+          Outcome.Reason.INVALID,
+          "%s is before the log began; give a time from %s on".formatted(time, start));
+    }
+    return new PastFleet(history, known.get(), time, notes);
+  }
+}

@@ -1,0 +1,93 @@
+package io.mycelium.node.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.AuditQuery;
+import io.mycelium.node.api.ResourceKind;
+import io.mycelium.node.cli.output.ExitCodes;
+import io.mycelium.node.cli.output.OutputOptions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Shows the fleet as it was at a time. */
+@Command(
+    name = "at",
+    description = "Shows nodes, instances, tasks and releases as they were at a time.",
+    mixinStandardHelpOptions = true,
+    preprocessor = TimeConverter.Positional.class)
+final class AuditAtCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final AuditSource source = new AuditSource();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(
+      index = "0",
+      paramLabel = "TIME",
+      description = TimeConverter.HELP,
+      converter = TimeConverter.class)
+  private Instant time = Instant.EPOCH;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "KIND",
+      description = "One of: nodes, instances, tasks, releases (default: all).")
+  private String kind = "";
+
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "NAME",
+      description = "Shows the details of the resource with this name or unique prefix.")
+  private String name = "";
+
+  @Override
+  public Integer call() {
+    List<ResourceKind> kinds = kinds();
+    ResourceKind first = kinds.getFirst();
+    boolean namesNode = first == ResourceKind.NODES || first == ResourceKind.INSTANCES;
+    JsonNode answer =
+        source.ask(new AuditQuery.At(time, kinds, namesNode ? source.withNodeId(name) : name));
+    String shown;
+    if (!name.isEmpty()) {
+      shown = output.one(answer.path(first.path()).path(0));
+    } else if (kinds.size() > 1 && output.isForPrograms()) {
+      shown = output.one(answer);
+    } else {
+      shown = kinds.stream().map(each -> list(answer, each)).collect(Collectors.joining("\n\n"));
+    }
+    spec.commandLine().getOut().println(shown);
+    source.printNotes(answer);
+    return ExitCodes.DONE;
+  }
+
+  private List<ResourceKind> kinds() {
+    try {
+      return AuditQuery.kinds(kind);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  private String list(JsonNode answer, ResourceKind of) {
+    JsonNode items = answer.path(of.path());
+    List<String> columns = new ArrayList<>(of.columns());
+    if (of == ResourceKind.NODES) {
+      source.localNames().addTo(items);
+      columns.remove("address");
+      columns.addFirst("name");
+    }
+    return output.list(items, columns);
+  }
+}
