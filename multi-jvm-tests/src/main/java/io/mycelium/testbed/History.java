@@ -14,7 +14,8 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>The attempts of a task are 1, 2, 3, …, and each begins after the one before was lost.
- *   <li>A task has one outcome at most, of its last attempt, which was not lost before.
+ *   <li>A task has one outcome at most, of its last attempt, which was not lost before. A retry
+ *       clears a failure or cancellation.
  *   <li>A task runs under leases that were granted to that attempt.
  *   <li>The leases of one attempt are never alive on two nodes.
  *   <li>The generations of an instance and the incarnations of a node only grow.
@@ -72,6 +73,13 @@ public final class History {
 
   private void task(LoggedEvent event, TaskSoFar task) {
     long attempt = event.number("attempt");
+    if (event.type().equals("task.retried")) {
+      if (task.outcome.isEmpty() || task.outcome.equals("task.succeeded")) {
+        tell(event, "retries a task that has not failed");
+      }
+      task.outcome = "";
+      task.open = false;
+    }
     if (!task.outcome.isEmpty() && !event.type().equals("task.submitted")) {
       tell(event, "comes after the outcome " + task.outcome);
     }

@@ -19,6 +19,11 @@ public record FleetView(List<NodeFacts> nodes, ReleaseView releases) {
     nodes = List.copyOf(nodes);
   }
 
+  /** The same view, in which a start of a node that is known to have ended is unreachable. */
+  FleetView without(TaskState.NodeStart ended) {
+    return new FleetView(nodes.stream().map(node -> node.unless(ended)).toList(), releases);
+  }
+
   /** One node as others see it. */
   public record NodeFacts(
       NodeId node,
@@ -28,7 +33,13 @@ public record FleetView(List<NodeFacts> nodes, ReleaseView releases) {
       Capacity capacity,
       Holdings holdings,
       boolean reachable,
-      boolean drained) {}
+      boolean drained) {
+    private NodeFacts unless(TaskState.NodeStart ended) {
+      return node.equals(ended.node()) && incarnation <= ended.incarnation()
+          ? new NodeFacts(node, incarnation, kind, zone, capacity, holdings, false, drained)
+          : this;
+    }
+  }
 
   /**
    * What a node has left.

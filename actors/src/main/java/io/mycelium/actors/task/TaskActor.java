@@ -1,6 +1,5 @@
 package io.mycelium.actors.task;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
@@ -45,7 +44,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   /** How events are stored. */
   public static final EventCodec<TaskEvent> EVENTS =
-      EventCodec.of(TaskEvent.class).withUpcast("task.placed", 1, TaskActor::withNothingBesides);
+      EventCodec.of(TaskEvent.class)
+          .withUpcast("task.placed", 1, placed -> placed.set("besides", placed.arrayNode()))
+          .withUpcast("task.attempt-lost", 1, lost -> lost.put("orderly", false));
 
   /** The most that wait for the end of one task; one more, and the first is answered. */
   static final int MAX_AWAITING = 64;
@@ -90,12 +91,6 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     this.memory = new AttemptProgress(0, ports.nanos().getAsLong());
   }
 
-  /** From version 1, when no component needed another. */
-  private static ObjectNode withNothingBesides(ObjectNode placed) {
-    placed.putArray("besides");
-    return placed;
-  }
-
   /** The entity of a task; {@code shard} is asked to passivate it once it has ended. */
   public static Behavior<TaskCommand> create(
       TaskId task, TaskPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
@@ -116,28 +111,28 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   @Override
   protected Cause causeOf(TaskCommand command) {
-    return switch (command) {
-      case TaskCommand.Submit submit -> submit.cause().withTask(task);
-      case TaskCommand.Cancel cancel -> cancel.cause().withTask(task);
-      case TaskCommand.LeaseLost ignored -> origin.withCommand("lease-lost");
-      case TaskCommand.LeaseOutdated ignored -> origin.withCommand("lease-outdated");
-      case TaskCommand.FromInstance ignored -> origin.withCommand("lease-reply");
-      case TaskCommand.FromRunner ignored -> origin.withCommand("runner-report");
-      case TaskCommand.TryPlace ignored -> origin.withCommand("place");
-      case TaskCommand.Tick ignored -> origin.withCommand("tick");
-      case TaskCommand.Describe ignored -> origin;
-      case TaskCommand.AwaitEnd ignored -> origin;
-      case TaskCommand.Wake ignored -> origin;
-      case TaskCommand.Stop ignored -> origin;
-      case TaskCommand.Idle ignored -> origin;
-    };
+    return TaskCauses.of(command, origin).withTask(task);
   }
 
   @Override
   protected Decision<TaskEvent, TaskState> decide(TaskState state, TaskCommand command) {
     return switch (command) {
-      case TaskCommand.Submit submit -> submit(state, submit);
+      case TaskCommand.Submit(var body, var cause, var replyTo) ->
+          admit(
+              state,
+              TaskDecisions.submit(state, task, body, cause, ports.fleet().current()),
+              replyTo);
       case TaskCommand.Cancel cancel -> cancel(state, cancel);
+      case TaskCommand.Retry(var cause, var replyTo) ->
+          state instanceof TaskState.Known known
+              ? admit(state, TaskDecisions.retry(known, cause, ports.fleet().current()), replyTo)
+              : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
+      case TaskCommand.NodeEnded(long attempt, String reason, boolean orderly) ->
+          carry(
+              state,
+              orderly
+                  ? TaskDecisions.nodeStopped(state, attempt, ports.fleet().current())
+                  : TaskDecisions.lostAndPlaced(state, attempt, reason, ports.fleet().current()));
       case TaskCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case TaskCommand.AwaitEnd(var replyTo) -> awaitEnd(state, replyTo);
       case TaskCommand.LeaseLost lost ->
@@ -180,15 +175,14 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     alarms.ignoreView();
   }
 
-  private Decision<TaskEvent, TaskState> submit(TaskState state, TaskCommand.Submit command) {
-    FleetView now = ports.fleet().current();
-    return switch (TaskDecisions.submit(state, task, command.body(), command.cause(), now)) {
+  private Decision<TaskEvent, TaskState> admit(
+      TaskState state, TaskDecisions.Submission submission, ActorRef<TaskReply> replyTo) {
+    return switch (submission) {
       case TaskDecisions.Submission.New(var events) ->
-          carry(state, events).thenReply(command.replyTo()::tell, this::accepted);
-      case TaskDecisions.Submission.Same() ->
-          Decision.reply(command.replyTo()::tell, accepted(state));
+          carry(state, events).thenReply(replyTo::tell, this::accepted);
+      case TaskDecisions.Submission.Same() -> Decision.reply(replyTo::tell, accepted(state));
       case TaskDecisions.Submission.Refused(var reason, String text) ->
-          Decision.reply(command.replyTo()::tell, new Refused(task, reason, text));
+          Decision.reply(replyTo::tell, new Refused(task, reason, text));
     };
   }
 
@@ -453,7 +447,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskState.Absent ignored -> alarms.rest();
       case TaskState.Waiting waiting -> {
         origin = waiting.order().cause();
-        alarms.waiting(waiting.attempt());
+        alarms.waiting(waiting.losses().counted());
       }
       case TaskState.Attempting current -> {
         origin = current.order().cause();

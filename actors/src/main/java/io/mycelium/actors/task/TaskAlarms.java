@@ -29,13 +29,12 @@ final class TaskAlarms {
   }
 
   /** The task waits for a node: after a lost attempt for a while, ever longer. */
-  void waiting(long lastAttempt) {
+  void waiting(int lost) {
     timers.cancel(IDLE_TIMER);
     timers.cancel(TICK_TIMER);
     timers.cancel(LIMIT_TIMER);
-    Duration wait =
-        lastAttempt == 0 ? ports.settings().placeRetry() : TaskDecisions.backoff(lastAttempt);
-    notBeforeNanos = ports.nanos().getAsLong() + (lastAttempt == 0 ? 0 : wait.toNanos());
+    Duration wait = lost == 0 ? ports.settings().placeRetry() : TaskDecisions.backoff(lost);
+    notBeforeNanos = ports.nanos().getAsLong() + (lost == 0 ? 0 : wait.toNanos());
     timers.startSingleTimer(PLACE_TIMER, new TaskCommand.TryPlace(), wait);
     if (view == null) {
       ActorRef<TaskCommand> to = self;

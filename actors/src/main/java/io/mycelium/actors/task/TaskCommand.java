@@ -17,6 +17,9 @@ public sealed interface TaskCommand extends WireMessage {
   /** Is no longer wanted. */
   record Cancel(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
+  /** Runs a failed or cancelled task again; a repetition with the same cause changes nothing. */
+  record Retry(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
+
   /** How is it, and why? */
   record Describe(ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
@@ -56,6 +59,9 @@ public sealed interface TaskCommand extends WireMessage {
 
   /** A runner reported. */
   record FromRunner(RunnerReport report) implements Private {}
+
+  /** The node of an attempt has ended, and its entity has said whether on purpose. */
+  record NodeEnded(long attempt, String reason, boolean orderly) implements Private {}
 
   /** Time to look for a node again, or the view has changed. */
   record TryPlace() implements Private {}

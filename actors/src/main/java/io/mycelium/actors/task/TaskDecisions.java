@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** What a task does about what it is told: a state and a fact in, events out. */
 final class TaskDecisions {
-  /** The most attempts of one task. */
+  /** The most lost attempts that count, between a submission or retry and the outcome. */
   static final int MAX_ATTEMPTS = 8;
 
   /** The longest stored reason, in characters. */
@@ -63,6 +63,27 @@ final class TaskDecisions {
     };
   }
 
+  /** A failed or cancelled task waits again, and is placed in the same write if possible. */
+  static Submission retry(TaskState.Known state, Cause cause, FleetView view) {
+    TaskId task = state.order().task();
+    if (state.order().cause().equals(cause.withTask(task))) {
+      return new Submission.Same();
+    }
+    if (!(state instanceof TaskState.Ended ended)
+        || ended.outcome() == TaskState.Outcome.SUCCEEDED) {
+      return new Submission.Refused(
+          TaskReply.Reason.NOT_FAILED,
+          "task %s has %s; only a failed or cancelled task can be retried"
+              .formatted(task, state instanceof TaskState.Open ? "not ended" : "succeeded"));
+    }
+    if (Placement.of(task, ended.order().body(), view, Set.of())
+        instanceof Placement.NoRelease(String text)) {
+      return new Submission.Refused(TaskReply.Reason.NO_RELEASE, text);
+    }
+    TaskEvent retried = new TaskEvent.Retried(ended.attempt(), cause.withTask(task));
+    return new Submission.New(andPlaced(state, List.of(retried), view));
+  }
+
   /** Places a waiting task, if some node will do. */
   static List<TaskEvent> place(TaskState state, FleetView view) {
     return state instanceof TaskState.Waiting waiting
@@ -74,7 +95,9 @@ final class TaskDecisions {
   /** Why, or where to, a waiting task goes. */
   static Placement placement(TaskState.Waiting waiting, FleetView view) {
     TaskState.Order order = waiting.order();
-    return Placement.of(order.task(), order.body(), view, waiting.losses().on());
+    TaskState.NodeStart stopped = waiting.losses().stopped();
+    FleetView live = stopped == null ? view : view.without(stopped);
+    return Placement.of(order.task(), order.body(), live, waiting.losses().on());
   }
 
   /** Every lease of the attempt was granted. */
@@ -86,14 +109,20 @@ final class TaskDecisions {
 
   /** The attempt is over without an outcome; the next one waits to be placed. */
   static List<TaskEvent> lost(TaskState state, long attempt, String reason) {
+    return lost(state, attempt, reason, false);
+  }
+
+  private static List<TaskEvent> lost(
+      TaskState state, long attempt, String reason, boolean orderly) {
     if (!(state instanceof TaskState.Attempting current) || current.attempt() != attempt) {
       return List.of();
     }
     if (current instanceof TaskState.Running running && running.cancelling()) {
       return List.of(new TaskEvent.Cancelled(attempt, cut("lost while stopping: " + reason)));
     }
-    TaskEvent lost = new TaskEvent.AttemptLost(attempt, cut(reason));
-    return attempt < MAX_ATTEMPTS
+    TaskEvent lost = new TaskEvent.AttemptLost(attempt, cut(reason), orderly);
+    int counted = current.losses().counted() + 1;
+    return orderly || counted < MAX_ATTEMPTS
         ? List.of(lost)
         : List.of(
             lost,
@@ -101,7 +130,7 @@ final class TaskDecisions {
                 attempt,
                 cut(
                     "lost %d attempts, the limit is %d; the last: %s"
-                        .formatted(attempt, MAX_ATTEMPTS, reason))));
+                        .formatted(counted, MAX_ATTEMPTS, reason))));
   }
 
   /** The attempt is lost, and the next one is placed in the same write if some node will do. */
@@ -137,6 +166,12 @@ final class TaskDecisions {
             && fold(state, lost) instanceof TaskState.Waiting;
     return andPlaced(
         state, isSuspect ? List.of(lost.getFirst(), isolationRaised(lease)) : lost, view);
+  }
+
+  /** The node of the attempt was stopped on purpose, which is not held against the task. */
+  static List<TaskEvent> nodeStopped(TaskState state, long attempt, FleetView view) {
+    String reason = "its node was stopped on purpose; the attempt does not count";
+    return andPlaced(state, lost(state, attempt, reason, true), view);
   }
 
   private static boolean isNamed(TaskState state, Lease lease) {

@@ -62,9 +62,22 @@ public sealed interface TaskEvent {
     }
   }
 
-  /** The attempt is over without an outcome of the task. */
-  @EventType(name = "task.attempt-lost", version = 1)
-  record AttemptLost(long attempt, String reason) implements TaskEvent {}
+  /**
+   * The attempt is over without an outcome of the task.
+   *
+   * @param orderly whether its node was stopped on purpose; the attempt then does not count
+   */
+  @EventType(name = "task.attempt-lost", version = 2)
+  record AttemptLost(long attempt, String reason, boolean orderly) implements TaskEvent {}
+
+  /**
+   * The task had failed or was cancelled, and waits for a node again with all its attempts.
+   *
+   * @param attempt the number of the last attempt; numbering goes on from there
+   * @param cause of everything that follows
+   */
+  @EventType(name = "task.retried", version = 1, openness = Openness.OPENED)
+  record Retried(long attempt, Cause cause) implements TaskEvent {}
 
   /**
    * It ran when its node ended, after another lost attempt, and may be why: from the next attempt
@@ -81,7 +94,7 @@ public sealed interface TaskEvent {
   @EventType(name = "task.succeeded", version = 1, openness = Openness.CLOSED)
   record Succeeded(long attempt, byte[] result) implements TaskEvent {}
 
-  /** It will not be tried again. */
+  /** It is not tried again unless an operator asks for that. */
   @EventType(name = "task.failed", version = 1, openness = Openness.CLOSED)
   record Failed(long attempt, String reason) implements TaskEvent {}
 

@@ -64,7 +64,7 @@ public sealed interface TaskReply extends WireMessage {
     CANCELLING,
     /** The result is there. */
     SUCCEEDED,
-    /** It will not be tried again. */
+    /** It is not tried again unless an operator asks for that. */
     FAILED,
     /** It was stopped on request. */
     CANCELLED
@@ -79,6 +79,10 @@ public sealed interface TaskReply extends WireMessage {
     /** {@code CONTINUE} is not available yet. */
     CONTINUE_UNAVAILABLE,
     /** The task has ended. */
-    ENDED
+    ENDED,
+    /** The task is open or has succeeded, so it can't be retried. */
+    NOT_FAILED,
+    /** Too many tasks wait for a node. */
+    QUEUE_FULL
   }
 }

@@ -14,32 +14,45 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a task is in its life. INVARIANT: attempt numbers only grow, and an ended task never
- * changes. An event that does not fit the state is a bug and is refused.
+ * Where a task is in its life. INVARIANT: attempt numbers only grow, and only a retry changes an
+ * ended task. An event that does not fit the state is a bug and is refused.
  */
 public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
-  /** What stays the same for the whole life of a task. */
+  /** What is to be done, and who asked for it last. */
   record Order(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause) {}
 
+  /** One start of a node. */
+  record NodeStart(NodeId node, long incarnation) {}
+
   /**
-   * What became of the attempts that were lost.
+   * The attempts that were lost since the task was submitted or retried.
    *
-   * @param on the nodes that they were on
+   * @param counted how many count towards the limit
+   * @param on the nodes that those were on
    * @param suspicion why the task may end the node that it runs on; empty if nothing says so
+   * @param stopped the last node that was stopped on purpose under an attempt; its card may still
+   *     be in the view
    */
-  record Losses(Set<NodeId> on, String suspicion) {
-    static final Losses NONE = new Losses(Set.of(), "");
+  record Losses(int counted, Set<NodeId> on, String suspicion, @Nullable NodeStart stopped) {
+    static final Losses NONE = new Losses(0, Set.of(), "", null);
 
     /** Copies the set. */
     public Losses {
       on = Set.copyOf(on);
     }
 
-    private Losses and(NodeId node) {
+    private Losses and(Attempting lost, boolean orderly) {
+      if (orderly) {
+        return new Losses(counted, on, suspicion, new NodeStart(lost.node(), lost.incarnation()));
+      }
       Set<NodeId> more = new HashSet<>(on);
-      more.add(node);
-      return new Losses(more, suspicion);
+      more.add(lost.node());
+      return new Losses(counted + 1, more, suspicion, stopped);
+    }
+
+    private Losses suspecting(String evidence) {
+      return new Losses(counted, on, evidence, stopped);
     }
   }
 
@@ -102,11 +115,11 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
             when next == attempt + 1 ->
             new Placed(order, next, node, incarnation, besides, losses);
         case TaskEvent.IsolationRaised(long number, String evidence) when number == attempt ->
-            new Waiting(order, attempt, new Losses(losses.on(), evidence));
+            new Waiting(order, attempt, losses.suspecting(evidence));
         case TaskEvent.Failed(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.FAILED, reason, null);
+            new Ended(order, attempt, Outcome.FAILED, reason, null, losses.suspicion());
         case TaskEvent.Cancelled(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.CANCELLED, reason, null);
+            new Ended(order, attempt, Outcome.CANCELLED, reason, null, losses.suspicion());
         case TaskEvent.StaleRefused ignored -> this;
         default -> refuse(event);
       };
@@ -132,10 +145,11 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       return switch (event) {
         case TaskEvent.Running(long number, List<Lease> leases) when number == attempt ->
             new Running(order, attempt, node, incarnation, besides, leases, false, losses);
-        case TaskEvent.AttemptLost(long number, String reason) when number == attempt ->
-            new Waiting(order, attempt, losses.and(node));
+        case TaskEvent.AttemptLost(long number, String reason, boolean orderly)
+            when number == attempt ->
+            new Waiting(order, attempt, losses.and(this, orderly));
         case TaskEvent.Cancelled(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.CANCELLED, reason, null);
+            new Ended(order, attempt, Outcome.CANCELLED, reason, null, losses.suspicion());
         case TaskEvent.StaleRefused ignored -> this;
         default -> refuse(event);
       };
@@ -166,30 +180,48 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     @Override
     public TaskState after(TaskEvent event) {
       return switch (event) {
-        case TaskEvent.AttemptLost(long number, String reason) when number == attempt ->
-            new Waiting(order, attempt, losses.and(node));
+        case TaskEvent.AttemptLost(long number, String reason, boolean orderly)
+            when number == attempt ->
+            new Waiting(order, attempt, losses.and(this, orderly));
         case TaskEvent.Rebound(long number, var needed, var held) when number == attempt ->
             new Running(order, attempt, node, incarnation, needed, held, cancelling, losses);
         case TaskEvent.CancelRequested(long number, String principal) when number == attempt ->
             new Running(order, attempt, node, incarnation, besides, leases, true, losses);
         case TaskEvent.Succeeded(long number, byte[] result) when number == attempt ->
-            new Ended(order, attempt, Outcome.SUCCEEDED, "", result);
+            new Ended(order, attempt, Outcome.SUCCEEDED, "", result, losses.suspicion());
         case TaskEvent.Failed(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.FAILED, reason, null);
+            new Ended(order, attempt, Outcome.FAILED, reason, null, losses.suspicion());
         case TaskEvent.Cancelled(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.CANCELLED, reason, null);
+            new Ended(order, attempt, Outcome.CANCELLED, reason, null, losses.suspicion());
         case TaskEvent.StaleRefused ignored -> this;
         default -> refuse(event);
       };
     }
   }
 
-  /** It is over. */
-  record Ended(Order order, long attempt, Outcome outcome, String reason, byte @Nullable [] result)
+  /**
+   * It is over.
+   *
+   * @param suspicion as in {@link Losses}; a retry does not clear it
+   */
+  record Ended(
+      Order order,
+      long attempt,
+      Outcome outcome,
+      String reason,
+      byte @Nullable [] result,
+      String suspicion)
       implements Known {
     @Override
     public TaskState after(TaskEvent event) {
-      return refuse(event);
+      return event instanceof TaskEvent.Retried(long number, Cause cause)
+              && number == attempt
+              && outcome != Outcome.SUCCEEDED
+          ? new Waiting(
+              new Order(order.task(), order.body(), order.bodyDigest(), cause),
+              attempt,
+              Losses.NONE.suspecting(suspicion))
+          : refuse(event);
     }
   }
 

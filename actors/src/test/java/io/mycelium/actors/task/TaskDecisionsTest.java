@@ -113,7 +113,7 @@ class TaskDecisionsTest {
         TaskDecisions.leaseLost(running, running.leases().getFirst(), "node lost", FLEET);
     TaskState.Placed next = (TaskState.Placed) after(running, events);
 
-    assertThat(events.getFirst()).isEqualTo(new TaskEvent.AttemptLost(1, "node lost"));
+    assertThat(events.getFirst()).isEqualTo(new TaskEvent.AttemptLost(1, "node lost", false));
     assertThat(next.attempt()).isEqualTo(2);
     assertThat(next.node()).isNotEqualTo(running.node());
   }
@@ -125,7 +125,7 @@ class TaskDecisionsTest {
         TaskDecisions.nodeLost(first, first.leases().getFirst(), "node lost", FLEET);
     assertThat(once)
         .as("nodes end for many reasons")
-        .startsWith(new TaskEvent.AttemptLost(1, "node lost"))
+        .startsWith(new TaskEvent.AttemptLost(1, "node lost", false))
         .doesNotHaveAnyElementsOfTypes(TaskEvent.IsolationRaised.class);
 
     TaskState.Placed again = (TaskState.Placed) after(first, once);
@@ -138,7 +138,8 @@ class TaskDecisionsTest {
             .formatted(TASK, lease.node().shortForm());
     assertThat(events)
         .startsWith(
-            new TaskEvent.AttemptLost(2, "node lost"), new TaskEvent.IsolationRaised(2, evidence));
+            new TaskEvent.AttemptLost(2, "node lost", false),
+            new TaskEvent.IsolationRaised(2, evidence));
 
     TaskState.Placed next = (TaskState.Placed) after(running, events);
     assertThat(next.losses().suspicion()).isEqualTo(evidence);

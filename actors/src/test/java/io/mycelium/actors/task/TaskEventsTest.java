@@ -34,7 +34,8 @@ class TaskEventsTest {
                 2,
                 List.of(new NetworkTask.Need(SEARCH, VersionRange.parse("1.0.0"))),
                 List.of(lease(2, node(3), SEARCH))),
-            new TaskEvent.AttemptLost(2, "node lost"),
+            new TaskEvent.AttemptLost(2, "node lost", true),
+            new TaskEvent.Retried(2, CAUSE.withTask(TASK)),
             new TaskEvent.IsolationRaised(2, "ran on a node when that ended"),
             new TaskEvent.CancelRequested(2, "ada"),
             new TaskEvent.Succeeded(2, new byte[] {4, 5}),
@@ -49,6 +50,15 @@ class TaskEventsTest {
 
     assertThat(TaskActor.EVENTS.decode(new Payload("task.placed", 1, stored)))
         .isEqualTo(new TaskEvent.Placed(2, node(3), 4, List.of()));
+  }
+
+  @Test
+  void lostAttempt_storedBeforeOrderlyStops_counts() throws IOException {
+    byte[] stored =
+        Files.readAllBytes(Path.of("src/test/resources/events/task.attempt-lost.v1.cbor"));
+
+    assertThat(TaskActor.EVENTS.decode(new Payload("task.attempt-lost", 1, stored)))
+        .isEqualTo(new TaskEvent.AttemptLost(2, "node lost", false));
   }
 
   @Test

@@ -41,6 +41,8 @@ class TaskMessagesTest {
             new TaskCommand.Cancel(CAUSE, replyTo),
             new TaskCommand.Describe(replyTo),
             new TaskCommand.AwaitEnd(replyTo),
+            new TaskCommand.Retry(CAUSE, replyTo),
+            new TaskCommand.NodeEnded(1, "lost", true),
             new TaskCommand.Wake(),
             new TaskCommand.LeaseLost(lease(1, node(1), SEARCH), "lost"),
             new TaskCommand.LeaseOutdated(lease(1, node(1), SEARCH)),

@@ -245,7 +245,8 @@ class TaskRebindingTest {
     var result = task.runCommand(new TaskCommand.Tick());
     assertThat(TaskActor.EVENTS.decode(result.events().getFirst().payload()))
         .isEqualTo(
-            new TaskEvent.AttemptLost(1, "not leased again within PT15M: clock (quarantined)"));
+            new TaskEvent.AttemptLost(
+                1, "not leased again within PT15M: clock (quarantined)", false));
   }
 
   @Test

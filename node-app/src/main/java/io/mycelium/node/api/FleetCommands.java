@@ -15,6 +15,9 @@ public interface FleetCommands {
   /** Tells a task to stop. */
   Outcome cancel(TaskId task, Principal who);
 
+  /** Runs a failed or cancelled task again. */
+  Outcome retry(TaskId task, Principal who);
+
   /** Sets how a component is updated. */
   Outcome policy(PolicyOrder order, Principal who);
 

@@ -192,6 +192,13 @@ public final class FakeFleet
   }
 
   @Override
+  public Outcome retry(TaskId task, Principal who) {
+    return cancelled.remove(task)
+        ? Outcome.done(task.value(), Map.of("state", "submitted"))
+        : new Outcome.Refused(Outcome.Reason.CONFLICT, "task %s has not failed".formatted(task));
+  }
+
+  @Override
   public Outcome policy(PolicyOrder order, Principal who) {
     return Outcome.done(
         order.component().value(),

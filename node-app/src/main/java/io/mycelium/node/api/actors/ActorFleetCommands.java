@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Carries out what the API is told. */
@@ -120,14 +121,19 @@ final class ActorFleetCommands implements FleetCommands {
 
   @Override
   public Outcome cancel(TaskId task, Principal who) {
+    Cause cause = cause(who, "cancel");
+    return order(task, replyTo -> new TaskCommand.Cancel(cause, replyTo));
+  }
+
+  @Override
+  public Outcome retry(TaskId task, Principal who) {
+    Cause cause = cause(who, "retry");
+    return order(task, replyTo -> new TaskCommand.Retry(cause, replyTo));
+  }
+
+  private Outcome order(TaskId task, Function<ActorRef<TaskReply>, TaskCommand> command) {
     try {
-      TaskReply reply =
-          asking.order(
-              TaskActor.KEY,
-              task.value(),
-              (ActorRef<TaskReply> replyTo) ->
-                  new TaskCommand.Cancel(cause(who, "cancel"), replyTo));
-      return outcome(task, reply);
+      return outcome(task, asking.order(TaskActor.KEY, task.value(), command));
     } catch (UnavailableException e) {
       return unavailable(e);
     }
@@ -145,7 +151,8 @@ final class ActorFleetCommands implements FleetCommands {
       case TaskReply.Refused(var id, var reason, String text) ->
           refused(
               switch (reason) {
-                case OTHER_BODY, ENDED -> Outcome.Reason.CONFLICT;
+                case OTHER_BODY, ENDED, NOT_FAILED -> Outcome.Reason.CONFLICT;
+                case QUEUE_FULL -> Outcome.Reason.OVERLOADED;
                 case NO_RELEASE -> Outcome.Reason.NOT_FOUND;
                 case CONTINUE_UNAVAILABLE -> Outcome.Reason.INVALID;
               },

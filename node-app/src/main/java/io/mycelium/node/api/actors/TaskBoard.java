@@ -75,7 +75,9 @@ final class TaskBoard {
           new Line(task, before.kind(), "placed", attempt, node.value(), "");
       case TaskEvent.Running running -> before.at("running", "");
       case TaskEvent.Rebound rebound -> before;
-      case TaskEvent.AttemptLost(long attempt, String reason) ->
+      case TaskEvent.Retried retried ->
+          new Line(task, before.kind(), "submitted", retried.attempt(), "", "");
+      case TaskEvent.AttemptLost(long attempt, String reason, boolean orderly) ->
           new Line(task, before.kind(), "submitted", attempt, "", reason);
       case TaskEvent.IsolationRaised raised -> before;
       case TaskEvent.CancelRequested requested -> before.at("cancelling", "");

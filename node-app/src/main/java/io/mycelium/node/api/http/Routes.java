@@ -57,6 +57,7 @@ public final class Routes {
         post("/v1/releases", MAX_STATEMENT_BYTES, request -> release(fleet, request)),
         post("/v1/tasks", MAX_TASK_BYTES, request -> submit(fleet, request)),
         post("/v1/tasks/{task}/cancel", 0, request -> cancel(fleet, request)),
+        post("/v1/tasks/{task}/retry", 0, request -> retry(fleet, request)),
         post("/v1/nodes/{node}/drain", 0, request -> drain(fleet, request, true)),
         post("/v1/nodes/{node}/resume", 0, request -> drain(fleet, request, false)),
         get("/v1/cache", VIEWER, cache::list),
@@ -172,6 +173,10 @@ public final class Routes {
 
   private static ApiResponse cancel(FleetApi fleet, ApiRequest request) {
     return outcome(fleet.commands().cancel(new TaskId(request.path("task")), request.who()));
+  }
+
+  private static ApiResponse retry(FleetApi fleet, ApiRequest request) {
+    return outcome(fleet.commands().retry(new TaskId(request.path("task")), request.who()));
   }
 
   private static ApiResponse drain(FleetApi fleet, ApiRequest request, boolean drained) {

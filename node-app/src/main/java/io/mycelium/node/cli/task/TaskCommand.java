@@ -8,9 +8,14 @@ import picocli.CommandLine.Spec;
 /** The verbs of tasks. */
 @Command(
     name = "task",
-    description = "Submits and cancels tasks, and shows their logs.",
+    description = "Submits, cancels and retries tasks, and shows their logs.",
     mixinStandardHelpOptions = true,
-    subcommands = {TaskSubmitCommand.class, TaskCancelCommand.class, TaskLogsCommand.class})
+    subcommands = {
+      TaskSubmitCommand.class,
+      TaskCancelCommand.class,
+      TaskRetryCommand.class,
+      TaskLogsCommand.class
+    })
 public final class TaskCommand implements Runnable {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -18,6 +23,7 @@ public final class TaskCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: submit, cancel or logs");
+    throw new ParameterException(
+        spec.commandLine(), "missing command: submit, cancel, retry or logs");
   }
 }

@@ -1,0 +1,29 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.actors.event.Cause;
+
+/** The cause that is stored with the events of each command of a task. */
+final class TaskCauses {
+  private TaskCauses() {}
+
+  /** A request brings its own cause; everything else follows from {@code origin}. */
+  static Cause of(TaskCommand command, Cause origin) {
+    return switch (command) {
+      case TaskCommand.Submit submit -> submit.cause();
+      case TaskCommand.Cancel cancel -> cancel.cause();
+      case TaskCommand.Retry retry -> retry.cause();
+      case TaskCommand.LeaseLost _, TaskCommand.NodeEnded _ -> origin.withCommand("lease-lost");
+      case TaskCommand.LeaseOutdated _ -> origin.withCommand("lease-outdated");
+      case TaskCommand.FromInstance _ -> origin.withCommand("lease-reply");
+      case TaskCommand.FromRunner _ -> origin.withCommand("runner-report");
+      case TaskCommand.TryPlace _ -> origin.withCommand("place");
+      case TaskCommand.Tick _ -> origin.withCommand("tick");
+      case TaskCommand.Describe _,
+          TaskCommand.AwaitEnd _,
+          TaskCommand.Wake _,
+          TaskCommand.Stop _,
+          TaskCommand.Idle _ ->
+          origin;
+    };
+  }
+}
