@@ -38,7 +38,7 @@ public final class AuditSerializer extends SerializerWithStringManifest {
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     return switch (manifest) {
       case ENVELOPE -> Envelope.decode(bytes);
-      case SNAPSHOT -> StoredSnapshot.decode(bytes);
+      case SNAPSHOT -> Snapshots.requireReadable(StoredSnapshot.decode(bytes));
       default ->
           throw new NotSerializableException(
               "stored form '%s' is not known: update this program".formatted(manifest));

@@ -3,6 +3,7 @@ package io.mycelium.actors.event;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
@@ -47,6 +49,8 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
 
   /** What this command is about to store, so that it is not read and folded once more. */
   private final Queue<Sealed<S>> sealed = new ArrayDeque<>();
+
+  private final List<Runnable> timerStarts = new ArrayList<>();
 
   private record Sealed<S>(Audited<S> before, Envelope envelope, Audited<S> after) {}
 
@@ -88,6 +92,18 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   /** Called when the entity stops. */
   protected void stopped(S state) {}
 
+  /**
+   * Sends the entity a command periodically from each recovery on. A timer that is started only
+   * once does not survive a journal failure, because a restart cancels all timers.
+   *
+   * @return this entity
+   */
+  protected final AuditedEntity<C, E, S> repeating(
+      TimerScheduler<C> timers, C command, Duration interval) {
+    timerStarts.add(() -> timers.startTimerWithFixedDelay(command, interval));
+    return this;
+  }
+
   /** The number under which this recovery of the entity writes; 0 before it recovered. */
   protected final long writer() {
     return writer;
@@ -125,6 +141,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
             RecoveryCompleted.class,
             (audited, signal) -> {
               writer = audited.writer() + 1;
+              timerStarts.forEach(Runnable::run);
               recovered(audited.state());
             })
         .onSignal(PostStop.class, (audited, signal) -> stopped(audited.state()))
@@ -159,7 +176,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   @Override
   public final SnapshotAdapter<Audited<S>> snapshotAdapter() {
     return states()
-        .<SnapshotAdapter<Audited<S>>>map(StoredForm::new)
+        .<SnapshotAdapter<Audited<S>>>map(states -> Snapshots.of(persistenceId().id(), states))
         .orElseGet(super::snapshotAdapter);
   }
 
@@ -190,23 +207,5 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
       before = after;
     }
     return sealed.stream().map(Sealed::envelope).toList();
-  }
-
-  private static final class StoredForm<S> implements SnapshotAdapter<Audited<S>> {
-    private final EventCodec<S> states;
-
-    StoredForm(EventCodec<S> states) {
-      this.states = states;
-    }
-
-    @Override
-    public Object toJournal(Audited<S> audited) {
-      return audited.stored(states);
-    }
-
-    @Override
-    public Audited<S> fromJournal(Object stored) {
-      return Audited.of((StoredSnapshot) stored, states);
-    }
   }
 }

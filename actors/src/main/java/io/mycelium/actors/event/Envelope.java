@@ -49,6 +49,11 @@ public final class Envelope {
             "envelope of %s: sequenceNr=%d and writer=%d start at 1"
                 .formatted(persistenceId, sequenceNr, writer));
       }
+      if (payload.bytes().length > Payload.MAX_BYTES) {
+        throw new EventFormatException(
+            "payload of '%s' has %d bytes, the limit is %d"
+                .formatted(payload.type(), payload.bytes().length, Payload.MAX_BYTES));
+      }
     }
   }
 

@@ -26,7 +26,7 @@ final class EventCbor {
                           .maxNestingDepth(MAX_NESTING)
                           .maxNameLength(MAX_NAME_LENGTH)
                           .maxStringLength(Payload.MAX_BYTES)
-                          .maxDocumentLength(2L * Payload.MAX_BYTES)
+                          .maxDocumentLength(2L * Payload.MAX_STATE_BYTES)
                           .build())
                   .build())
           .addModule(new JavaTimeModule())

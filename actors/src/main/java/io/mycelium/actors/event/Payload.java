@@ -13,8 +13,11 @@ public record Payload(String type, int version, byte[] bytes) {
   /** The longest type name, in characters. */
   public static final int MAX_TYPE_LENGTH = 128;
 
-  /** The most bytes: a journal holds facts, bulk data goes elsewhere. */
+  /** The most bytes of an event: a journal holds facts, bulk data goes elsewhere. */
   public static final int MAX_BYTES = 1_000_000;
+
+  /** The most bytes of a state. The largest, that of a full key-value store, has 12 MB. */
+  public static final int MAX_STATE_BYTES = 15_000_000;
 
   /** Refuses what is beyond the limits. */
   public Payload {
@@ -23,9 +26,10 @@ public record Payload(String type, int version, byte[] bytes) {
           "stored type '%s' version %d: a name has 1 to %d characters, a version is 1 or more"
               .formatted(type, version, MAX_TYPE_LENGTH));
     }
-    if (bytes.length > MAX_BYTES) {
+    if (bytes.length > MAX_STATE_BYTES) {
       throw new EventFormatException(
-          "payload of '%s' has %d bytes, the limit is %d".formatted(type, bytes.length, MAX_BYTES));
+          "payload of '%s' has %d bytes, the limit is %d"
+              .formatted(type, bytes.length, MAX_STATE_BYTES));
     }
   }
 

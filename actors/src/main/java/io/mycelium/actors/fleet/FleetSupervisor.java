@@ -74,8 +74,8 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
     this.removals =
         membership.subscribe(
             gone -> self.tell(new FleetCommand.MemberGone(gone.node(), gone.memberUid())));
-    timers.startTimerWithFixedDelay(new FleetCommand.Tell(), ports.pace().tellEvery());
-    timers.startTimerWithFixedDelay(new FleetCommand.Sweep(), ports.pace().sweepEvery());
+    repeating(timers, new FleetCommand.Tell(), ports.pace().tellEvery());
+    repeating(timers, new FleetCommand.Sweep(), ports.pace().sweepEvery());
   }
 
   /** The entity. */

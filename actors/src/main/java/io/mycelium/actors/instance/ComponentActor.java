@@ -94,11 +94,10 @@ public final class ComponentActor
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(
-                      new ComponentCommand.Sweep(), settings.sweepInterval());
-                  return new ComponentActor(id, settings, ports, context, shard);
-                }));
+                timers ->
+                    new ComponentActor(id, settings, ports, context, shard)
+                        .repeating(
+                            timers, new ComponentCommand.Sweep(), settings.sweepInterval())));
   }
 
   @Override

@@ -53,10 +53,9 @@ public final class KeyValueActor
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(new KeyValueCommand.Sweep(), SWEEP_INTERVAL);
-                  return new KeyValueActor(component, clock, nanos);
-                }));
+                timers ->
+                    new KeyValueActor(component, clock, nanos)
+                        .repeating(timers, new KeyValueCommand.Sweep(), SWEEP_INTERVAL)));
   }
 
   @Override

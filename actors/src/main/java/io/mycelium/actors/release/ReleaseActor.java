@@ -75,10 +75,9 @@ public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEve
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(new ReleaseCommand.Tick(), TICK);
-                  return new ReleaseActor(component, releases, keys, clock, context.getLog());
-                }));
+                timers ->
+                    new ReleaseActor(component, releases, keys, clock, context.getLog())
+                        .repeating(timers, new ReleaseCommand.Tick(), TICK)));
   }
 
   @Override

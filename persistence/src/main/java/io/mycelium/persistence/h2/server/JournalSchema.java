@@ -41,9 +41,11 @@ final class JournalSchema {
             CREATED_MS BIGINT NOT NULL,
             SERIALIZER INT NOT NULL,
             MANIFEST VARCHAR(255) NOT NULL,
-            ENCODED VARBINARY(1048576) NOT NULL,
+            ENCODED VARBINARY NOT NULL,
             PRIMARY KEY (PERSISTENCE_ID, SEQUENCE_NR)
           )""",
+          // Release 0.1.0 allowed 1 MiB. H2 widens a column without copying the table.
+          "ALTER TABLE JOURNAL.SNAPSHOTS ALTER COLUMN ENCODED SET DATA TYPE VARBINARY",
           // Of an earlier layout, whose nodes inserted by themselves.
           "DROP TABLE IF EXISTS JOURNAL.TURN",
           "CREATE TABLE IF NOT EXISTS JOURNAL.OPEN (PERSISTENCE_ID VARCHAR(255) PRIMARY KEY)");
