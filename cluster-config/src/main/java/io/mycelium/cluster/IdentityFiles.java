@@ -84,6 +84,11 @@ public final class IdentityFiles {
     return directory.resolve(NODE_CERTIFICATE);
   }
 
+  /** The id of the node in a directory, from its certificate alone. */
+  public static String loadNodeId(Path directory) throws IOException {
+    return NodeIdentity.nodeIdOf(readCertificate(nodeCertificate(directory)).getPublicKey());
+  }
+
   /** Reads a node's identity. */
   public static NodeIdentity loadNode(String fleet, Path directory) throws IOException {
     return new NodeIdentity(

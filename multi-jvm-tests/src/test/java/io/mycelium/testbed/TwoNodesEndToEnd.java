@@ -99,7 +99,7 @@ final class TwoNodesEndToEnd {
                 "monitor.sample",
                 "--wait");
     assertThat(output).contains("succeeded");
-    assertThat(fleet.verbs().done("events", "--id", "Task|of-ci"))
+    assertThat(fleet.verbs().done("events", "--wide", "--id", "Task|of-ci"))
         .contains("principal=ci")
         .doesNotContain("principal=operator");
     String viewer = newToken("guest", "viewer");

@@ -3,6 +3,7 @@ package io.mycelium.node;
 import io.mycelium.node.boot.BootstrapAgent;
 import io.mycelium.node.cli.CommandProvider;
 import io.mycelium.node.cli.MissingBenchCommand;
+import io.mycelium.node.cli.ProcessConsole;
 import io.mycelium.node.cli.RootCommand;
 import io.mycelium.node.demo.DemoCommand;
 import io.mycelium.node.operator.OperatorWords;
@@ -13,6 +14,7 @@ import io.mycelium.node.warden.NodeLog;
 import io.mycelium.node.warden.OwnProgram;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import org.slf4j.LoggerFactory;
@@ -24,8 +26,10 @@ public final class Mycelium {
 
   /** Runs one verb and ends with its exit code. */
   public static void main(String[] arguments) {
+    // Digits and the case of letters must not depend on the user's language.
+    Locale.setDefault(Locale.ENGLISH);
     boolean node = List.of(arguments).equals(List.of(OwnProgram.NODE));
-    System.exit(node ? runNode() : commandLineFor(arguments).execute(arguments));
+    System.exit(node ? runNode() : ProcessConsole.execute(commandLineFor(arguments), arguments));
   }
 
   /** A node is started by its warden, not by people: no start of it pays for a command line. */

@@ -93,7 +93,7 @@ final class ReleasesEndToEnd {
             fleet.done(
                 "release", "preheat", COMPONENT, VERSION, "--copies", "2", "--wait", "-o", "json"));
     assertThat(states(copies)).containsExactly("cached", "cached");
-    assertThat(fleet.done("events", "--id", "Component"))
+    assertThat(fleet.done("events", "--wide", "--id", "Component"))
         .contains("component.preheat-started", "command=preheat", "component.removal-scheduled")
         .doesNotContain("component.load-started");
     assertThat(fleet.done("get", "statements"))

@@ -7,6 +7,7 @@ import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.NodeNameFiles;
 import io.mycelium.node.identity.RevokedNodes;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.WardenException;
@@ -116,7 +117,8 @@ public final class BootstrapAgent {
                 Path.of(order.journal()),
                 fleet.rootPublicKeyFor(order.name()),
                 new Tokens(fleet.tokens()::all),
-                HttpSettings.loopback(order.httpPort())),
+                HttpSettings.loopback(order.httpPort()),
+                () -> NodeNameFiles.read(fleet.root())),
             ended);
     networking.beforeTermination(node::close);
     channel.report(

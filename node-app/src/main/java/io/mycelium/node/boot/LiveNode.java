@@ -22,6 +22,8 @@ import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.http.HttpApi;
+import io.mycelium.node.api.http.NamedNodeRoutes;
+import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.audit.JournalAudit;
 import io.mycelium.node.operator.WardenException;
@@ -68,7 +70,9 @@ final class LiveNode implements AutoCloseable {
     LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness);
     FleetApi api =
         LiveFleet.api(parts, agent, new JournalAudit(journal, parts.registry()::verified));
-    this.http = HttpApi.start(setup.http(), setup.tokens(), Routes.over(api));
+    List<Route> routes =
+        NamedNodeRoutes.over(Routes.over(api), setup.names(), new JournalCreationTimes(journal));
+    this.http = HttpApi.start(setup.http(), setup.tokens(), routes);
     long incarnation = join(agent, observations);
     entities.startWakers();
     context.spawn(

@@ -3,11 +3,13 @@ package io.mycelium.node.boot;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.settings.NodeFolders;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -23,6 +25,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param root the fleet's root key
  * @param tokens who may use the API
  * @param http how the API is served
+ * @param names the current names of the nodes
  */
 record NodeSetup(
     ActorSystem<?> system,
@@ -34,4 +37,5 @@ record NodeSetup(
     Path journal,
     PublicKeySet root,
     Tokens tokens,
-    HttpSettings http) {}
+    HttpSettings http,
+    Supplier<NodeNames> names) {}

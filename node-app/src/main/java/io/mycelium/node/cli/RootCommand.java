@@ -21,13 +21,17 @@ import io.mycelium.node.cli.fleet.WardenProcessCommand;
 import io.mycelium.node.cli.keys.KeysCommand;
 import io.mycelium.node.cli.keys.PrivateKeys;
 import io.mycelium.node.cli.output.ExitCodes;
+import io.mycelium.node.cli.output.TerminalText;
 import io.mycelium.node.cli.release.ReleaseCommand;
 import io.mycelium.node.cli.release.ReleaseWitnessCommand;
 import io.mycelium.node.cli.release.RolloutCommand;
 import io.mycelium.node.cli.task.TaskCommand;
+import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.WardenException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -37,6 +41,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The program without a verb: it shows what there is. */
 @Command(
@@ -87,6 +92,8 @@ public final class RootCommand implements Callable<Integer> {
   private static CommandLine commandLine(PrivateKeys keys, List<Class<?>> verbs) {
     CommandLine line = new CommandLine(new RootCommand(), new Commands(keys));
     verbs.forEach(line::addSubcommand);
+    line.registerConverter(Path.class, new PathConverter());
+    line.registerConverter(Duration.class, RootCommand::duration);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     // A verb reads @FILE itself: what is in the file is no part of the command line.
     line.setExpandAtFiles(false);
@@ -106,10 +113,19 @@ public final class RootCommand implements Callable<Integer> {
         .map(type -> commandLine(PrivateKeys.ofProcess(), List.of(type)));
   }
 
+  private static Duration duration(String text) {
+    try {
+      return Durations.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(e.getMessage());
+    }
+  }
+
   private static int failed(Exception e, CommandLine line, CommandLine.ParseResult parsed)
       throws Exception {
     if (isRefusal(e)) {
-      line.getErr().println("mycelium: " + OperatorWords.of(e));
+      String message = Durations.inMessage(OperatorWords.of(e));
+      line.getErr().println("mycelium: " + TerminalText.block(message, 2));
       return ExitCodes.FAILED;
     }
     throw e;

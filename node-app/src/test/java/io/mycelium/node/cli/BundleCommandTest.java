@@ -227,7 +227,7 @@ class BundleCommandTest {
         folder,
         "--key",
         publicKey("me"));
-    refuses("PT96", "bundle", "create", folder, "--key", key, "--retention", "4000d");
+    refuses("4000 d", "bundle", "create", folder, "--key", key, "--retention", "4000d");
     refuses(
         "no folder " + temp + "/a", "bundle", "create", folder, "--key", key, "-o", temp + "/a/b");
     Files.writeString(folder.resolve(PreparedBundle.DECLARATION), "{}");

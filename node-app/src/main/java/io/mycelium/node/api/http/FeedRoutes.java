@@ -24,11 +24,12 @@ final class FeedRoutes {
 
   ApiResponse events(ApiRequest request) {
     String prefix = request.query("id", "");
+    String node = request.query("node", "");
     EventQuery first =
         new EventQuery(
             request.number("after", 0), prefix, Math.toIntExact(request.number("limit", PAGE)));
     if (!request.streaming()) {
-      return ApiResponse.ok(story.events(first, Duration.ZERO));
+      return ApiResponse.ok(NodeEventFilter.apply(node, story.events(first, Duration.ZERO)));
     }
     return new ApiResponse.Stream(
         sink ->
@@ -36,7 +37,10 @@ final class FeedRoutes {
                 sink,
                 "event",
                 first.after(),
-                after -> story.events(new EventQuery(after, prefix, first.limit()), HEARTBEAT)));
+                after ->
+                    NodeEventFilter.apply(
+                        node,
+                        story.events(new EventQuery(after, prefix, first.limit()), HEARTBEAT))));
   }
 
   ApiResponse log(ApiRequest request) {

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.Locale;
@@ -33,6 +35,13 @@ public final class Json {
                 .build());
   }
 
+  /** Keeps every digit of a decimal number, since a task's input is passed on. */
+  private static final ObjectReader EXACT =
+      MAPPER
+          .reader()
+          .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
+
   private Json() {}
 
   /** The value as one line of JSON. */
@@ -48,7 +57,7 @@ public final class Json {
   public static JsonNode readObject(byte[] text, String what) {
     JsonNode node;
     try {
-      node = MAPPER.readTree(text);
+      node = EXACT.readTree(text);
     } catch (JsonProcessingException e) {
       throw new ApiException(
           ApiError.INVALID, "%s is not JSON: %s".formatted(what, e.getOriginalMessage()));

@@ -1,5 +1,7 @@
 package io.mycelium.node.api.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.api.TaskSubmission;
@@ -9,10 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** A task in JSON; the input travels in base64, so that it may be any bytes. */
+/** A task in JSON; the input is any bytes in base64 or a plain JSON value. */
 public final class TaskJson {
   private static final Set<String> FIELDS =
-      Set.of("id", "kind", "component", "versions", "operation", "input", "options");
+      Set.of("id", "kind", "component", "versions", "operation", "input", "input-json", "options");
 
   private TaskJson() {}
 
@@ -66,6 +68,12 @@ public final class TaskJson {
 
   private static byte[] input(JsonNode node) {
     JsonNode value = node.get("input");
+    if (node.hasNonNull("input-json")) {
+      if (node.hasNonNull("input")) {
+        throw invalid("the task has both 'input' and 'input-json'; give one of them");
+      }
+      return Json.write(node.get("input-json")).getBytes(UTF_8);
+    }
     if (value == null || value.isNull()) {
       return new byte[0];
     }
@@ -75,9 +83,12 @@ public final class TaskJson {
         return bytes;
       }
     } catch (IOException e) {
-      throw invalid("field 'input' of the task is not base64: " + e.getMessage());
+      throw invalid(
+          "field 'input' of the task is not base64 (plain JSON goes into 'input-json'): "
+              + e.getMessage());
     }
-    throw invalid("field 'input' of the task is not base64 text");
+    throw invalid(
+        "field 'input' of the task is not base64 text; plain JSON goes into 'input-json'");
   }
 
   private static Map<String, String> options(JsonNode node) {

@@ -7,7 +7,7 @@ import io.mycelium.node.api.PinOrder;
 import io.mycelium.node.api.PolicyOrder;
 import io.mycelium.node.api.PreheatOrder;
 import io.mycelium.node.api.RolloutOrder;
-import java.time.DateTimeException;
+import io.mycelium.node.operator.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,9 +96,9 @@ final class VersionJson {
   private static Duration duration(JsonNode node, String field, Duration otherwise) {
     String text = text(node, field, "");
     try {
-      return text.isEmpty() ? otherwise : Duration.parse(text);
-    } catch (DateTimeException e) {
-      throw invalid("field '%s' is not a duration like PT10M: %s".formatted(field, text));
+      return text.isEmpty() ? otherwise : Durations.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw invalid("field '%s' is not a duration like PT10M or 10min: %s".formatted(field, text));
     }
   }
 

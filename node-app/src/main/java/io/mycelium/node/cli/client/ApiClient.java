@@ -7,6 +7,7 @@ import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.UndecidedException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,12 +19,22 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/** A client of one node's HTTP API. */
+/**
+ * A client of the HTTP API. Given several nodes, it moves to another when one is frozen or dead.
+ *
+ * <p>INVARIANT: a request that is not idempotent goes to another node only if no connection could
+ * be made, so it never takes effect twice.
+ */
 public final class ApiClient {
   /** The most bytes of an answer, or of a line of one that is followed: a node may be hostile. */
   public static final int MAX_ANSWER_BYTES = 32 << 20;
@@ -37,8 +48,14 @@ public final class ApiClient {
   private static final String DATA = "data: ";
   private static final int FIRST_FAULT = 500;
 
+  /** How long a request is unanswered before its node is probed. */
+  private static final Duration SUSPICION = Duration.ofMillis(700);
+
+  /** How long the client waits for a probe when it has no other node to go to. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_LIMIT).build();
-  private final URI base;
+  private final Endpoints nodes;
   private final String token;
   private final Duration answerLimit;
 
@@ -50,70 +67,175 @@ public final class ApiClient {
    * @param answerLimit how long an answer may take, from its headers to its end
    */
   public ApiClient(URI base, String token, Duration answerLimit) {
-    this.base = base;
+    this(List.of(base), token, answerLimit, PATIENCE);
+  }
+
+  private ApiClient(List<URI> bases, String token, Duration answerLimit, Duration patience) {
+    this.nodes = new Endpoints(http, bases, patience);
     this.token = token;
     this.answerLimit = answerLimit;
   }
 
+  /** A client that asks the first of these nodes that is alive. */
+  public static ApiClient ofAny(List<URI> bases, String token) {
+    return new ApiClient(bases, token, ANSWER_LIMIT, PATIENCE);
+  }
+
+  /** A client of one node that gives up early if the node is frozen. */
+  static ApiClient impatient(URI base, String token, Duration patience) {
+    return new ApiClient(List.of(base), token, ANSWER_LIMIT, patience);
+  }
+
   public JsonNode get(String path) {
-    return parse(send(request(path).timeout(REQUEST_LIMIT).build()));
+    return call(true, node -> answer(node, request(node, path).timeout(REQUEST_LIMIT), true));
   }
 
+  /** Sends a request at most once, to a node that has just answered a probe. */
   public JsonNode post(String path, String contentType, byte[] body) {
-    return parse(
-        send(
-            request(path)
-                .timeout(REQUEST_LIMIT)
-                .header("Content-Type", contentType)
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body))
-                .build()));
+    return call(false, node -> answer(node, posting(node, path, contentType, body), false));
   }
 
-  /** Reads server-sent events until the consumer has enough or the node ends the stream. */
+  /** Sends JSON whose repetition changes nothing, such as a task with its id. */
+  public JsonNode postIdempotent(String path, byte[] body) {
+    return call(true, node -> answer(node, posting(node, path, "application/json", body), true));
+  }
+
+  /**
+   * Reads server-sent events until the consumer has enough or the node ends the stream. On another
+   * node it continues after the last event.
+   */
   public void follow(String path, Predicate<JsonNode> goOn) {
-    HttpRequest request = request(path).header("Accept", "text/event-stream").build();
-    try {
-      HttpResponse<InputStream> response =
-          http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-      try (InputStream body = new BufferedInputStream(response.body())) {
-        if (response.statusCode() != 200) {
-          throw refusal(response.statusCode(), whole(body));
+    AtomicReference<String> rest = new AtomicReference<>(path);
+    Predicate<JsonNode> reader =
+        event -> {
+          rest.set(after(path, event.path("name").asText()));
+          return goOn.test(event);
+        };
+    String before;
+    do {
+      before = Objects.requireNonNull(rest.get());
+      try {
+        var _ = call(true, node -> stream(node, Objects.requireNonNull(rest.get()), reader));
+        return;
+      } catch (UndecidedException e) {
+        // A stream may outlive any number of nodes, as long as it advances.
+        if (nodes.size() == 1 || before.equals(rest.get())) {
+          throw e;
         }
-        for (String line = line(body); line != null; line = line(body)) {
-          if (line.startsWith(DATA)) {
-            JsonNode event = parse(line.substring(DATA.length()));
-            if (!event.isObject() || !goOn.test(event)) {
-              return;
-            }
+      }
+    } while (true);
+  }
+
+  private static String after(String path, String index) {
+    String others = path.replaceAll("(?<=[?&])after=\\d*&?", "");
+    return (others + (others.contains("?") ? "&" : "?")).replaceAll("([?&])&$", "$1")
+        + "after="
+        + Names.encode(index);
+  }
+
+  private interface Attempt<T> {
+    T on(URI node) throws IOException, InterruptedException;
+  }
+
+  private <T> T call(boolean idempotent, Attempt<T> attempt) {
+    nodes.reset();
+    try {
+      if (!idempotent && nodes.size() > 1 && !nodes.chooseLive()) {
+        throw new RefusedException(
+            "none of %d nodes answers, so nothing was sent; see 'mycelium doctor'"
+                .formatted(nodes.size()));
+      }
+      boolean sent = false;
+      while (true) {
+        URI node = nodes.current();
+        try {
+          return attempt.on(node);
+        } catch (IOException e) {
+          sent |= !(e instanceof ConnectException || e instanceof HttpConnectTimeoutException);
+          if ((sent && !idempotent) || !nodes.giveUp(node)) {
+            String message = "%s does not answer: %s".formatted(node, RefusedException.reason(e));
+            throw sent ? new UndecidedException(message, e) : new RefusedException(message, e);
           }
         }
       }
-    } catch (IOException e) {
-      throw unreachable(e);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
   }
 
-  private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(base.resolve(path)).header("Authorization", "Bearer " + token);
+  private HttpRequest.Builder request(URI node, String path) {
+    return HttpRequest.newBuilder(node.resolve(path)).header("Authorization", "Bearer " + token);
   }
 
-  private String send(HttpRequest request) {
-    try {
-      HttpResponse<InputStream> response =
-          http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-      try (InputStream body = response.body()) {
-        String text = whole(body);
-        if (response.statusCode() != 200) {
-          throw refusal(response.statusCode(), text);
+  private HttpRequest.Builder posting(URI node, String path, String contentType, byte[] body) {
+    return request(node, path)
+        .timeout(REQUEST_LIMIT)
+        .header("Content-Type", contentType)
+        .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+  }
+
+  private JsonNode answer(URI node, HttpRequest.Builder request, boolean watched)
+      throws IOException, InterruptedException {
+    Attempt<JsonNode> exchange =
+        _ -> {
+          try (InputStream body = open(request)) {
+            return parse(whole(body));
+          }
+        };
+    return watched ? watch(node, exchange) : exchange.on(node);
+  }
+
+  private boolean stream(URI node, String path, Predicate<JsonNode> goOn)
+      throws IOException, InterruptedException {
+    HttpRequest.Builder request = request(node, path).header("Accept", "text/event-stream");
+    try (InputStream body = new BufferedInputStream(watch(node, _ -> open(request)))) {
+      while (true) {
+        String line = watch(node, _ -> line(body));
+        if (line.startsWith(DATA)) {
+          JsonNode event = parse(line.substring(DATA.length()));
+          if (!event.isObject() || !goOn.test(event)) {
+            return true;
+          }
         }
-        return text;
       }
-    } catch (IOException e) {
-      throw unreachable(e);
-    } catch (InterruptedException e) {
-      throw interrupted(e);
+    }
+  }
+
+  /** Runs a blocking read, and abandons it if its node stops answering probes. */
+  private <T> T watch(URI node, Attempt<T> read) throws IOException, InterruptedException {
+    FutureTask<T> task = new FutureTask<>(() -> read.on(node));
+    Thread.ofVirtual().start(task);
+    try {
+      while (true) {
+        try {
+          return task.get(SUSPICION.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+          boolean alive = nodes.chooseLive() && nodes.current().equals(node);
+          if (!alive && !task.isDone()) {
+            throw new IOException(
+                "no answer to a liveness probe; the node may be frozen, try another one", e);
+          }
+        }
+      }
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case IOException failure -> throw failure;
+        case RuntimeException failure -> throw failure;
+        case null, default -> throw new IllegalStateException(e);
+      }
+    } finally {
+      task.cancel(true);
+    }
+  }
+
+  private InputStream open(HttpRequest.Builder request) throws IOException, InterruptedException {
+    HttpResponse<InputStream> response =
+        http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+    if (response.statusCode() == 200) {
+      return response.body();
+    }
+    try (InputStream body = response.body()) {
+      throw refusal(response.statusCode(), whole(body));
     }
   }
 
@@ -134,7 +256,7 @@ public final class ApiClient {
       if (System.nanoTime() - end >= 0) {
         throw new UndecidedException(
             "%s did not finish its response within %s; try another node"
-                .formatted(base, answerLimit),
+                .formatted(nodes.current(), answerLimit),
             e);
       }
       throw e;
@@ -151,13 +273,12 @@ public final class ApiClient {
     }
   }
 
-  private @Nullable String line(InputStream body) throws IOException {
+  private String line(InputStream body) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
-    int next = body.read();
-    if (next < 0) {
-      return null;
-    }
-    for (; next >= 0 && next != '\n'; next = body.read()) {
+    for (int next = body.read(); next != '\n'; next = body.read()) {
+      if (next < 0) {
+        throw new EOFException("the stream broke off");
+      }
       if (line.size() == MAX_ANSWER_BYTES) {
         throw tooLong();
       }
@@ -169,7 +290,7 @@ public final class ApiClient {
   private UndecidedException tooLong() {
     return new UndecidedException(
         "the response of %s exceeds the limit of %d bytes; try another node"
-            .formatted(base, MAX_ANSWER_BYTES));
+            .formatted(nodes.current(), MAX_ANSWER_BYTES));
   }
 
   private static JsonNode parse(String text) {
@@ -196,13 +317,6 @@ public final class ApiClient {
       return new UndecidedException("the node answered with status %d".formatted(status), e);
     }
     return new UndecidedException("the node answered with status %d".formatted(status));
-  }
-
-  private RefusedException unreachable(IOException e) {
-    String message = "%s does not answer: %s".formatted(base, RefusedException.reason(e));
-    return e instanceof ConnectException || e instanceof HttpConnectTimeoutException
-        ? new RefusedException(message, e)
-        : new UndecidedException(message, e);
   }
 
   private static RefusedException interrupted(InterruptedException e) {

@@ -1,6 +1,9 @@
 package io.mycelium.node.cli.client;
 
+import io.mycelium.node.api.NodeNames;
+import io.mycelium.node.cli.output.NameSource;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.NodeNameFiles;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.warden.OrphanNodes;
 import io.mycelium.node.warden.WardenClient;
@@ -8,17 +11,22 @@ import io.mycelium.node.warden.WardenState;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** Which fleet a verb is for: a directory on this machine, or an address with a token. */
-public final class FleetOptions {
+public final class FleetOptions implements NameSource {
+  /** How long a command that asks every node waits for a frozen one. */
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
   @Option(
       names = "--data",
       paramLabel = "DIR",
@@ -37,8 +45,10 @@ public final class FleetOptions {
   @Option(
       names = "--node",
       paramLabel = "NAME",
-      description = "The node to connect to, for example node-2.")
+      description = "The node to ask, for example node-2; it neither filters nor places anything.")
   private @Nullable String node;
+
+  private @Nullable NodeNames names;
 
   /**
    * Reads the address of a node's API; an empty one, as of a variable that was cleared, is none.
@@ -87,12 +97,12 @@ public final class FleetOptions {
 
   /** A client of the API; the token comes from MYCELIUM_TOKEN or the directory. */
   public ApiClient client() {
-    return new ApiClient(address(), token());
+    return ApiClient.ofAny(addresses(), token());
   }
 
   /** A client of one node of the directory. */
   public ApiClient clientOf(WardenState.NodeState ready) {
-    return new ApiClient(URI.create(ready.http()), token());
+    return ApiClient.impatient(URI.create(ready.http()), token(), PATIENCE);
   }
 
   /**
@@ -115,10 +125,59 @@ public final class FleetOptions {
     Map<String, ApiClient> clients = new TreeMap<>();
     if (url == null) {
       running().stream()
-          .filter(each -> each.isReady() && (node == null || each.name().equals(node)))
+          .filter(this::isMeant)
           .forEach(each -> clients.put(each.name(), clientOf(each)));
     }
-    return clients.isEmpty() ? Map.of(address().toString(), client()) : clients;
+    return clients.isEmpty() ? Map.of(addresses().getFirst().toString(), client()) : clients;
+  }
+
+  /** The names in the fleet directory; with a URL, which may be another fleet's, the node's. */
+  @Override
+  public NodeNames names() {
+    if (names == null) {
+      names = url == null ? NodeNameFiles.read(data()) : namesOverHttp();
+    }
+    return names;
+  }
+
+  private NodeNames namesOverHttp() {
+    try {
+      return new NodeNames(
+          client()
+              .get("/v1/nodes")
+              .path("items")
+              .valueStream()
+              .filter(each -> !Names.fact(each, "name").isEmpty())
+              .collect(
+                  Collectors.toMap(
+                      each -> each.path("name").asText(), each -> Names.fact(each, "name"))));
+    } catch (RefusedException e) {
+      // A command that has succeeded must not fail for want of names; it shows ids.
+      return NodeNames.NONE;
+    }
+  }
+
+  /** The id of the node with this name, id or id prefix. */
+  public String nodeId(String typed) {
+    return NodeNames.ID.matcher(typed).matches() ? typed : LocalNames.id(names(), typed);
+  }
+
+  /** If --node was given, a hint that --on is the option for this purpose. */
+  public Optional<String> nodeHint(String purpose) {
+    return Optional.ofNullable(node)
+        .map(
+            name ->
+                "hint: --node only chooses the node to ask; to %s, use --on %s"
+                    .formatted(purpose, name));
+  }
+
+  private boolean isMeant(WardenState.NodeState each) {
+    return each.isReady()
+        && (node == null
+            || each.name().equals(node)
+            || new NodeNames(Map.of(each.node(), each.name()))
+                .find(node)
+                .equals(Optional.of(each.node())));
   }
 
   private List<WardenState.NodeState> running() {
@@ -150,9 +209,9 @@ public final class FleetOptions {
         .token();
   }
 
-  private URI address() {
+  private List<URI> addresses() {
     if (url != null) {
-      return url;
+      return List.of(url);
     }
     // Nodes answer without their warden too, so what counts is the nodes.
     List<WardenState.NodeState> running = running();
@@ -160,17 +219,12 @@ public final class FleetOptions {
       throw new RefusedException(
           "no fleet runs in %s; start one with 'mycelium up --data %s'".formatted(data(), data()));
     }
-    Optional<WardenState.NodeState> ready =
-        running.stream()
-            .filter(each -> each.isReady() && (node == null || each.name().equals(node)))
-            .findFirst();
-    return ready
-        .map(each -> URI.create(each.http()))
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    (node == null ? "no node" : "no node named " + node)
-                        + " is ready in "
-                        + data()));
+    List<URI> ready =
+        running.stream().filter(this::isMeant).map(each -> URI.create(each.http())).toList();
+    if (ready.isEmpty()) {
+      throw new RefusedException(
+          (node == null ? "no node" : "no node named " + node) + " is ready in " + data());
+    }
+    return ready;
   }
 }

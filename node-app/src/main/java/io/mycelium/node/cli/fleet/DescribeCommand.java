@@ -2,7 +2,6 @@ package io.mycelium.node.cli.fleet;
 
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
-import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
@@ -10,6 +9,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -34,15 +34,14 @@ public final class DescribeCommand implements Callable<Integer> {
       description = "The resource's name, or a unique prefix of it.")
   private String name = "";
 
+  @Option(names = "--trace", description = "Shows the stack trace of a failed task.")
+  private boolean trace;
+
   @Override
   public Integer call() {
     ApiClient client = fleet.client();
-    String shown =
-        output.one(
-            client.get(
-                Names.path(
-                    client, what.kind(), LocalNames.inTheFleet(fleet.data(), what.kind(), name))));
-    spec.commandLine().getOut().println(shown);
+    String path = Names.path(client, what.kind(), fleet.names().inResource(what.kind(), name));
+    spec.commandLine().getOut().println(output.one(client.get(path), trace));
     return ExitCodes.DONE;
   }
 }

@@ -6,8 +6,11 @@ import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.TerminalText;
 import java.io.PrintWriter;
+import java.time.ZoneId;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,51 +43,55 @@ public final class EventsCommand implements Callable<Integer> {
       description = "Only events whose entity id has this prefix.")
   private String id = "";
 
+  @Option(
+      names = "--on",
+      paramLabel = "NODE",
+      description = "Only events of this node and its instances, and events that name it.")
+  private @Nullable String on;
+
+  @Option(names = "--wide", description = "Prints all fields of each event, without cutting lines.")
+  private boolean wide;
+
   @Mixin private final OutputOptions output = new OutputOptions();
 
   @Override
   public Integer call() {
     ApiClient client = fleet.client();
-    PrintWriter out = spec.commandLine().getOut();
+    if (on == null && !output.isForPrograms()) {
+      fleet.nodeHint("see only its events").ifPresent(spec.commandLine().getErr()::println);
+    }
+    String filter =
+        "limit=%d&id=%s&node=%s"
+            .formatted(PAGE, Names.encode(id), on == null ? "" : fleet.nodeId(on));
     if (follow) {
-      client.follow(path(after), event -> print(out, event));
+      client.follow("/v1/events?%s&after=%d".formatted(filter, after), this::print);
       return ExitCodes.DONE;
     }
-    long next = after;
+    long from = after;
     while (true) {
-      JsonNode page = client.get(path(next));
-      page.path("items").forEach(event -> print(out, event));
-      if (page.path("items").isEmpty()) {
+      JsonNode page = client.get("/v1/events?%s&after=%d".formatted(filter, from));
+      long next = page.path("next").asLong();
+      for (JsonNode event : page.path("items")) {
+        if (!print(event)) {
+          return ExitCodes.DONE;
+        }
+      }
+      if (next <= from) {
         return ExitCodes.DONE;
       }
-      next = page.path("next").asLong();
+      from = next;
     }
   }
 
-  private String path(long from) {
-    return "/v1/events?after=%d&limit=%d&id=%s".formatted(from, PAGE, Names.encode(id));
-  }
-
-  private boolean print(PrintWriter out, JsonNode event) {
-    out.println(output.each(event, EventsCommand::line));
-    out.flush();
+  private boolean print(JsonNode event) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(output.each(event, this::line));
     return !out.checkError();
   }
 
-  private static String line(JsonNode event) {
-    StringBuilder line = new StringBuilder(event.path("name").asText());
-    event
-        .path("facts")
-        .properties()
-        .forEach(
-            fact ->
-                line.append("  ")
-                    .append(fact.getKey())
-                    .append('=')
-                    .append(
-                        fact.getValue().isValueNode()
-                            ? fact.getValue().asText()
-                            : fact.getValue().toString()));
-    return line.toString();
+  private String line(JsonNode event) {
+    return wide
+        ? EventLine.wide(event)
+        : EventLine.fitted(event, output.display(), TerminalText.columns(), ZoneId.systemDefault());
   }
 }

@@ -11,9 +11,11 @@ import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.operator.UndecidedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class GetCommand implements Callable<Integer> {
   private static final int WATCH_SECONDS = 1;
+  private static final Set<ResourceKind> WITH_AGE =
+      Set.of(ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS, ResourceKind.RELEASES);
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -50,24 +54,31 @@ public final class GetCommand implements Callable<Integer> {
     // A node knows of its own downloads only.
     Map<String, ApiClient> clients =
         what.kind() == ResourceKind.SWARMS ? fleet.clientsOfEachNode() : Map.of("", fleet.client());
-    String shown = show(clients);
-    spec.commandLine().getOut().println(shown);
+    ArrayNode items = items(clients);
+    spec.commandLine().getOut().println(output.list(items, columns()));
+    String shown = comparable(items);
     CountDownLatch never = new CountDownLatch(1);
     while (watch && !never.await(WATCH_SECONDS, TimeUnit.SECONDS)) {
-      String now = show(clients);
+      items = items(clients);
+      String now = comparable(items);
       if (!now.equals(shown)) {
-        spec.commandLine().getOut().println("\n" + now);
+        spec.commandLine().getOut().println("\n" + output.list(items, columns()));
         shown = now;
       }
     }
     return ExitCodes.DONE;
   }
 
-  private String show(Map<String, ApiClient> clients) {
+  // A growing age is no change.
+  private String comparable(ArrayNode items) {
+    return output.list(items, columns().stream().filter(name -> !name.equals("age")).toList());
+  }
+
+  private ArrayNode items(Map<String, ApiClient> clients) {
     ArrayNode items = Json.MAPPER.createArrayNode();
     clients.forEach(
         (node, client) -> {
-          for (JsonNode item : client.get(Names.path(what.kind())).path("items")) {
+          for (JsonNode item : list(node, client, clients.size() > 1)) {
             if (what.kind() == ResourceKind.SWARMS
                 && item.path("facts") instanceof ObjectNode facts) {
               facts.put("node", node);
@@ -75,13 +86,34 @@ public final class GetCommand implements Callable<Integer> {
             items.add(item);
           }
         });
-    List<String> columns = new ArrayList<>(what.kind().columns());
     if (what.kind() == ResourceKind.NODES) {
       LocalNames.of(fleet.data()).addTo(items);
+    }
+    return items;
+  }
+
+  private JsonNode list(String node, ApiClient client, boolean oneOfSeveral) {
+    try {
+      return client.get(Names.path(what.kind())).path("items");
+    } catch (UndecidedException e) {
+      if (!oneOfSeveral) {
+        throw e;
+      }
+      spec.commandLine().getErr().println("%s is left out: %s".formatted(node, e.getMessage()));
+      return Json.MAPPER.createArrayNode();
+    }
+  }
+
+  private List<String> columns() {
+    List<String> columns = new ArrayList<>(what.kind().columns());
+    if (what.kind() == ResourceKind.NODES) {
       columns.addFirst("name");
     } else if (what.kind() == ResourceKind.SWARMS) {
       columns.add(1, "node");
     }
-    return output.list(items, columns);
+    if (WITH_AGE.contains(what.kind())) {
+      columns.add(columns.contains("reason") ? columns.indexOf("reason") : columns.size(), "age");
+    }
+    return columns;
   }
 }

@@ -2,7 +2,6 @@ package io.mycelium.node.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.cli.client.FleetOptions;
-import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
@@ -51,7 +50,7 @@ public final class NodeVerbsCommand implements Runnable {
   }
 
   private int tell(FleetOptions fleet, OutputOptions output, String node, String verb) {
-    String id = LocalNames.node(fleet.data(), node).value();
+    String id = fleet.nodeId(node);
     JsonNode answer =
         fleet
             .client()

@@ -3,11 +3,11 @@ package io.mycelium.node.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
-import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.client.SecondsConverter;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.TerminalText;
 import io.mycelium.node.operator.RefusedException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -68,7 +68,7 @@ public final class WaitCommand implements Callable<Integer> {
     String wanted = condition.substring(equals + 1);
     ApiClient client = fleet.client();
     long end = System.nanoTime() + limit.toNanos();
-    String whole = LocalNames.inTheFleet(fleet.data(), what.kind(), name);
+    String whole = fleet.names().inResource(what.kind(), name);
     CountDownLatch never = new CountDownLatch(1);
     String seen = "nothing";
     String shown = "";
@@ -77,7 +77,7 @@ public final class WaitCommand implements Callable<Integer> {
       for (JsonNode item : items) {
         if (item.path("name").asText().equals(whole)) {
           seen = Names.fact(item, fact);
-          if (seen.equalsIgnoreCase(wanted)) {
+          if (seen.equalsIgnoreCase(wanted) || output.display().message(seen).equals(wanted)) {
             spec.commandLine().getOut().println(output.done(item, has(fact, seen)));
             return ExitCodes.DONE;
           }
@@ -94,6 +94,8 @@ public final class WaitCommand implements Callable<Integer> {
   }
 
   private String has(String fact, String value) {
-    return "%s '%s' has %s=%s".formatted(what.kind().path(), name, fact, value);
+    return TerminalText.line(
+        "%s '%s' has %s=%s"
+            .formatted(what.kind().path(), name, fact, output.display().message(value)));
   }
 }

@@ -5,10 +5,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.operator.RefusedException;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** How an answer is shown. */
 public final class OutputOptions {
@@ -18,6 +22,9 @@ public final class OutputOptions {
       description = "One of: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).",
       defaultValue = "table")
   private Format format = Format.TABLE;
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
 
   /** The formats. */
   enum Format {
@@ -34,10 +41,21 @@ public final class OutputOptions {
     return format != Format.TABLE;
   }
 
+  /** Words values with the node names of the fleet that the command is for. */
+  public Display display() {
+    return Optional.ofNullable(command).stream()
+        .flatMap(spec -> spec.mixins().values().stream())
+        .map(CommandSpec::userObject)
+        .filter(NameSource.class::isInstance)
+        .findFirst()
+        .map(names -> new Display((NameSource) names, InstantSource.system().instant()))
+        .orElseGet(Display::withoutNames);
+  }
+
   /** Resources as a table of these columns, or all of them in JSON or YAML. */
   public String list(JsonNode items, List<String> columns) {
     return switch (format) {
-      case TABLE -> Table.of(columns, StreamSupport.stream(items.spliterator(), false).toList());
+      case TABLE -> Table.of(columns, items.valueStream().toList(), display());
       case JSON, YAML -> structured(items);
     };
   }
@@ -46,15 +64,22 @@ public final class OutputOptions {
   public String report(JsonNode report, List<String> columns) {
     return switch (format) {
       case TABLE ->
-          list(report.path("items"), columns) + "\n\n" + Table.facts(report.path("facts"));
+          list(report.path("items"), columns)
+              + "\n\n"
+              + Table.facts(report.path("facts"), display(), false);
       case JSON, YAML -> structured(report);
     };
   }
 
   /** One resource with all its facts. */
   public String one(JsonNode resource) {
+    return one(resource, false);
+  }
+
+  /** The same; with {@code trace}, a failed task shows its stack trace. */
+  public String one(JsonNode resource, boolean trace) {
     return switch (format) {
-      case TABLE -> Table.facts(resource.path("facts"));
+      case TABLE -> Table.facts(resource.path("facts"), display(), trace);
       case JSON, YAML -> structured(resource);
     };
   }
@@ -62,7 +87,7 @@ public final class OutputOptions {
   /** What has been done: a sentence for people, the resource for programs. */
   public String done(JsonNode resource, String sentence) {
     return switch (format) {
-      case TABLE -> sentence;
+      case TABLE -> TerminalText.block(sentence, 0);
       case JSON, YAML -> structured(resource);
     };
   }
@@ -70,7 +95,7 @@ public final class OutputOptions {
   /** One of many that come one after the other: a line, a line of JSON, or a document of YAML. */
   public String each(JsonNode resource, Function<JsonNode, String> line) {
     return switch (format) {
-      case TABLE -> line.apply(resource);
+      case TABLE -> TerminalText.block(line.apply(resource), 2);
       case JSON -> Json.write(resource);
       case YAML -> structured(resource);
     };

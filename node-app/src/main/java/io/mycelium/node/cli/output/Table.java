@@ -1,74 +1,133 @@
 package io.mycelium.node.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.NodeNames;
+import io.mycelium.node.operator.Durations;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
+import java.util.stream.Stream;
 
-/** Plain text tables: columns as wide as needed, two spaces between them. */
+/** Plain text tables: columns as wide as needed, two spaces between them, all text escaped. */
 public final class Table {
   private static final int SHORT_ID = 12;
-  private static final int LONG_ID = 64;
+
+  /** The facts from which the column {@code age} is computed; the first one present counts. */
+  private static final List<String> ORIGINS = List.of("created", "submitted", "time", "since");
+
+  /** Columns of times that are shown relative to now. */
+  private static final Set<String> RELATIVE = Set.of("last-used", "retention-ends");
+
+  /** Facts that keep their line breaks in a description. */
+  private static final Set<String> MULTILINE = Set.of("reason", "input", "result");
 
   private Table() {}
 
+  /** These facts of each item, with ids for nodes. */
   public static String of(List<String> columns, List<JsonNode> items) {
+    return of(columns, items, Display.withoutNames());
+  }
+
+  static String of(List<String> columns, List<JsonNode> items, Display display) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(columns.stream().map(column -> column.toUpperCase(Locale.ROOT)).toList());
     for (JsonNode item : items) {
-      rows.add(columns.stream().map(column -> cell(item.path("facts").path(column))).toList());
+      JsonNode facts = item.path("facts");
+      rows.add(columns.stream().map(column -> cell(column, facts, display)).toList());
     }
     return text(rows);
   }
 
-  static String facts(JsonNode facts) {
-    List<List<String>> rows = new ArrayList<>();
-    for (Map.Entry<String, JsonNode> fact : facts.properties()) {
-      rows.add(List.of(fact.getKey() + ":", plain(fact.getValue())));
+  /** One fact a line. A failure comes first, and its stack trace only if {@code trace} is set. */
+  static String facts(JsonNode facts, Display display, boolean trace) {
+    Map<String, String> shown = new LinkedHashMap<>();
+    boolean failedTask = facts.has("task") && facts.path("state").asText().equals("failed");
+    if (failedTask) {
+      shown.put("reason", "");
     }
-    return text(rows);
+    facts.forEachEntry((key, value) -> shown.put(key, fact(key, facts, display)));
+    String reason = shown.getOrDefault("reason", "");
+    if (failedTask && !trace && !Display.withoutFrames(reason).equals(reason)) {
+      shown.put("reason", Display.withoutFrames(reason));
+      shown.put("trace", "mycelium describe task %s --trace".formatted(shown.get("task")));
+    }
+    int indent = shown.keySet().stream().mapToInt(String::length).max().orElse(0) + 3;
+    return shown.entrySet().stream()
+        .map(
+            fact ->
+                TerminalText.pad(TerminalText.line(fact.getKey()) + ":", indent)
+                    + (MULTILINE.contains(fact.getKey())
+                        ? TerminalText.block(fact.getValue(), indent)
+                        : TerminalText.line(fact.getValue())))
+        .map(String::stripTrailing)
+        .collect(Collectors.joining("\n"));
   }
 
-  static String text(List<List<String>> rows) {
-    int columns = rows.stream().mapToInt(List::size).max().orElse(0);
-    int[] widths = new int[columns];
+  private static String fact(String key, JsonNode facts, Display display) {
+    JsonNode value = facts.path(key);
+    if (isOwnId(key, facts)) {
+      return value.asText();
+    }
+    return Display.instant(value)
+        .filter(_ -> !Display.isVerbatim(key))
+        .map(time -> "%s (%s)".formatted(time, Durations.relative(time, display.now())))
+        .orElseGet(() -> display.value(key, value));
+  }
+
+  // A node's own row has its name beside its id.
+  private static boolean isOwnId(String key, JsonNode facts) {
+    return key.equals("node") && facts.has("name");
+  }
+
+  private static String text(List<List<String>> rows) {
+    int[] widths = new int[rows.getFirst().size()];
     for (List<String> row : rows) {
       for (int i = 0; i < row.size(); i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
+        widths[i] = Math.max(widths[i], TerminalText.width(row.get(i)));
       }
     }
     StringBuilder out = new StringBuilder();
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < row.size(); i++) {
-        line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length() + 2));
+        line.append(TerminalText.pad(row.get(i), widths[i] + 2));
       }
       out.append(line.toString().stripTrailing()).append('\n');
     }
     return out.toString().stripTrailing();
   }
 
-  private static String plain(JsonNode value) {
-    return value.isValueNode() ? value.asText() : value.toString();
-  }
-
-  // Ids of nodes, keys and content are cut to what tells them apart; describe shows them whole.
-  private static String cell(JsonNode value) {
-    if (value.isArray()) {
-      return StreamSupport.stream(value.spliterator(), false)
-          .map(Table::cell)
-          .collect(Collectors.joining(" "));
+  private static String cell(String column, JsonNode facts, Display display) {
+    JsonNode value = facts.path(column);
+    if (column.equals("age") && value.isMissingNode()) {
+      return ORIGINS.stream()
+          .flatMap(origin -> Display.instant(facts.path(origin)).stream())
+          .findFirst()
+          .map(time -> Durations.age(time, display.now()))
+          .orElse("");
     }
-    // A row is a line: of a failure the first says what it was, describe shows all of them.
-    return shortened(plain(value).lines().findFirst().orElse(""));
+    Optional<Instant> time = Display.instant(value).filter(_ -> RELATIVE.contains(column));
+    if (time.isPresent()) {
+      return Durations.relative(time.get(), display.now());
+    }
+    return (value.isArray() ? value.valueStream() : Stream.of(value))
+        .map(part -> isOwnId(column, facts) ? part.asText() : display.value(column, part))
+        // The first line of a failure says what it was; describe shows the others.
+        .map(text -> column.equals("reason") ? text.lines().findFirst().orElse("") : text)
+        // A sentence keeps its ids, and a task its name.
+        .map(text -> text.contains(" ") || column.equals("task") ? text : shortened(text))
+        .map(TerminalText::line)
+        .collect(Collectors.joining(" "));
   }
 
-  /** A name as a table shows it. */
+  /** The text with ids of nodes, keys and content cut to what tells them apart. */
   public static String shortened(String text) {
-    boolean isId = text.length() >= LONG_ID && text.substring(0, LONG_ID).matches("[0-9a-f]+");
-    return isId ? text.substring(0, SHORT_ID) + text.substring(LONG_ID) : text;
+    return NodeNames.ID.matcher(text).replaceAll(id -> id.group().substring(0, SHORT_ID));
   }
 }

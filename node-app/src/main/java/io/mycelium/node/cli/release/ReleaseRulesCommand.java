@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.FleetOptions;
-import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
@@ -107,7 +106,7 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
   }
 
   private static String id(FleetOptions fleet, @Nullable String node) {
-    return node == null ? "" : LocalNames.node(fleet.data(), node).value();
+    return node == null ? "" : fleet.nodeId(node);
   }
 
   private int post(

@@ -3,7 +3,6 @@ package io.mycelium.node.cli.release;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.FleetOptions;
-import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
@@ -63,7 +62,7 @@ public final class RolloutCommand implements Runnable {
     @Option(
         names = "--window-limit",
         paramLabel = "DURATION",
-        description = "How long to wait for a maintenance window (default: PT24H).")
+        description = "How long to wait for a maintenance window (default: 24h).")
     private @Nullable Duration windowLimit;
 
     @Option(
@@ -71,19 +70,19 @@ public final class RolloutCommand implements Runnable {
         paramLabel = "DURATION",
         description =
             "How long the canaries have to use the version, counted while a window is"
-                + " open (default: PT15M).")
+                + " open (default: 15min).")
     private @Nullable Duration canaryLimit;
 
     @Option(
         names = "--soak",
         paramLabel = "DURATION",
-        description = "How long the canaries are monitored after that (default: PT10M).")
+        description = "How long the canaries are monitored after that (default: 10min).")
     private @Nullable Duration soak;
 
     @Option(
         names = "--watch",
         paramLabel = "DURATION",
-        description = "How long all nodes are monitored after that (default: PT10M).")
+        description = "How long all nodes are monitored after that (default: 10min).")
     private @Nullable Duration watch;
 
     @Option(
@@ -111,9 +110,7 @@ public final class RolloutCommand implements Runnable {
         "canaries",
         options.canaries == null
             ? List.of()
-            : options.canaries.stream()
-                .map(node -> LocalNames.node(fleet.data(), node).value())
-                .toList());
+            : options.canaries.stream().map(node -> fleet.nodeId(node)).toList());
     order.put("canary-count", options.count);
     order.put("error-budget", options.errorBudget);
     order.put("window-limit", text(options.windowLimit));

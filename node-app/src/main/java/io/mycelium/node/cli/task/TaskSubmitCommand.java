@@ -7,7 +7,6 @@ import io.mycelium.node.api.TaskSubmission;
 import io.mycelium.node.api.http.TaskJson;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
-import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
@@ -76,7 +75,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
     ApiClient client = fleet.client();
     TaskSubmission task = task();
     byte[] body = TaskJson.write(task).getBytes(StandardCharsets.UTF_8);
-    JsonNode answer = client.post("/v1/tasks", "application/json", body);
+    JsonNode answer = client.postIdempotent("/v1/tasks", body);
     if (waiting.isWanted()) {
       answer = waiting.await(client, task.id(), spec.commandLine().getErr());
     }
@@ -102,7 +101,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
 
   private Map<String, String> namedOptions() {
     Map<String, String> named = new HashMap<>(options);
-    named.computeIfPresent("node", (key, node) -> LocalNames.node(fleet.data(), node).value());
+    named.computeIfPresent("node", (key, node) -> fleet.nodeId(node));
     return named;
   }
 

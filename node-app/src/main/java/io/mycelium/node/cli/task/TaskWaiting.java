@@ -7,6 +7,9 @@ import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.client.SecondsConverter;
 import io.mycelium.node.cli.output.ProgressBar;
+import io.mycelium.node.cli.output.Table;
+import io.mycelium.node.cli.output.TerminalText;
+import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.RefusedException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -67,6 +70,7 @@ public final class TaskWaiting {
   private static String progress(String state, JsonNode task) {
     JsonNode fraction = task.path("facts").path("progress");
     String bar = fraction.isNumber() ? ProgressBar.of(fraction.asDouble()) + " " : "";
-    return bar + state + " " + Names.fact(task, "reason");
+    String reason = Names.fact(task, "reason").lines().findFirst().orElse("");
+    return bar + state + " " + TerminalText.line(Table.shortened(Durations.inMessage(reason)));
   }
 }

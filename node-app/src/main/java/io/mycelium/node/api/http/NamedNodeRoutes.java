@@ -1,0 +1,129 @@
+package io.mycelium.node.api.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.node.api.NodeNames;
+import io.mycelium.node.api.ResourceKind;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Lets every route take a node's name where it takes its id, in paths, queries and bodies. Adds the
+ * facts {@code name} to nodes and {@code created} to nodes and instances.
+ */
+public final class NamedNodeRoutes {
+  private final Supplier<NodeNames> names;
+  private final CreationTimes created;
+
+  /** When nodes and instances were first recorded. */
+  @FunctionalInterface
+  public interface CreationTimes {
+    /** The times that are known, by the resource's name. */
+    Map<String, Instant> of(ResourceKind kind, List<String> names);
+  }
+
+  private NamedNodeRoutes(Supplier<NodeNames> names, CreationTimes created) {
+    this.names = names;
+    this.created = created;
+  }
+
+  /** The same routes; {@code names} is read only for requests that concern nodes. */
+  public static List<Route> over(
+      List<Route> routes, Supplier<NodeNames> names, CreationTimes created) {
+    NamedNodeRoutes named = new NamedNodeRoutes(names, created);
+    return routes.stream()
+        .map(
+            route ->
+                new Route(
+                    route.method(),
+                    route.template(),
+                    route.access(),
+                    route.maxBodyBytes(),
+                    request -> named.handle(route, request)))
+        .toList();
+  }
+
+  private ApiResponse handle(Route route, ApiRequest request) {
+    Optional<ResourceKind> kind = ResourceKind.named(request.path().getOrDefault("kind", ""));
+    Map<String, String> path = withIds(request.path());
+    kind.filter(each -> each != ResourceKind.TASKS)
+        .ifPresent(
+            each -> path.computeIfPresent("name", (_, name) -> names.get().inResource(each, name)));
+    boolean json =
+        route.template().equals("/v1/tasks") || route.template().startsWith("/v1/components/");
+    byte[] body = json ? withIds(request.body()) : request.body();
+    ApiResponse response =
+        route
+            .handler()
+            .handle(
+                new ApiRequest(
+                    path, withIds(request.query()), body, request.streaming(), request.who()));
+    return kind.filter(each -> each == ResourceKind.NODES || each == ResourceKind.INSTANCES)
+        .map(each -> withFacts(each, response))
+        .orElse(response);
+  }
+
+  private Map<String, String> withIds(Map<String, String> parameters) {
+    Map<String, String> resolved = new HashMap<>(parameters);
+    resolved.computeIfPresent("node", (_, node) -> id(node));
+    for (String key : List.of("id", "entity")) {
+      resolved.computeIfPresent(
+          key, (_, entity) -> entity.contains("|") ? names.get().inEntity(entity) : entity);
+    }
+    return resolved;
+  }
+
+  private byte[] withIds(byte[] body) {
+    JsonNode fields;
+    try {
+      fields = Json.readObject(body, "the body");
+    } catch (ApiException e) {
+      // The route reports this in its own terms, or takes no body.
+      return body;
+    }
+    for (JsonNode holder : List.of(fields, fields.path("options"))) {
+      if (holder instanceof ObjectNode object && object.path("node").isTextual()) {
+        object.put("node", id(object.path("node").asText()));
+      }
+    }
+    if (fields.path("canaries") instanceof ArrayNode canaries) {
+      for (int i = 0; i < canaries.size(); i++) {
+        if (canaries.get(i).isTextual()) {
+          canaries.set(i, id(canaries.get(i).asText()));
+        }
+      }
+    }
+    return Json.write(fields).getBytes(UTF_8);
+  }
+
+  private String id(String typed) {
+    return typed.isEmpty() || NodeNames.ID.matcher(typed).matches() ? typed : names.get().id(typed);
+  }
+
+  private ApiResponse withFacts(ResourceKind kind, ApiResponse response) {
+    if (!(response instanceof ApiResponse.Json(int status, Object value))) {
+      return response;
+    }
+    JsonNode answer = Json.MAPPER.valueToTree(value);
+    List<JsonNode> items =
+        answer.has("items") ? answer.path("items").valueStream().toList() : List.of(answer);
+    Map<String, Instant> times =
+        created.of(kind, items.stream().map(item -> item.path("name").asText()).toList());
+    Map<String, String> known = kind == ResourceKind.NODES ? names.get().nameOfId() : Map.of();
+    for (JsonNode item : items) {
+      if (item.path("facts") instanceof ObjectNode facts) {
+        String id = item.path("name").asText();
+        Optional.ofNullable(known.get(id)).ifPresent(name -> facts.put("name", name));
+        Optional.ofNullable(times.get(id)).ifPresent(at -> facts.put("created", at.toString()));
+      }
+    }
+    return new ApiResponse.Json(status, answer);
+  }
+}

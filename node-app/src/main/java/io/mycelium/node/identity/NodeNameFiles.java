@@ -1,0 +1,35 @@
+package io.mycelium.node.identity;
+
+import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.node.api.NodeNames;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the names of nodes from a fleet directory. It opens certificates only, no keys. */
+public final class NodeNameFiles {
+  private NodeNameFiles() {}
+
+  /** The names, also of nodes that do not run; none if there is no fleet. */
+  public static NodeNames read(Path root) {
+    Map<String, String> names = new HashMap<>();
+    FleetDirectory.open(root)
+        .ifPresent(
+            fleet ->
+                fleet
+                    .nodeNames()
+                    .forEach(name -> id(fleet.node(name)).ifPresent(id -> names.put(id, name))));
+    return new NodeNames(names);
+  }
+
+  private static Optional<String> id(Path node) {
+    try {
+      return Optional.of(IdentityFiles.loadNodeId(node));
+    } catch (IOException e) {
+      // One damaged node hides no other; it can't run, and 'doctor' says why.
+      return Optional.empty();
+    }
+  }
+}
