@@ -87,7 +87,7 @@ final class NodeFeatures implements AutoCloseable {
 
   private List<Metric> metrics(NodeMetrics node) {
     MemoryReading memory = runtime.memory();
-    return Stream.of(
+    List<Metric> own = Stream.of(
             node.all(),
             NodeMetrics.ofCache(cache.cache().usage().measure(), cache.cache().disk().counters()),
             NodeMetrics.of(downloads.swarms().totals()),
@@ -95,10 +95,10 @@ final class NodeFeatures implements AutoCloseable {
             NodeMetrics.of(memory),
             NodeMetrics.ofSlots(memory.slots()),
             List.of(NodeMetrics.leakedLoaders(runtime.leaked())),
-            downloads.budgets(),
-            componentMetrics.all())
+            downloads.budgets())
         .flatMap(List::stream)
         .toList();
+    return Stream.concat(own.stream(), componentMetrics.beside(own).stream()).toList();
   }
 
   /** The port to the agent; it can be used before {@link #start}. */

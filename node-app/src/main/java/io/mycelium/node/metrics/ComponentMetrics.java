@@ -5,36 +5,73 @@ import io.mycelium.api.Metrics;
 import io.mycelium.node.api.Metric;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The figures that the components of this node show; those of a slot go with the slot. */
 public final class ComponentMetrics {
   private static final Pattern NAME =
       Pattern.compile("[a-z][a-z0-9_]{0,%d}".formatted(Metrics.MAX_NAME_LENGTH - 1));
 
-  private final Map<Slot, ComponentId> slots = new ConcurrentHashMap<>();
+  private static final String PREFIX = "component_";
+
+  /** The newest first. */
+  private final Deque<Slot> slots = new ConcurrentLinkedDeque<>();
 
   /** The figures of one more slot. */
   public Metrics open(ComponentId component) {
-    Slot slot = new Slot();
-    slots.put(slot, component);
+    Slot slot = new Slot(component);
+    slots.addFirst(slot);
     return slot;
   }
 
-  /** What all slots show now. */
-  public List<Metric> all() {
+  /**
+   * One sample for each component and name; the newest slot's wins.
+   *
+   * @param ofNode the node's own metrics; a component's metric of the same name is shown with
+   *     {@code own_} before its name
+   */
+  public List<Metric> beside(List<Metric> ofNode) {
+    Set<String> reserved = ofNode.stream().map(Metric::name).collect(Collectors.toSet());
     List<Metric> all = new ArrayList<>();
-    slots.forEach(
-        (slot, component) ->
-            slot.figures.forEach((name, figure) -> figure.show(name, component, all)));
-    return all;
+    for (Slot slot : slots) {
+      slot.figures.forEach((name, figure) -> figure.show(name, slot.component, all));
+    }
+    Set<List<Object>> series = new HashSet<>();
+    return all.stream()
+        .map(sample -> reserved.contains(sample.name()) ? renamed(sample) : sample)
+        .filter(sample -> series.add(List.of(sample.name(), sample.labels())))
+        .toList();
+  }
+
+  private static Metric renamed(Metric sample) {
+    String name = PREFIX + "own_" + sample.name().substring(PREFIX.length());
+    return new Metric(name, sample.help(), sample.type(), sample.labels(), sample.value());
+  }
+
+  /**
+   * Slots of one component count into the same counters and timers. A sum of separate ones would
+   * drop when a slot unloads, which Prometheus reads as a reset followed by a jump.
+   */
+  private <F extends Figure> Optional<F> shared(ComponentId component, String name, Class<F> type) {
+    return slots.stream()
+        .filter(slot -> type != Level.class && slot.component.equals(component))
+        .map(slot -> slot.figures.get(name))
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst();
   }
 
   private interface Figure {
@@ -43,7 +80,7 @@ public final class ComponentMetrics {
 
   private static Metric sample(String name, Metric.Type type, ComponentId component, double value) {
     return new Metric(
-        "component_" + name,
+        PREFIX + name,
         "Reported by a component",
         type,
         Map.of("component", component.value()),
@@ -95,7 +132,12 @@ public final class ComponentMetrics {
   }
 
   private final class Slot implements Metrics, AutoCloseable {
-    private final Map<String, Figure> figures = new ConcurrentHashMap<>();
+    private final Map<String, Figure> figures = new ConcurrentSkipListMap<>();
+    private final ComponentId component;
+
+    Slot(ComponentId component) {
+      this.component = component;
+    }
 
     @Override
     public Counter counter(String name) {
@@ -124,9 +166,11 @@ public final class ComponentMetrics {
           throw new IllegalStateException(
               "this slot has %d metrics, the limit is %d".formatted(figures.size(), MAX_METRICS));
         }
-        F made = make.get();
-        figures.put(name, made);
-        return made;
+        synchronized (slots) {
+          F made = shared(component, name, type).orElseGet(make);
+          figures.put(name, made);
+          return made;
+        }
       }
       if (!type.isInstance(known)) {
         throw new IllegalArgumentException("metric '%s' already has another type".formatted(name));
