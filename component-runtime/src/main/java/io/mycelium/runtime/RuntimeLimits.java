@@ -39,6 +39,11 @@ public record RuntimeLimits(
     positive("leakedCollectionInterval", leakedCollectionInterval);
   }
 
+  /** How long an unload waits for threads of libraries; Netty's take over 3 s to end. */
+  public Duration endingThreads() {
+    return interrupted.multipliedBy(3);
+  }
+
   /** The same with another interval of collections. */
   public RuntimeLimits withCollectionInterval(Duration interval) {
     return new RuntimeLimits(

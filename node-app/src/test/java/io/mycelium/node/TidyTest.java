@@ -29,8 +29,9 @@ class TidyTest {
 
   private static final String JDK_LOGGING = "(?<!\")java\\.util\\.logging";
 
-  /** It hears what the JDK tells its own logger, and logs nothing there. */
-  private static final String HEARS_THE_JDK = "ExitWitness.java";
+  /** They receive the records of the JDK's loggers, or test that. */
+  private static final List<String> HEARS_THE_JDK =
+      List.of("ExitWitness.java", "JdkLogBridge.java", "LibrariesInEachTierTest.java");
 
   private static final Map<String, String> BANNED =
       Map.of(
@@ -92,7 +93,8 @@ class TidyTest {
       BANNED.forEach(
           (pattern, instead) -> {
             Matcher matcher = Pattern.compile(pattern).matcher(String.join("\n", lines));
-            boolean hears = pattern.equals(JDK_LOGGING) && file.endsWith(HEARS_THE_JDK);
+            boolean hears =
+                pattern.equals(JDK_LOGGING) && HEARS_THE_JDK.stream().anyMatch(file::endsWith);
             if (!hears && matcher.find()) {
               wrong.add(ROOT.relativize(file) + ": " + matcher.group() + ", " + instead);
             }

@@ -35,7 +35,7 @@ public final class SlotThreads {
   }
 
   ThreadFactory factory(String name) {
-    return body -> unstarted(Thread.ofVirtual(), name, body);
+    return body -> unstarted(Thread.ofVirtual(), name, CurrentTask.inherit(body));
   }
 
   Thread start(String name, Runnable body) {

@@ -12,12 +12,15 @@ import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotPrograms;
 import io.mycelium.runtime.UnloadOutcome;
+import io.mycelium.runtime.context.CurrentTask;
 import io.mycelium.runtime.context.SlotContext;
 import io.mycelium.runtime.context.SlotDirectory;
 import io.mycelium.runtime.context.SlotLog;
 import io.mycelium.runtime.context.SlotResources;
 import io.mycelium.runtime.context.SlotThreads;
+import io.mycelium.runtime.library.SlotLibraries;
 import io.mycelium.runtime.memory.MemoryFigure;
+import io.mycelium.runtime.unload.EndingThreads;
 import io.mycelium.runtime.unload.UnloadProof;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,6 +99,7 @@ final class Slot {
   }
 
   private void makeAndStart() throws Exception {
+    SlotLibraries.prepare(code.loader(), log);
     Component made = code.make();
     component = made;
     mayDefer = overridesDefer(made.getClass());
@@ -189,7 +193,7 @@ final class Slot {
     if (running == null) {
       throw new IllegalStateException("slot " + name + " is not started");
     }
-    threads.startCode(run.name(), () -> run.execute(running));
+    threads.startCode(run.name(), () -> CurrentTask.run(run::log, () -> run.execute(running)));
   }
 
   /** Ends every thread, closes and sweeps all that the component took. */
@@ -199,6 +203,12 @@ final class Slot {
     threads.close();
     if (!threads.interruptAll(atMost)) {
       log.warn("still runs after %s: %s".formatted(atMost, threads.describeLive().getFirst()));
+    }
+    List<String> left = EndingThreads.await(code.loader(), limits.endingThreads());
+    if (!left.isEmpty()) {
+      log.warn(
+          "threads still run %d ms after stop(), which should end them: %s"
+              .formatted(limits.endingThreads().toMillis(), left));
     }
     code.sweep();
     component = null;

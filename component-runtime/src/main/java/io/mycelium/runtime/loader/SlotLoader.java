@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.security.CodeSource;
 import java.security.ProtectionDomain;
 import java.security.cert.Certificate;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Resources are read through this loader and not through {@code jar:} URLs: the JDK caches the
  * files of those for ever.
  */
-public final class SlotLoader extends ClassLoader {
+public final class SlotLoader extends ClassLoader implements UnaryOperator<String> {
   static {
     registerAsParallelCapable();
   }
@@ -38,6 +40,7 @@ public final class SlotLoader extends ClassLoader {
   private final Map<String, ModuleReader> readers = new ConcurrentHashMap<>();
   private final AtomicLong definedBytes = new AtomicLong();
   private final long number = SlotUrls.open(this);
+  private final NativeLibraries natives = new NativeLibraries(InstantSource.system());
   private volatile boolean closed;
 
   /**
@@ -85,6 +88,22 @@ public final class SlotLoader extends ClassLoader {
     return defineClass(name, bytes, 0, bytes.length);
   }
 
+  /** Adds a resource of the core, outside of the slot's modules. */
+  public void addResource(String name, byte[] bytes) {
+    add(new AddedResource(name, bytes));
+  }
+
+  /** Maps the argument of {@code System.load} to the file to load; see {@link NativeCalls}. */
+  @Override
+  public String apply(String library) {
+    return natives.fileFor(library);
+  }
+
+  @Override
+  protected @Nullable String findLibrary(String name) {
+    return natives.find(name);
+  }
+
   /** Opens every module once, so that an unreadable one is seen at load. */
   public void openAll() throws IOException {
     for (ModuleReference module : modules.values()) {
@@ -106,6 +125,7 @@ public final class SlotLoader extends ClassLoader {
       }
       readers.clear();
     }
+    natives.deleteTemporaryFiles();
   }
 
   private ModuleReader reader(ModuleReference module) throws IOException {
@@ -175,8 +195,9 @@ public final class SlotLoader extends ClassLoader {
       }
       URL location = module.location().orElseThrow().toURL();
       CodeSource source = new CodeSource(location, (Certificate[]) null);
+      byte[] code = NativeCalls.redirect(bytes);
       Class<?> defined =
-          defineClass(name, bytes, 0, bytes.length, new ProtectionDomain(source, null));
+          defineClass(name, code, 0, code.length, new ProtectionDomain(source, null));
       definedBytes.addAndGet(bytes.length);
       return defined;
     } catch (IOException e) {

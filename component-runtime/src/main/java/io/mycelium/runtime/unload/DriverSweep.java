@@ -16,6 +16,9 @@ public final class DriverSweep implements Runnable {
 
   @Override
   public void run() {
+    // Listing initializes this loader's classes that are named like another loader's drivers, and
+    // they register themselves. Only the second list has those too.
+    var _ = DriverManager.getDrivers();
     List<Driver> drivers = DriverManager.drivers().toList();
     for (Driver driver : drivers) {
       if (getClass().getClassLoader().equals(driver.getClass().getClassLoader())) {

@@ -87,17 +87,19 @@ final class NodeFeatures implements AutoCloseable {
 
   private List<Metric> metrics(NodeMetrics node) {
     MemoryReading memory = runtime.memory();
-    List<Metric> own = Stream.of(
-            node.all(),
-            NodeMetrics.ofCache(cache.cache().usage().measure(), cache.cache().disk().counters()),
-            NodeMetrics.of(downloads.swarms().totals()),
-            NodeMetrics.ofPeers(peers.opinions()),
-            NodeMetrics.of(memory),
-            NodeMetrics.ofSlots(memory.slots()),
-            List.of(NodeMetrics.leakedLoaders(runtime.leaked())),
-            downloads.budgets())
-        .flatMap(List::stream)
-        .toList();
+    List<Metric> own =
+        Stream.of(
+                node.all(),
+                NodeMetrics.ofCache(
+                    cache.cache().usage().measure(), cache.cache().disk().counters()),
+                NodeMetrics.of(downloads.swarms().totals()),
+                NodeMetrics.ofPeers(peers.opinions()),
+                NodeMetrics.of(memory),
+                NodeMetrics.ofSlots(memory.slots()),
+                List.of(NodeMetrics.leakedLoaders(runtime.leaked())),
+                downloads.budgets())
+            .flatMap(List::stream)
+            .toList();
     return Stream.concat(own.stream(), componentMetrics.beside(own).stream()).toList();
   }
 

@@ -17,7 +17,8 @@ final class ComponentMetricsTest {
   private final Metrics slot = metrics.open(new ComponentId("text-search"));
 
   private Map<String, Double> shown() {
-    return metrics.beside(List.of()).stream().collect(Collectors.toMap(Metric::name, Metric::value));
+    return metrics.beside(List.of()).stream()
+        .collect(Collectors.toMap(Metric::name, Metric::value));
   }
 
   @Test
@@ -53,7 +54,7 @@ final class ComponentMetricsTest {
     for (Metrics each : List.of(next, slot)) {
       each.counter("files_total").add(3);
       each.timer("search_seconds").record(Duration.ofSeconds(2));
-      each.gauge("index_bytes").set(each == next ? 20 : 10);
+      each.gauge("index_bytes").set(each.equals(next) ? 20 : 10);
     }
     Map<String, Double> expected =
         Map.of(

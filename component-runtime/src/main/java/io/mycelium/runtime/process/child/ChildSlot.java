@@ -200,7 +200,8 @@ final class ChildSlot {
       return;
     }
     // The tasks, the component's own stop and what it left running, each with its limit.
-    Duration limit = limits.stop().plus(limits.interrupted().multipliedBy(4));
+    Duration limit =
+        limits.stop().plus(limits.interrupted().multipliedBy(4)).plus(limits.endingThreads());
     var _ = loaded.unload(limit);
     await(loaded.swept(), limit);
   }

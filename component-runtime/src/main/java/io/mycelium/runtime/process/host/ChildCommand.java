@@ -41,6 +41,7 @@ final class ChildCommand {
         "-XX:+ExitOnOutOfMemoryError",
         "-XX:-UsePerfData",
         "-XX:ErrorFile=" + folder.toAbsolutePath().resolve("jvm-error.log"),
+        "-Djava.io.tmpdir=" + temporary(folder).toAbsolutePath(),
         "-Xlog:disable",
         "-Xlog:all=warning:stderr",
         "--sun-misc-unsafe-memory-access=allow",
@@ -53,6 +54,11 @@ final class ChildCommand {
         runtime().toString(),
         ChildProgram.class.getName(),
         socket.toString());
+  }
+
+  /** The child's temporary folder, which is deleted with its working folder. */
+  static Path temporary(Path folder) {
+    return folder.resolve("tmp");
   }
 
   /** Leaves in an environment what a child may know, and the mark by which it is found. */

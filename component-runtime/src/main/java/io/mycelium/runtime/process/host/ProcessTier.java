@@ -116,7 +116,7 @@ public final class ProcessTier implements Tier {
     ChildSocket socket = null;
     try {
       Path folder = settings.folder().resolve(request.component() + "-" + request.generation());
-      Files.createDirectories(folder);
+      Files.createDirectories(ChildCommand.temporary(folder));
       socket =
           ChildSocket.open(settings.folder(), Integer.toHexString(mark.hashCode()) + ".socket");
       ChildProcess process =
