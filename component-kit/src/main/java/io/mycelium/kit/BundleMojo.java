@@ -171,16 +171,26 @@ public final class BundleMojo extends AbstractMojo {
   private PreparedBundle prepared() throws IOException {
     ComponentJars jars = ComponentJars.of(ownJar(), libraries());
     Declaration declaration = description().declaration(jars);
-    PinReport pins = new ComponentPins(acceptedPins).report(List.copyOf(jars.files().values()));
+    PinReport pins = new ComponentPins(acceptedPins).report(jars);
+    ComponentLinking.check(jars, mainClass).forEach(getLog()::warn);
     Map<String, Path> files = new TreeMap<>(jars.files());
+    files.putAll(jars.writeIndex(buildDirectory.toPath()));
+    if (!jars.classPathReason().isEmpty()) {
+      getLog().info("the component will run on a class path: " + jars.classPathReason());
+    }
     // Beside the folder, which takes it over with the jars.
     files.put(
         PinReport.PATH, Files.write(buildDirectory.toPath().resolve(PinReport.PATH), pins.json()));
     files.putAll(attestations(jars).write(buildDirectory.toPath()));
     getLog()
         .info(
-            "linted %d classes in %d jars for pins: %d findings, all accepted"
-                .formatted(pins.linted().classes(), pins.linted().jars(), pins.accepted().size()));
+            "linted %d classes in %d jars for pins: %d findings, %s accepted"
+                .formatted(
+                    pins.linted().classes(),
+                    pins.linted().jars(),
+                    pins.linted().findings().size(),
+                    pins.libraries().isEmpty() ? "all" : pins.accepted().size()));
+    LibraryFindings.report(pins.libraries(), buildDirectory.toPath()).forEach(getLog()::warn);
     return new PreparedBundle(declaration, files);
   }
 

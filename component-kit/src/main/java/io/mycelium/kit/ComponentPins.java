@@ -5,8 +5,8 @@ import io.mycelium.runtime.pins.PinFinding;
 import io.mycelium.runtime.pins.PinLint;
 import io.mycelium.runtime.pins.PinReport;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
 
 /** Holds a component's jars against the rules about pins and what its author accepts of them. */
 final class ComponentPins {
@@ -21,17 +21,22 @@ final class ComponentPins {
     }
   }
 
-  /** The report of jars in which nothing is found but what is accepted. */
-  PinReport report(List<Path> jars) throws IOException {
+  /** Refuses findings in the component's own jar that are not accepted; reports the others. */
+  PinReport report(ComponentJars jars) throws IOException {
     PinLint.Linted linted;
     try {
-      linted = PinLint.lint(jars);
+      linted = PinLint.lint(List.copyOf(new TreeMap<>(jars.files()).values()));
     } catch (IllegalArgumentException e) {
       throw new KitException("the component can't be linted: " + e.getMessage(), e);
     }
     AcceptedPins.Verdict verdict = accepted.judge(linted.findings());
-    if (!verdict.refused().isEmpty()) {
-      throw new KitException(refusal(verdict.refused()));
+    List<PinFinding> own =
+        verdict.refused().stream()
+            .filter(each -> each.jar().equals(jars.own().name()))
+            .filter(each -> jars.own().classes().containsKey(each.className()))
+            .toList();
+    if (!own.isEmpty()) {
+      throw new KitException(refusal(own));
     }
     if (!verdict.unused().isEmpty()) {
       AcceptedPins.Entry unused = verdict.unused().getFirst();
@@ -39,7 +44,7 @@ final class ComponentPins {
           "<acceptedPin> of %s in %s matches no finding: remove it"
               .formatted(unused.rule().id(), unused.where()));
     }
-    return new PinReport(linted, verdict.accepted());
+    return new PinReport(linted, verdict.accepted(), verdict.refused());
   }
 
   private static String refusal(List<PinFinding> findings) {

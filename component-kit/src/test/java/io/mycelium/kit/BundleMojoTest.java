@@ -18,6 +18,7 @@ import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.TrustView;
+import io.mycelium.runtime.loader.ClassPathIndex;
 import io.mycelium.runtime.pins.PinReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,6 +48,7 @@ class BundleMojoTest {
   @TempDir private Path temp;
   private final Map<String, String> environment = new HashMap<>();
   private final List<String> said = new ArrayList<>();
+  private final List<String> warned = new ArrayList<>();
   private final Set<Artifact> resolved = new LinkedHashSet<>();
   private final BundleMojo mojo = new BundleMojo(environment::get);
   private Path target = Path.of("");
@@ -74,6 +76,11 @@ class BundleMojoTest {
       @Override
       public void info(CharSequence content) {
         said.add(content.toString());
+      }
+
+      @Override
+      public void warn(CharSequence content) {
+        warned.add(content.toString());
       }
     };
   }
@@ -258,11 +265,87 @@ class BundleMojoTest {
     assertRefused("<isolation> is 'wasm'", "its own declaration.json");
   }
 
+  /** The file names on the class path of the prepared bundle, in the order of look-up. */
+  private List<String> classPath() throws Exception {
+    List<Path> jars =
+        prepared().files().values().stream().filter(it -> it.toString().endsWith(".jar")).toList();
+    return ClassPathIndex.order(ClassPathIndex.find(jars).orElseThrow(), jars).stream()
+        .map(jar -> jar.getFileName().toString())
+        .toList();
+  }
+
+  private void own(Map<String, String> sources, Path... libraries) throws IOException {
+    Path folder = Files.createTempDirectory(temp, "own");
+    mojo.project
+        .getArtifact()
+        .setFile(CompiledJars.jar(folder, "own", sources, libraries).toFile());
+  }
+
+  private static String hello(String start) {
+    return "package acme.hello; import io.mycelium.api.*; public class Hello implements Component {"
+        + " public byte[] run(TaskContext t) { return null; }"
+        + " public void start(ComponentContext c) { %s } }".formatted(start);
+  }
+
   @Test
-  void jar_withoutAModuleName_isRefused() throws IOException {
-    Path jar = TestJars.plain(temp.resolve("7-7.jar"), "a.A");
-    library(Artifact.SCOPE_COMPILE, jar);
-    assertRefused(jar + " has no module name", "Automatic-Module-Name");
+  void jar_withoutAModuleName_putsAllOnAClassPath() throws Exception {
+    library(Artifact.SCOPE_COMPILE, TestJars.plain(temp.resolve("7 7.jar"), "a.A"));
+
+    assertThat(classPath()).containsExactly("hello-1.2.3.jar", "7 7.jar");
+    assertThat(said).anyMatch(line -> line.contains("class path") && line.contains("7 7.jar"));
+  }
+
+  @Test
+  void jars_withASplitPackage_keepMavensOrderAndNameHiddenClasses() throws Exception {
+    library(Artifact.SCOPE_COMPILE, TestJars.plain(temp.resolve("z.jar"), "p.A", "p.Same"));
+    library(Artifact.SCOPE_COMPILE, TestJars.plain(temp.resolve("y.jar"), "p.B", "p.Same"));
+    library(
+        Artifact.SCOPE_COMPILE,
+        CompiledJars.jar(temp, "x", Map.of("p/A.java", "package p; class A { int other; }")));
+
+    assertThat(classPath()).containsExactly("hello-1.2.3.jar", "z.jar", "y.jar", "x.jar");
+    assertThat(warned)
+        .containsExactly("z.jar hides 1 different classes of the same name in x.jar, such as p.A");
+  }
+
+  @Test
+  void component_withoutAModuleInfo_isOnAClassPathWhateverItsJarIsCalled() throws Exception {
+    Path jar = TestJars.plain(target.resolve("my-default-1.jar"), "acme.hello.Hello");
+    mojo.project.getArtifact().setFile(jar.toFile());
+
+    assertThat(classPath()).containsExactly("my-default-1.jar");
+    assertThat(prepared().declaration().moduleName()).isEqualTo("unnamed");
+  }
+
+  @Test
+  void component_thatNoNodeCouldLoad_isRefused() throws Exception {
+    Path provided =
+        CompiledJars.jar(
+            temp,
+            "base",
+            Map.of(
+                "module-info.java", "module base { exports base; }",
+                "base/Base.java", "package base; public class Base {}"));
+    String main = "acme/hello/Hello.java";
+
+    own(Map.of(main, "package acme.hello; public class Hello {}"));
+    assertRefused("'acme.hello.Hello'", "does not implement io.mycelium.api.Component");
+    own(Map.of(main, hello("} Hello(int argument) {")));
+    assertRefused("public constructor without arguments");
+    own(Map.of(main, hello("").replace("implements", "extends base.Base implements")), provided);
+    assertRefused("base/Base", "scope 'compile'");
+    own(Map.of(main, hello("new base.Base();")), provided);
+    assertRefused("acme.hello.Hello uses base.Base", "scope 'compile'");
+    String module = "module hello { requires io.mycelium.api; requires base; }";
+    own(Map.of(main, hello(""), "module-info.java", module), provided);
+    assertRefused("requires base", "scope 'compile'");
+    library(Artifact.SCOPE_COMPILE, Files.writeString(temp.resolve("cut.jar"), "PK"));
+    assertRefused("cut.jar is not a readable jar");
+
+    resolved.clear();
+    own(Map.of(main, hello("} class Optional extends base.Base {")), provided);
+    mojo.execute();
+    assertThat(warned).singleElement().asString().contains("base.Base", "Hello$Optional");
   }
 
   @Test
@@ -279,14 +362,14 @@ class BundleMojoTest {
   }
 
   @Test
-  void jars_withOneNameOrOneModule_areRefused() throws IOException {
+  void jars_withOneNameOrOneModule_areAllKept() throws Exception {
     library(Artifact.SCOPE_COMPILE, TestJars.plain(temp.resolve("x/A-1.jar"), "a.A"));
     library(Artifact.SCOPE_COMPILE, TestJars.plain(temp.resolve("y/a-1.jar"), "b.B"));
-    assertRefused("x/A-1.jar", "y/a-1.jar", "the same file name 'a-1.jar'");
+    assertThat(classPath()).containsExactly("hello-1.2.3.jar", "A-1.jar", "2-a-1.jar");
     resolved.clear();
     library(Artifact.SCOPE_COMPILE, TestJars.named(temp.resolve("c.jar"), "same", "c.C"));
     library(Artifact.SCOPE_COMPILE, TestJars.named(temp.resolve("d.jar"), "same", "d.D"));
-    assertRefused("c.jar", "d.jar", "the same module name 'same'");
+    assertThat(classPath()).containsExactly("hello-1.2.3.jar", "c.jar", "d.jar");
   }
 
   @Test
@@ -324,15 +407,34 @@ class BundleMojoTest {
   }
 
   @Test
-  void library_thatPins_isRefusedUntilItIsAcceptedForAReason() throws Exception {
+  void ownClass_thatPins_isRefusedWithoutTheFindingsInLibraries() throws Exception {
     library(Artifact.SCOPE_COMPILE, exiting());
-    assertRefused("1 calls", "exit in acme.tool.Tool.end:1 (tool.jar)", "<acceptedPin>");
+    own(Map.of("acme/hello/Hello.java", hello("new Thread();")));
+
+    assertRefused("1 calls", "thread in acme.hello.Hello.start:1 (own.jar)", "<acceptedPin>");
+  }
+
+  @Test
+  void library_thatPins_isAWarningUntilItIsAcceptedForAReason() throws Exception {
+    library(Artifact.SCOPE_COMPILE, exiting());
+    Path report = target.resolve(LibraryFindings.FILE);
+
+    assertThat(prepared().files().get(PinReport.PATH))
+        .content()
+        .contains("\"libraryExits\"", "acme.tool.Tool");
+    assertThat(String.join("\n", warned))
+        .contains("1 calls in libraries", "exit 1", report.toString())
+        .contains("acme.tool.Tool (tool.jar) calls java.lang.System.exit");
+    assertThat(report).content().contains("exit in acme.tool.Tool.end:1 (tool.jar)");
+    warned.clear();
 
     mojo.acceptedPins.add(new AcceptedPin("exit", "acme.tool.*", "Nothing here calls the tool."));
 
     assertThat(Files.readString(prepared().files().get(PinReport.PATH)))
         .contains("\"rule\": \"exit\"", "\"reason\": \"Nothing here calls the tool.\"");
     assertThat(said).anyMatch(line -> line.contains("1 findings, all accepted"));
+    assertThat(warned).isEmpty();
+    assertThat(report).doesNotExist();
   }
 
   @Test

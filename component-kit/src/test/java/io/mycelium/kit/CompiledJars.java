@@ -1,5 +1,6 @@
 package io.mycelium.kit;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringWriter;
@@ -14,13 +15,17 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.NullMarked;
 
-/** Compiles sources at test time against the JDK alone and packs them as jars. */
+/**
+ * Compiles sources at test time against the JDK, the API and given jars, and packs them as jars.
+ */
 public final class CompiledJars {
   private CompiledJars() {}
 
   /** A jar with these classes, each path with its text; other files are copied. */
-  public static Path jar(Path folder, String name, Map<String, String> sources) throws IOException {
+  public static Path jar(Path folder, String name, Map<String, String> sources, Path... libraries)
+      throws IOException {
     Path home = Files.createDirectories(folder.resolve(name + ".src"));
     Path classes = Files.createDirectories(folder.resolve(name + ".classes"));
     List<Path> files = new ArrayList<>();
@@ -29,7 +34,7 @@ public final class CompiledJars {
       Files.createDirectories(file.resolveSibling(""));
       files.add(Files.writeString(file, source.getValue()));
     }
-    compile(files, classes);
+    compile(files, classes, sources.containsKey("module-info.java"), libraries);
     Path jar = folder.resolve(name + ".jar");
     try (OutputStream file = Files.newOutputStream(jar);
         JarOutputStream out = new JarOutputStream(file);
@@ -43,11 +48,21 @@ public final class CompiledJars {
     return jar;
   }
 
-  private static void compile(List<Path> files, Path classes) throws IOException {
+  private static void compile(List<Path> files, Path classes, boolean named, Path... libraries)
+      throws IOException {
+    StringBuilder path = new StringBuilder(System.getProperty("jdk.module.path"));
+    for (Path library : libraries) {
+      path.append(File.pathSeparatorChar).append(library);
+    }
+    if (named) {
+      path.append(File.pathSeparatorChar)
+          .append(NullMarked.class.getProtectionDomain().getCodeSource().getLocation().getPath());
+    }
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter output = new StringWriter();
     try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
-      List<String> options = List.of("-g", "-nowarn", "-d", classes.toString());
+      List<String> options =
+          List.of("-g", "-nowarn", "-d", classes.toString(), named ? "-p" : "-cp", path.toString());
       boolean compiled =
           compiler
               .getTask(

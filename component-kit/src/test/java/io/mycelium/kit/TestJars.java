@@ -1,5 +1,10 @@
 package io.mycelium.kit;
 
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.INIT_NAME;
+import static java.lang.constant.ConstantDescs.MTD_void;
+
+import io.mycelium.api.Component;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.attribute.ModuleAttribute;
@@ -33,10 +38,28 @@ final class TestJars {
         add(jar, "module-info", moduleInfo(module));
       }
       for (String each : classes) {
-        add(jar, each.replace('.', '/'), ClassFile.of().build(ClassDesc.of(each), any -> {}));
+        add(jar, each.replace('.', '/'), type(each));
       }
     }
     return file;
+  }
+
+  /** An empty class; one named {@code Hello} is a component as far as a load can tell. */
+  private static byte[] type(String name) {
+    return ClassFile.of()
+        .build(
+            ClassDesc.of(name),
+            type -> {
+              if (name.endsWith(".Hello")) {
+                type.withInterfaceSymbols(ClassDesc.of(Component.class.getName()))
+                    .withMethodBody(
+                        INIT_NAME,
+                        MTD_void,
+                        ClassFile.ACC_PUBLIC,
+                        code ->
+                            code.aload(0).invokespecial(CD_Object, INIT_NAME, MTD_void).return_());
+              }
+            });
   }
 
   private static byte[] moduleInfo(String module) {

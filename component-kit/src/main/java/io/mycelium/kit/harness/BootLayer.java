@@ -22,9 +22,9 @@ final class BootLayer {
   /** What to add to a POM, as text. */
   static String missing(String version) {
     return """
-    module io.mycelium.api is not in the boot layer of this JVM, so that no component can be \
+    module io.mycelium.api is not in the boot layer of this JVM, so that no module can be \
     loaded as on a node. A module with a module-info.java that requires io.mycelium.api has it \
-    there by itself, unless its POM sets <useModulePath>false. Every other one needs these \
+    there by itself, unless its POM sets <useModulePath>false. Otherwise it needs these \
     lines in its POM:
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -10,6 +10,7 @@ import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.SlotStorage;
 import io.mycelium.runtime.UnloadOutcome;
+import io.mycelium.runtime.loader.ClassPathIndex;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,7 +51,6 @@ final class HarnessNode {
   }
 
   static HarnessNode open(HarnessPlan plan) {
-    BootLayer.requireApi();
     try {
       Path folder = Files.createTempDirectory("component-harness-");
       try {
@@ -100,6 +100,9 @@ final class HarnessNode {
     Isolation isolation = what.isolation().atLeast(plan.isolation());
     if (!what.provides().isEmpty() || !what.requires().isEmpty()) {
       HarnessTiers.requireLent(isolation, Facility.SERVICES);
+    }
+    if (isolation == Isolation.LAYER && ClassPathIndex.find(what.files()).isEmpty()) {
+      BootLayer.requireApi();
     }
     HarnessMetrics metrics = new HarnessMetrics();
     generation++;

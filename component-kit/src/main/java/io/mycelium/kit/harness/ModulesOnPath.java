@@ -1,5 +1,9 @@
 package io.mycelium.kit.harness;
 
+import io.mycelium.api.Component;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.runtime.layer.LoadCheck;
+import io.mycelium.runtime.loader.ClassPathIndex;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,19 +20,23 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the component and the modules that it requires on the class path and the module path of the
- * test, and makes jars of what are folders there, for a node only loads jars.
+ * Finds the component and its libraries on the class path and the module path of the test, and
+ * makes jars of what are folders there, for a node only loads jars.
  */
 final class ModulesOnPath {
-  private static final String API = "io.mycelium.api";
+  private static final List<Class<?>> NODE =
+      List.of(Component.class, LoadCheck.class, PreparedBundle.class, ModulesOnPath.class);
   private static final String OWN = "component-under-test.jar";
 
   private final Path folder;
@@ -38,30 +46,99 @@ final class ModulesOnPath {
     this.folder = folder;
   }
 
-  /** The jar of the main class first, then those of the modules that it requires. */
+  /**
+   * The jar of the main class first, then the modules that it needs. If its libraries are not all
+   * declared or can't be modules, it gets the path of the test as its class path.
+   */
   List<Path> jarsOf(String mainClass) {
-    Path own = packed(home(mainClass), OWN);
-    ModuleFinder system = ModuleFinder.ofSystem();
-    Map<String, ModuleReference> known = onPath();
-    Map<String, Path> jars = new LinkedHashMap<>();
-    Deque<ModuleDescriptor> open = new ArrayDeque<>();
-    ModuleDescriptor start = module(own).descriptor();
-    jars.put(start.name(), own);
-    open.add(start);
+    Path home = home(mainClass);
+    Path own = packed(home, OWN);
+    List<Path> path = path(home);
+    return module(own)
+        .flatMap(start -> modules(own, start.descriptor(), path))
+        .filter(jars -> LoadCheck.moduleProblem(OWN, jars).isEmpty())
+        .orElseGet(() -> classPath(own, path));
+  }
+
+  /** Empty if an automatic module is needed, since that does not say what it needs in turn. */
+  private Optional<List<Path>> modules(Path own, ModuleDescriptor start, List<Path> path) {
+    if (start.isAutomatic()) {
+      return Optional.empty();
+    }
+    Map<String, ModuleReference> known = new LinkedHashMap<>();
+    path.forEach(
+        entry -> module(entry).ifPresent(it -> known.putIfAbsent(it.descriptor().name(), it)));
+    Map<String, Path> jars = new LinkedHashMap<>(Map.of(start.name(), own));
+    Deque<ModuleDescriptor> open = new ArrayDeque<>(List.of(start));
     while (!open.isEmpty()) {
-      for (ModuleDescriptor.Requires needed : open.remove().requires()) {
-        String name = needed.name();
-        ModuleReference found = known.get(name);
-        boolean given = name.equals(API) || system.find(name).isPresent();
-        boolean optional = needed.modifiers().contains(ModuleDescriptor.Requires.Modifier.STATIC);
-        // What is required and nowhere is refused by the load, with the name of the module.
-        if (!given && !optional && found != null && !jars.containsKey(name)) {
-          jars.put(name, packed(Path.of(found.location().orElseThrow()), name + ".jar"));
-          open.add(found.descriptor());
+      for (ModuleReference found : needed(open.remove(), known)) {
+        ModuleDescriptor module = found.descriptor();
+        if (module.isAutomatic()) {
+          return Optional.empty();
+        }
+        if (!jars.containsKey(module.name())) {
+          Path location = Path.of(found.location().orElseThrow());
+          jars.put(module.name(), packed(location, module.name() + ".jar"));
+          open.add(module);
         }
       }
     }
-    return List.copyOf(jars.values());
+    return Optional.of(List.copyOf(jars.values()));
+  }
+
+  /** What a module requires, and the providers of its services, such as a JDBC driver. */
+  private static List<ModuleReference> needed(
+      ModuleDescriptor module, Map<String, ModuleReference> known) {
+    List<ModuleReference> needed = new ArrayList<>();
+    Set<String> services = new HashSet<>(module.uses());
+    for (ModuleDescriptor.Requires each : module.requires()) {
+      if (each.modifiers().contains(ModuleDescriptor.Requires.Modifier.STATIC)
+          || each.name().equals("java.base")) {
+        continue;
+      }
+      Optional<ModuleReference> system = ModuleFinder.ofSystem().find(each.name());
+      system.ifPresent(it -> services.addAll(it.descriptor().uses()));
+      if (system.isEmpty() && known.containsKey(each.name())) {
+        needed.add(known.get(each.name()));
+      }
+    }
+    for (ModuleReference each : known.values()) {
+      if (each.descriptor().provides().stream().anyMatch(it -> services.contains(it.service()))) {
+        needed.add(each);
+      }
+    }
+    return needed;
+  }
+
+  private List<Path> classPath(Path own, List<Path> path) {
+    List<Path> jars = new ArrayList<>(List.of(own));
+    path.forEach(entry -> jars.add(packed(entry, "folder-%d.jar".formatted(jars.size()))));
+    try {
+      jars.add(ClassPathIndex.write(folder, jars.stream().map(Path::toUri).toList()));
+      return jars;
+    } catch (IOException e) {
+      throw new UncheckedIOException("no class path can be written to " + folder, e);
+    }
+  }
+
+  /** The path of the test, without the component, the tests, the API and the node's own code. */
+  private static List<Path> path(Path own) {
+    Set<Path> excluded = new HashSet<>(Set.of(own));
+    for (Class<?> type : NODE) {
+      excluded.add(home(type.getName()));
+    }
+    return Stream.of("jdk.module.path", "java.class.path")
+        .flatMap(name -> Stream.of(System.getProperty(name, "").split(File.pathSeparator, -1)))
+        .filter(entry -> !entry.isEmpty())
+        .map(entry -> Path.of(entry).toAbsolutePath().normalize())
+        .filter(entry -> Files.isDirectory(entry) || isJar(entry))
+        .filter(entry -> !excluded.contains(entry) && !entry.endsWith("test-classes"))
+        .distinct()
+        .toList();
+  }
+
+  private static boolean isJar(Path entry) {
+    return Files.isRegularFile(entry) && entry.toString().endsWith(".jar");
   }
 
   private static Path home(String mainClass) {
@@ -89,31 +166,12 @@ final class ModulesOnPath {
     }
   }
 
-  private static Map<String, ModuleReference> onPath() {
-    Map<String, ModuleReference> modules = new LinkedHashMap<>();
-    for (String property : List.of("jdk.module.path", "java.class.path")) {
-      for (String entry : System.getProperty(property, "").split(File.pathSeparator, -1)) {
-        if (!entry.isEmpty() && Files.exists(Path.of(entry))) {
-          add(Path.of(entry), modules);
-        }
-      }
-    }
-    return modules;
-  }
-
-  private static void add(Path entry, Map<String, ModuleReference> modules) {
+  private static Optional<ModuleReference> module(Path entry) {
     try {
-      for (ModuleReference found : ModuleFinder.of(entry).findAll()) {
-        modules.putIfAbsent(found.descriptor().name(), found);
-      }
+      return ModuleFinder.of(entry).findAll().stream().findFirst();
     } catch (FindException noModule) {
-      // Such a jar can't be required by name, and so is none of the component's.
-      return;
+      return Optional.empty();
     }
-  }
-
-  private static ModuleReference module(Path jar) {
-    return ModuleFinder.of(jar).findAll().iterator().next();
   }
 
   private Path packed(Path home, String name) {

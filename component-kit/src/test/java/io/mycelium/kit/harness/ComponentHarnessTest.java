@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.kit.harness.sample.Sample;
 import java.nio.file.Files;
@@ -63,7 +64,11 @@ class ComponentHarnessTest {
   }
 
   @Test
-  void jvm_withoutTheModuleOfTheApi_isToldWhatToAdd() throws Exception {
+  void jvm_withoutTheModuleOfTheApi_runsAClassPathAndIsToldWhatModulesNeed() throws Exception {
+    new PreparedBundle(
+            Declaration.of(new ComponentId("acme"), Version.parse("3.1.0"), SAMPLE, "sample"),
+            Map.of("lib/sample.jar", new ModulesOnPath(temp).jarsOf(SAMPLE).getFirst()))
+        .write(temp.resolve("bundle"));
     Path output = temp.resolve("output");
     Process process =
         new ProcessBuilder(
@@ -71,7 +76,8 @@ class ComponentHarnessTest {
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-cp",
                     System.getProperty("java.class.path"),
-                    WithoutTheModule.class.getName()))
+                    WithoutTheModule.class.getName(),
+                    temp.resolve("bundle").toString()))
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
@@ -87,7 +93,13 @@ class ComponentHarnessTest {
     private WithoutTheModule() {}
 
     public static void main(String[] arguments) {
-      ComponentHarness.of(SAMPLE).open();
+      for (Isolation tier : List.of(Isolation.LAYER, Isolation.PROCESS)) {
+        ComponentHarness onClassPath = ComponentHarness.of(SAMPLE).withIsolation(tier);
+        onClassPath.open();
+        assertThat(onClassPath.run("where", "")).startsWith("component-under-test@1.0.0#1");
+        onClassPath.close();
+      }
+      ComponentHarness.ofPrepared(Path.of(arguments[0])).open();
     }
   }
 }

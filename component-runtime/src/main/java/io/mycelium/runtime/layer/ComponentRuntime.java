@@ -26,13 +26,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Loads components. The JVM must have {@code io.mycelium.api} as a module of its boot layer: {@code
- * --module-path <component-api jar> --add-modules io.mycelium.api}, with the rest of the node on
- * the class path.
+ * Loads components. To load modules, the JVM must have {@code io.mycelium.api} as a module of its
+ * boot layer: {@code --module-path <component-api jar> --add-modules io.mycelium.api}, with the
+ * rest of the node on the class path.
  */
 public final class ComponentRuntime implements Tier, AutoCloseable {
-  private static final String API = "io.mycelium.api";
-
   /** How soon a count of classes that is asked for is made. */
   private static final Duration COUNT_CHECK = Duration.ofSeconds(1);
 
@@ -79,11 +77,6 @@ public final class ComponentRuntime implements Tier, AutoCloseable {
       LeakPaths leakPaths,
       LongSupplier nanos,
       Collector collector) {
-    if (ModuleLayer.boot().findModule(API).isEmpty()) {
-      throw new IllegalStateException(
-          "module %s is not in the boot layer: start the JVM with --module-path and --add-modules %s"
-              .formatted(API, API));
-    }
     JvmDefaults.remember();
     // What is needed to tell of a failure is loaded now: later there may be no file left for it.
     var _ = FailureText.full(new IllegalStateException());

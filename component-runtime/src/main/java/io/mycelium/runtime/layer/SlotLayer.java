@@ -4,6 +4,7 @@ import io.mycelium.api.Component;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadException.Reason;
+import io.mycelium.runtime.loader.ClassPathIndex;
 import io.mycelium.runtime.loader.SlotLoader;
 import io.mycelium.runtime.unload.UnloadSweep;
 import java.io.IOException;
@@ -22,10 +23,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * The modules of a slot, resolved over the boot layer.
+ * The code of a slot: modules resolved over the boot layer, or a class path if the jars include a
+ * {@link ClassPathIndex}.
  *
  * @param loader their one class loader
  * @param main the component's constructor
@@ -35,10 +39,49 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
 
   /** Resolves the jars and finds the main class; no code of the component runs yet. */
   static SlotLayer open(String slot, List<Path> jars, String mainClass) {
-    ModuleFinder finder = finder(slot, jars);
-    Configuration configuration = resolve(slot, finder);
-    Map<String, ModuleReference> packages = new HashMap<>();
+    Optional<Path> index = ClassPathIndex.find(jars);
+    if (index.isEmpty()) {
+      return asModules(slot, jars, mainClass);
+    }
+    try {
+      return onClassPath(slot, ClassPathIndex.order(index.get(), jars), mainClass);
+    } catch (IOException e) {
+      throw new LoadException(Reason.JARS_UNREADABLE, slot + ": " + FailureText.headline(e));
+    }
+  }
+
+  static SlotLayer onClassPath(String slot, List<Path> jars, String mainClass) {
+    SlotLoader loader = SlotLoader.ofClassPath(slot, jars);
+    return link(slot, loader, () -> constructor(slot, mainType(slot, loader, mainClass)));
+  }
+
+  private static SlotLayer asModules(String slot, List<Path> jars, String mainClass) {
+    if (ModuleLayer.boot().findModule(API).isEmpty()) {
+      throw new IllegalStateException(
+          "module %s is not in the boot layer: start the JVM with --module-path and --add-modules %s"
+              .formatted(API, API));
+    }
+    Configuration configuration =
+        resolve(slot, finder(slot, jars), ModuleLayer.boot().configuration());
     Map<String, ClassLoader> borrowed = new HashMap<>();
+    configuration.modules().forEach(module -> borrow(module, configuration, borrowed));
+    SlotLoader loader = new SlotLoader(slot, packages(slot, configuration), borrowed);
+    configuration.modules().forEach(module -> loader.add(module.reference()));
+    return link(
+        slot,
+        loader,
+        () -> {
+          ModuleLayer.Controller layer =
+              ModuleLayer.defineModules(configuration, List.of(ModuleLayer.boot()), name -> loader);
+          Class<?> type = mainType(slot, loader, mainClass);
+          layer.addOpens(type.getModule(), type.getPackageName(), SlotLayer.class.getModule());
+          return constructor(slot, type);
+        });
+  }
+
+  /** Each package with its module; refuses a package that is in two. */
+  static Map<String, ModuleReference> packages(String slot, Configuration configuration) {
+    Map<String, ModuleReference> packages = new HashMap<>();
     for (ResolvedModule module : configuration.modules()) {
       for (String name : module.reference().descriptor().packages()) {
         ModuleReference before = packages.put(name, module.reference());
@@ -49,15 +92,16 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
                   .formatted(name, slot, before.descriptor().name(), module.name()));
         }
       }
-      borrow(module, configuration, borrowed);
     }
-    SlotLoader loader = new SlotLoader(slot, packages, borrowed);
+    return packages;
+  }
+
+  /** Opens the jars and finds the constructor; closes the loader if either fails. */
+  private static SlotLayer link(
+      String slot, SlotLoader loader, Supplier<Constructor<? extends Component>> main) {
     try {
-      configuration.modules().forEach(module -> loader.add(module.reference()));
       loader.openAll();
-      ModuleLayer.Controller layer =
-          ModuleLayer.defineModules(configuration, List.of(ModuleLayer.boot()), name -> loader);
-      return new SlotLayer(loader, constructor(slot, layer, loader, mainClass));
+      return new SlotLayer(loader, main.get());
     } catch (IOException e) {
       loader.close();
       throw new LoadException(Reason.JARS_UNREADABLE, slot + ": " + FailureText.headline(e));
@@ -99,7 +143,7 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
     loader.close();
   }
 
-  private static ModuleFinder finder(String slot, List<Path> jars) {
+  static ModuleFinder finder(String slot, List<Path> jars) {
     for (Path jar : jars) {
       if (!Files.isRegularFile(jar)) {
         throw new LoadException(
@@ -130,11 +174,11 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
     return finder;
   }
 
-  private static Configuration resolve(String slot, ModuleFinder finder) {
+  static Configuration resolve(String slot, ModuleFinder finder, Configuration parent) {
     Set<String> roots = new HashSet<>();
     finder.findAll().forEach(module -> roots.add(module.descriptor().name()));
     try {
-      return ModuleLayer.boot().configuration().resolve(finder, ModuleFinder.of(), roots);
+      return parent.resolve(finder, ModuleFinder.of(), roots);
     } catch (FindException e) {
       throw new LoadException(Reason.MODULES_UNRESOLVABLE, slot + ": " + FailureText.headline(e));
     } catch (ResolutionException e) {
@@ -157,8 +201,7 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
     }
   }
 
-  private static Constructor<? extends Component> constructor(
-      String slot, ModuleLayer.Controller layer, SlotLoader loader, String mainClass) {
+  private static Class<?> mainType(String slot, SlotLoader loader, String mainClass) {
     Class<?> type;
     try {
       type = loader.loadClass(mainClass);
@@ -176,11 +219,18 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
     if (!Component.class.isAssignableFrom(type)) {
       throw new LoadException(
           Reason.MAIN_CLASS_WRONG_TYPE,
-          "main class '%s' of %s does not implement %s: its module must require %s"
-              .formatted(mainClass, slot, Component.class.getName(), API));
+          "main class '%s' of %s does not implement %s%s"
+              .formatted(
+                  mainClass,
+                  slot,
+                  Component.class.getName(),
+                  type.getModule().isNamed() ? ": its module must require " + API : ""));
     }
+    return type;
+  }
+
+  private static Constructor<? extends Component> constructor(String slot, Class<?> type) {
     try {
-      layer.addOpens(type.getModule(), type.getPackageName(), SlotLayer.class.getModule());
       if (!Modifier.isPublic(type.getModifiers()) || Modifier.isAbstract(type.getModifiers())) {
         throw new NoSuchMethodException();
       }
@@ -189,7 +239,7 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
       throw new LoadException(
           Reason.NO_PUBLIC_CONSTRUCTOR,
           "main class '%s' of %s must be public and have a public constructor without arguments"
-              .formatted(mainClass, slot));
+              .formatted(type.getName(), slot));
     }
   }
 }

@@ -1,11 +1,14 @@
 package io.mycelium.runtime.loader;
 
+import io.mycelium.api.Component;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.module.ModuleReader;
 import java.lang.module.ModuleReference;
 import java.net.URL;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.CodeSource;
 import java.security.ProtectionDomain;
 import java.security.cert.Certificate;
@@ -13,18 +16,27 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The one class loader of a slot. It bears the slot's name, so that each frame of a stack trace
  * tells whose it is; sees its own modules, the platform and the packages that its modules read from
  * the boot layer, never the class path of the node; and closes all its files when the slot unloads.
+ *
+ * <p>A slot has either modules or a class path. On a class path, the first jar with a class wins,
+ * and no jar can replace a package of the JDK or of the API.
  *
  * <p>Resources are read through this loader and not through {@code jar:} URLs: the JDK caches the
  * files of those for ever.
@@ -34,6 +46,9 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
     registerAsParallelCapable();
   }
 
+  private static final String API = Component.class.getPackageName();
+
+  private final List<ModuleReference> classPath = new CopyOnWriteArrayList<>();
   private final Map<String, ModuleReference> modules = new ConcurrentHashMap<>();
   private final Map<String, ModuleReference> packages;
   private final Map<String, ClassLoader> borrowed;
@@ -54,6 +69,26 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
     super(name, ClassLoader.getPlatformClassLoader());
     this.packages = Map.copyOf(packages);
     this.borrowed = Map.copyOf(borrowed);
+  }
+
+  /** A loader whose classes come from these jars, in this order, into its unnamed module. */
+  public static SlotLoader ofClassPath(String name, List<Path> jars) {
+    ClassLoader api = Component.class.getClassLoader();
+    Map<String, ClassLoader> borrowed = new HashMap<>();
+    for (Module module : ModuleLayer.boot().modules()) {
+      if (module.getName().startsWith("java.") || module.getName().startsWith("jdk.")) {
+        module.getPackages().forEach(each -> borrowed.put(each, getPlatformClassLoader()));
+      }
+    }
+    borrowed.put(API, api);
+    borrowed.put(API + ".json", api);
+    SlotLoader loader = new SlotLoader(name, Map.of(), borrowed);
+    for (Path jar : jars) {
+      ModuleReference entry = new ClassPathJar(loader.classPath.size(), jar);
+      loader.classPath.add(entry);
+      loader.add(entry);
+    }
+    return loader;
   }
 
   /** Adds a module for the look-up of its resources. */
@@ -90,7 +125,11 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
 
   /** Adds a resource of the core, outside of the slot's modules. */
   public void addResource(String name, byte[] bytes) {
-    add(new AddedResource(name, bytes));
+    ModuleReference resource = new AddedResource(name, bytes);
+    add(resource);
+    if (!classPath.isEmpty()) {
+      classPath.add(resource);
+    }
   }
 
   /** Maps the argument of {@code System.load} to the file to load; see {@link NativeCalls}. */
@@ -163,7 +202,7 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
 
   private Class<?> find(String name) throws ClassNotFoundException {
     String packageName = packageOf(name);
-    ModuleReference own = packages.get(packageName);
+    ModuleReference own = home(name);
     if (own != null) {
       return define(own, name);
     }
@@ -171,19 +210,62 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
     return (other != null ? other : getParent()).loadClass(name);
   }
 
+  /** The module or jar of the slot that a class must come from; null if it is not the slot's. */
+  private @Nullable ModuleReference home(String name) throws ClassNotFoundException {
+    String packageName = packageOf(name);
+    if (classPath.isEmpty() || borrowed.containsKey(packageName)) {
+      return packages.get(packageName);
+    }
+    String file = name.replace('.', '/') + ".class";
+    try {
+      for (ModuleReference jar : classPath) {
+        if (reader(jar).find(file).isPresent()) {
+          return jar;
+        }
+      }
+      return null;
+    } catch (IOException e) {
+      throw new ClassNotFoundException(name, e);
+    }
+  }
+
   @Override
   protected @Nullable Class<?> findClass(@Nullable String moduleName, String name) {
-    ModuleReference own = packages.get(packageOf(name));
-    if (own == null || !own.descriptor().name().equals(moduleName)) {
-      return null;
-    }
-    synchronized (getClassLoadingLock(name)) {
-      Class<?> loaded = findLoadedClass(name);
-      try {
-        return loaded != null ? loaded : define(own, name);
-      } catch (ClassNotFoundException absent) {
+    try {
+      ModuleReference own = home(name);
+      if (own == null
+          || !Objects.equals(moduleName, classPath.isEmpty() ? own.descriptor().name() : null)) {
         return null;
       }
+      synchronized (getClassLoadingLock(name)) {
+        Class<?> loaded = findLoadedClass(name);
+        return loaded != null ? loaded : define(own, name);
+      }
+    } catch (ClassNotFoundException absent) {
+      return null;
+    }
+  }
+
+  /** Gives a package of the class path the titles and versions in its jar's manifest. */
+  private void describePackage(ModuleReference jar, String name) throws IOException {
+    if (name.isEmpty() || getDefinedPackage(name) != null) {
+      return;
+    }
+    byte[] manifest = read(jar, JarFile.MANIFEST_NAME).orElse(new byte[0]);
+    try {
+      Attributes main = new Manifest(new ByteArrayInputStream(manifest)).getMainAttributes();
+      var _ =
+          definePackage(
+              name,
+              main.getValue(Attributes.Name.SPECIFICATION_TITLE),
+              main.getValue(Attributes.Name.SPECIFICATION_VERSION),
+              main.getValue(Attributes.Name.SPECIFICATION_VENDOR),
+              main.getValue(Attributes.Name.IMPLEMENTATION_TITLE),
+              main.getValue(Attributes.Name.IMPLEMENTATION_VERSION),
+              main.getValue(Attributes.Name.IMPLEMENTATION_VENDOR),
+              null);
+    } catch (IOException | IllegalArgumentException malformedOrDefinedMeanwhile) {
+      return;
     }
   }
 
@@ -192,6 +274,9 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
       byte[] bytes = read(module, name.replace('.', '/') + ".class").orElse(null);
       if (bytes == null) {
         throw new ClassNotFoundException(name);
+      }
+      if (!classPath.isEmpty()) {
+        describePackage(module, packageOf(name));
       }
       URL location = module.location().orElseThrow().toURL();
       CodeSource source = new CodeSource(location, (Certificate[]) null);
@@ -223,7 +308,10 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
   @Override
   protected @Nullable URL findResource(@Nullable String moduleName, String name)
       throws IOException {
-    ModuleReference module = moduleName == null ? null : modules.get(moduleName);
+    if (moduleName == null) {
+      return classPath.isEmpty() ? null : findResource(name);
+    }
+    ModuleReference module = modules.get(moduleName);
     return module == null ? null : url(module, name);
   }
 
@@ -240,7 +328,7 @@ public final class SlotLoader extends ClassLoader implements UnaryOperator<Strin
 
   private List<URL> ownResources(String name) {
     List<URL> found = new ArrayList<>();
-    for (ModuleReference module : modules.values()) {
+    for (ModuleReference module : classPath.isEmpty() ? modules.values() : classPath) {
       try {
         URL url = url(module, name);
         if (url != null) {

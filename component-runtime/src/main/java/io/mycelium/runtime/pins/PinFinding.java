@@ -29,6 +29,27 @@ public record PinFinding(
     return String.join("\n  ", lines);
   }
 
+  /** Names the classes that can end the JVM, for whoever builds or publishes the component. */
+  public static String exitWarning(List<PinFinding> exits) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "%d calls can end the JVM, and with it the node; if one may run, declare the isolation"
+                .formatted(exits.size())
+            + " 'process':");
+    List<String> callers =
+        exits.stream()
+            .map(each -> "%s (%s) calls %s".formatted(each.className, each.jar, each.call))
+            .distinct()
+            .toList();
+    callers.stream().limit(MAX_SHOWN).forEach(lines::add);
+    if (callers.size() > MAX_SHOWN) {
+      lines.add("and %d more".formatted(callers.size() - MAX_SHOWN));
+    }
+    // Whoever made the jar chose these names, and they go to a terminal.
+    lines.replaceAll(line -> line.replaceAll("\\p{Cc}", "?"));
+    return String.join("\n  ", lines);
+  }
+
   /** Where it is, why it matters and what to do. */
   public String text() {
     return "%s in %s.%s%s (%s) calls %s: %s; %s"

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,18 +16,26 @@ import org.jspecify.annotations.Nullable;
  * docs/reference/component-manifest.md} is the specification.
  *
  * @param linted what was read
- * @param accepted the findings, all of which are accepted
+ * @param accepted the findings that the author accepts
+ * @param libraries the other findings, all of which are in libraries
  */
-public record PinReport(PinLint.Linted linted, List<AcceptedPins.Accepted> accepted) {
+public record PinReport(
+    PinLint.Linted linted, List<AcceptedPins.Accepted> accepted, List<PinFinding> libraries) {
   /** Its path in the bundle. */
   public static final String PATH = "pins.json";
 
   /** The version of its form. */
   public static final int FORM = 1;
 
-  /** Copies the list. */
+  /** Copies the lists. */
   public PinReport {
     accepted = List.copyOf(accepted);
+    libraries = List.copyOf(libraries);
+  }
+
+  /** A report whose findings are all accepted. */
+  public PinReport(PinLint.Linted linted, List<AcceptedPins.Accepted> accepted) {
+    this(linted, accepted, List.of());
   }
 
   /**
@@ -59,13 +68,7 @@ public record PinReport(PinLint.Linted linted, List<AcceptedPins.Accepted> accep
     List<Map<String, @Nullable Object>> findings = new ArrayList<>();
     for (AcceptedPins.Accepted each : accepted) {
       PinFinding finding = each.finding();
-      Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-      fields.put("rule", finding.rule().id());
-      fields.put("jar", finding.jar());
-      fields.put("class", finding.className());
-      fields.put("method", finding.method());
-      fields.put("line", finding.line());
-      fields.put("call", finding.call());
+      Map<String, @Nullable Object> fields = place(finding);
       fields.put("why", finding.rule().why());
       fields.put("remedy", finding.rule().remedy());
       fields.put("reason", each.reason());
@@ -76,7 +79,29 @@ public record PinReport(PinLint.Linted linted, List<AcceptedPins.Accepted> accep
     report.put("jars", linted.jars());
     report.put("classes", linted.classes());
     report.put("accepted", findings);
+    if (!libraries.isEmpty()) {
+      Map<String, Integer> counts = new TreeMap<>();
+      libraries.forEach(each -> counts.merge(each.rule().id(), 1, Integer::sum));
+      report.put("libraries", counts);
+      report.put(
+          "libraryExits",
+          libraries.stream()
+              .filter(each -> each.rule() == PinRule.EXIT)
+              .map(PinReport::place)
+              .toList());
+    }
     report.put("notSeen", PinRule.NOT_SEEN);
     return Json.indented(report);
+  }
+
+  private static Map<String, @Nullable Object> place(PinFinding finding) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("rule", finding.rule().id());
+    fields.put("jar", finding.jar());
+    fields.put("class", finding.className());
+    fields.put("method", finding.method());
+    fields.put("line", finding.line());
+    fields.put("call", finding.call());
+    return fields;
   }
 }

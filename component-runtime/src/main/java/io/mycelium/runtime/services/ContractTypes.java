@@ -1,7 +1,6 @@
 package io.mycelium.runtime.services;
 
 import java.lang.reflect.Modifier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The types that values of a contract may have on one side: those of the contract's own module, and
@@ -37,11 +36,14 @@ final class ContractTypes {
    * @throws IllegalArgumentException when there is none
    */
   Class<?> owned(String name) {
-    if (contract.getModule().getPackages().contains(packageOf(name))) {
-      Class<?> type = load(name, contract.getClassLoader());
-      if (owns(type)) {
+    try {
+      // Looks in that module alone. An unnamed module does not know its packages in advance.
+      Class<?> type = Class.forName(contract.getModule(), name);
+      if (type != null && owns(type)) {
         return type;
       }
+    } catch (LinkageError e) {
+      throw unknown(name);
     }
     throw unknown(name);
   }
@@ -49,7 +51,7 @@ final class ContractTypes {
   /** The type of that name, be it of the contract or one that everybody has. */
   Class<?> any(String name) {
     if (BASE.isExported(packageOf(name))) {
-      Class<?> type = load(name, null);
+      Class<?> type = loadOfBase(name);
       if (isBase(type)) {
         return type;
       }
@@ -59,9 +61,9 @@ final class ContractTypes {
 
   // A loader of null is that of the JDK's base module.
   @SuppressWarnings("NullAway")
-  private static Class<?> load(String name, @Nullable ClassLoader loader) {
+  private static Class<?> loadOfBase(String name) {
     try {
-      return Class.forName(name, false, loader);
+      return Class.forName(name, false, null);
     } catch (ClassNotFoundException | LinkageError e) {
       throw unknown(name);
     }

@@ -157,6 +157,23 @@ final class ReleasePublishTest {
     assertThat(publish()).as(err.toString()).isZero();
   }
 
+  @Test
+  void bundle_whoseLibraryCanEndItsNode_isPublishedWithAWarning() throws IOException {
+    Path own = temp.resolve("own.jar");
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(own))) {
+      out.putNextEntry(new JarEntry("acme/Main.class"));
+      out.write(ClassFile.of().build(ClassDesc.of("acme.Main"), _ -> {}));
+    }
+    write(
+        Declaration.of(HELLO.component(), HELLO.version(), "acme.Main", "acme"),
+        Map.of("own.jar", own, "tool.jar", jar("tool.jar", exits())));
+
+    assertThat(publish()).as(err.toString()).isZero();
+
+    assertThat(err.toString())
+        .contains("warning: 1 calls can end the JVM", "acme.Hello (tool.jar) calls");
+  }
+
   @AfterEach
   void stop() {
     api.close();

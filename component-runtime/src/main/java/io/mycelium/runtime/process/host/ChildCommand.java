@@ -1,10 +1,9 @@
 package io.mycelium.runtime.process.host;
 
+import io.mycelium.api.Component;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.process.child.ChildProgram;
-import java.lang.module.ResolvedModule;
-import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,11 +46,11 @@ final class ChildCommand {
         "--sun-misc-unsafe-memory-access=allow",
         "--enable-native-access=ALL-UNNAMED",
         "--module-path",
-        api().toString(),
+        home(Component.class).toString(),
         "--add-modules",
         API,
         "-cp",
-        runtime().toString(),
+        home(ComponentRuntime.class).toString(),
         ChildProgram.class.getName(),
         socket.toString());
   }
@@ -67,23 +66,9 @@ final class ChildCommand {
     environment.put(ProcessTree.VARIABLE, mark);
   }
 
-  private static Path api() {
-    URI location =
-        ModuleLayer.boot()
-            .configuration()
-            .findModule(API)
-            .map(ResolvedModule::reference)
-            .flatMap(java.lang.module.ModuleReference::location)
-            .orElseThrow(
-                () ->
-                    new IllegalStateException("module %s is not on a module path".formatted(API)));
-    return Path.of(location);
-  }
-
-  private static Path runtime() {
+  private static Path home(Class<?> type) {
     try {
-      return Path.of(
-          ComponentRuntime.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }

@@ -89,7 +89,8 @@ public final class BundleCommand implements Runnable {
       if (groups == null) {
         var _ = prepared.sign(publisher, target);
       } else {
-        ConfidentialBundle.sign(prepared, groups, publisher, target);
+        ConfidentialBundle.sign(prepared, groups, publisher, target)
+            .ifPresent(warning -> spec.commandLine().getErr().println("warning: " + warning));
       }
       try (BundleReader bundle = BundleReader.open(target)) {
         VerifiedManifest signed =

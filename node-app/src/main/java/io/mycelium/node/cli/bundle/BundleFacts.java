@@ -82,6 +82,20 @@ final class BundleFacts {
                     .put("class", each.path("class").asText())
                     .put("call", each.path("call").asText())
                     .put("reason", each.path("reason").asText()));
+    if (report.get().has("libraries")) {
+      pins.set("libraries", report.get().path("libraries"));
+      ArrayNode exits = pins.putArray("library-exits");
+      report
+          .get()
+          .path("libraryExits")
+          .forEach(
+              each ->
+                  exits
+                      .addObject()
+                      .put("jar", each.path("jar").asText())
+                      .put("class", each.path("class").asText())
+                      .put("call", each.path("call").asText()));
+    }
   }
 
   private static void services(ArrayNode into, List<Service> services) {

@@ -14,18 +14,21 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Signs a bundle whose content only some groups of nodes can read. */
 final class ConfidentialBundle {
   private ConfidentialBundle() {}
 
-  static void sign(PreparedBundle prepared, List<Path> groups, SigningKey publisher, Path target)
+  /** Returns the warning about calls that end the JVM, which a publisher can't see later. */
+  static Optional<String> sign(
+      PreparedBundle prepared, List<Path> groups, SigningKey publisher, Path target)
       throws IOException {
     List<GroupKey.Public> keys = new ArrayList<>();
     for (Path group : groups) {
       keys.add(KeyFiles.readGroup(group));
     }
-    PublishedPins.check(target, prepared);
+    Optional<String> warning = PublishedPins.check(target, prepared);
     Path encrypted = Files.createTempDirectory("mycelium-confidential");
     try {
       var _ =
@@ -34,6 +37,7 @@ final class ConfidentialBundle {
               ConfidentialFiles.encrypt(prepared.files(), keys, encrypted, new SecureRandom()),
               publisher,
               target);
+      return warning;
     } finally {
       FileTree.delete(encrypted);
     }

@@ -151,7 +151,8 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
     try (BundleReader bundle = BundleReader.open(file)) {
       VerifiedManifest manifest = new SignedBy(key, publisher.publicKeys()).verified(file, bundle);
       bundle.verifyContent(manifest);
-      PublishedPins.check(file, bundle, manifest);
+      PublishedPins.check(file, bundle, manifest)
+          .ifPresent(warning -> spec.commandLine().getErr().println("warning: " + warning));
       SignedStatement signed =
           SignedStatement.sign(
               ReleaseStatement.Publish.of(manifest), Statements.fleetOf(fleet), publisher);
