@@ -5,7 +5,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
-import io.mycelium.persistence.h2.H2Reader;
+import io.mycelium.persistence.plugin.JournalStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ public final class EventLog implements AutoCloseable {
   }
 
   static EventLog open(Path connectionFile) {
-    return new EventLog(H2Reader.open(connectionFile));
+    return new EventLog(JournalStores.reader(connectionFile));
   }
 
   /** All events of all entities whose id begins so, in their order. */

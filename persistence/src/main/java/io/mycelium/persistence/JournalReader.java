@@ -2,6 +2,7 @@ package io.mycelium.persistence;
 
 import io.mycelium.actors.event.Envelope;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +32,12 @@ public interface JournalReader extends AutoCloseable {
 
   /** The ids with this prefix of entities that have open work, in the same way. */
   List<String> openIds(String prefix, String after, int limit);
+
+  /** The stub of an archived entity. Such an entity has no rows, and no list of ids has it. */
+  Optional<Stub> stub(String persistenceId);
+
+  /** The stubs of the entities with this id prefix, sorted by id, those after {@code after}. */
+  List<Stub> stubs(String prefix, String after, int limit);
 
   /** Hands out every row of one entity from {@code from}, in order. */
   default void forEach(String persistenceId, long from, Consumer<StoredRow> action) {

@@ -1,6 +1,8 @@
 package io.mycelium.persistence;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.pekko.actor.ActorSystem;
@@ -36,6 +38,15 @@ public record JournalSettings(
         config.getInt("readers"),
         config.getInt("max-waiting"),
         config.getInt("max-batch"));
+  }
+
+  /** The limits of {@code reference.conf}. */
+  public static JournalSettings defaults(Path connectionFile) {
+    return from(
+        ConfigFactory.parseResources(JournalSettings.class, "/reference.conf")
+            .getConfig("mycelium.journal")
+            .withValue("connection-file", ConfigValueFactory.fromAnyRef(connectionFile.toString()))
+            .resolve());
   }
 
   public static JournalSettings of(ActorSystem system) {

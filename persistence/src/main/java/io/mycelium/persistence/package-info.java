@@ -1,6 +1,6 @@
 /**
- * The types that do not depend on the database of the journal: its rows, settings and failures. The
- * H2 journal is in the package {@code h2}.
+ * The ports of a journal's store, and their rows, settings and failures. Each store implements them
+ * in a package of its own, and {@code plugin} puts Pekko Persistence on top.
  */
 @NullMarked
 package io.mycelium.persistence;

@@ -39,7 +39,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.cluster.FleetShards;
 import io.mycelium.distribution.trust.PublicKeySet;
-import io.mycelium.persistence.h2.ReadAhead;
+import io.mycelium.persistence.plugin.ReadAhead;
 import java.time.InstantSource;
 import java.util.Set;
 import java.util.function.LongSupplier;

@@ -1,5 +1,6 @@
 package io.mycelium.persistence.h2;
 
+import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;
 import java.nio.file.Path;

@@ -1,20 +1,21 @@
 package io.mycelium.persistence.h2;
 
+import io.mycelium.persistence.AnsweringTime;
+import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalReader;
-import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.Stub;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads the journal of an H2 server. */
 public final class H2Reader implements JournalReader {
-  private final Path connectionFile;
   private final JournalSessions sessions;
   private final AnsweringTime time = new AnsweringTime(System::nanoTime);
 
   private H2Reader(Path connectionFile) {
-    this.connectionFile = connectionFile;
     this.sessions = new JournalSessions(connectionFile, System::nanoTime);
   }
 
@@ -52,6 +53,17 @@ public final class H2Reader implements JournalReader {
   }
 
   @Override
+  public Optional<Stub> stub(String persistenceId) {
+    return read("read " + persistenceId, session -> StubTable.find(session, persistenceId));
+  }
+
+  @Override
+  public List<Stub> stubs(String prefix, String after, int limit) {
+    requireLimit(limit);
+    return read("list archived entities", session -> StubTable.list(session, prefix, after, limit));
+  }
+
+  @Override
   public void check() {
     var _ =
         read(
@@ -72,12 +84,9 @@ public final class H2Reader implements JournalReader {
   private <T> T read(String what, JournalSessions.SqlWork<T> work) {
     boolean answered = false;
     try {
-      T result = sessions.call(work);
+      T result = sessions.call(what, work);
       answered = true;
       return result;
-    } catch (SQLException e) {
-      throw new JournalUnavailableException(
-          "journal at %s could not %s: %s".formatted(connectionFile, what, e.getMessage()), e);
     } finally {
       time.asked(answered);
     }

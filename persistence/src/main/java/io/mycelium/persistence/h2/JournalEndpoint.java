@@ -19,6 +19,12 @@ import java.util.Properties;
  * @param password of this run of the server
  */
 public record JournalEndpoint(int port, String user, String password) {
+  /** The user who owns the database. */
+  public static final String ADMINISTRATOR_USER = "WARDEN";
+
+  /** The file with that user's password, beside the connection file. */
+  public static final String ADMINISTRATOR_FILE = "administrator.secret";
+
   private static final int MAX_PORT = 65_535;
 
   // More than the 10 s for which an append waits for its turn at the server.
@@ -51,6 +57,16 @@ public record JournalEndpoint(int port, String user, String password) {
         Integer.parseInt(required(properties, "port", file)),
         required(properties, "user", file),
         required(properties, "password", file));
+  }
+
+  /** The same endpoint with the administrator's login. */
+  static JournalEndpoint readAdministrator(Path file) {
+    Path secret = file.resolveSibling(ADMINISTRATOR_FILE);
+    try {
+      return new JournalEndpoint(read(file).port(), ADMINISTRATOR_USER, Files.readString(secret));
+    } catch (IOException e) {
+      throw new JournalUnavailableException("%s is not readable".formatted(secret), e);
+    }
   }
 
   private static String required(Properties properties, String key, Path file) {

@@ -1,9 +1,11 @@
 package io.mycelium.persistence.h2;
 
+import io.mycelium.persistence.JournalUnavailableException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,6 +16,7 @@ final class JournalSessions implements AutoCloseable {
   private static final long CHECK_AFTER_IDLE_NANOS = 500_000_000L;
 
   private final Path connectionFile;
+  private final Function<Path, JournalEndpoint> login;
   private final LongSupplier nanos;
   private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
   private volatile boolean closed;
@@ -27,8 +30,23 @@ final class JournalSessions implements AutoCloseable {
   }
 
   JournalSessions(Path connectionFile, LongSupplier nanos) {
+    this(connectionFile, JournalEndpoint::read, nanos);
+  }
+
+  JournalSessions(Path connectionFile, Function<Path, JournalEndpoint> login, LongSupplier nanos) {
+    this.login = login;
     this.connectionFile = connectionFile;
     this.nanos = nanos;
+  }
+
+  /** Does the work; {@code what} names it in errors. */
+  <T> T call(String what, SqlWork<T> work) {
+    try {
+      return call(work);
+    } catch (SQLException e) {
+      throw new JournalUnavailableException(
+          "journal at %s could not %s: %s".formatted(connectionFile, what, e.getMessage()), e);
+    }
   }
 
   <T> T call(SqlWork<T> work) throws SQLException {
@@ -58,7 +76,7 @@ final class JournalSessions implements AutoCloseable {
       }
       next.session().closeQuietly();
     }
-    JournalEndpoint endpoint = JournalEndpoint.read(connectionFile);
+    JournalEndpoint endpoint = login.apply(connectionFile);
     return new JournalSession(
         H2Driver.connect(endpoint.url(), endpoint.user(), endpoint.password()));
   }

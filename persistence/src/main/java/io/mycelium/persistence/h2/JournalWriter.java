@@ -1,6 +1,8 @@
 package io.mycelium.persistence.h2;
 
 import io.mycelium.actors.event.Openness;
+import io.mycelium.persistence.Deadline;
+import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.NewEvent;

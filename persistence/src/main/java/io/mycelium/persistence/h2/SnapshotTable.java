@@ -1,5 +1,6 @@
 package io.mycelium.persistence.h2;
 
+import io.mycelium.persistence.SnapshotStore.Snapshot;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -20,10 +21,7 @@ final class SnapshotTable {
 
   private SnapshotTable() {}
 
-  /** A stored snapshot. */
-  record Row(SnapshotMetadata metadata, int serializer, String manifest, byte[] bytes) {}
-
-  static void save(JournalSession session, Row row) throws SQLException {
+  static void save(JournalSession session, Snapshot row) throws SQLException {
     SnapshotMetadata metadata = row.metadata();
     delete(
         session,
@@ -40,8 +38,8 @@ final class SnapshotTable {
     insert.executeUpdate();
   }
 
-  static Optional<Row> latest(JournalSession session, String id, SnapshotSelectionCriteria criteria)
-      throws SQLException {
+  static Optional<Snapshot> latest(
+      JournalSession session, String id, SnapshotSelectionCriteria criteria) throws SQLException {
     String select =
         "SELECT SEQUENCE_NR, CREATED_MS, SERIALIZER, MANIFEST, ENCODED"
             + MATCHING
@@ -53,8 +51,8 @@ final class SnapshotTable {
     }
   }
 
-  private static Row row(String id, ResultSet result) throws SQLException {
-    return new Row(
+  private static Snapshot row(String id, ResultSet result) throws SQLException {
+    return new Snapshot(
         SnapshotMetadata.apply(id, result.getLong(1), result.getLong(2)),
         result.getInt(3),
         result.getString(4),

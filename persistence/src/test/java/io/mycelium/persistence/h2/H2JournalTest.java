@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -27,7 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class H2JournalTest extends JournalContract {
+/** What is particular to H2; {@link H2StoreTest} runs the contract. */
+class H2JournalTest {
   @TempDir private Path directory;
   private JournalServer server;
   private JournalReader reader;
@@ -44,19 +46,13 @@ class H2JournalTest extends JournalContract {
     server.close();
   }
 
-  @Override
-  protected Config journal() {
+  private Config journal() {
     return Ledgers.h2(server.connectionFile());
-  }
-
-  @Override
-  protected List<StoredRow> stored(String persistenceId) {
-    return reader.events(persistenceId, 1, Long.MAX_VALUE, JournalReader.MAX_LIMIT);
   }
 
   @Test
   void globalOrder_readInPages_holdsEveryEventOnceInOrder() {
-    enterAtOnce();
+    JournalContract.enterAtOnce(journal(), "Ledger|at-once");
     long after = 0;
     int events = 0;
     List<StoredRow> page;
@@ -66,26 +62,26 @@ class H2JournalTest extends JournalContract {
       after = page.isEmpty() ? after : page.getLast().ordering();
       events += page.size();
     } while (!page.isEmpty());
-    assertThat(events).isEqualTo(ENTITIES * ENTRIES);
-    assertThat(reader.persistenceIds("Ledger|", "", 100)).hasSize(ENTITIES);
+    assertThat(events).isEqualTo(JournalContract.ENTITIES * JournalContract.ENTRIES);
+    assertThat(reader.persistenceIds("Ledger|", "", 100)).hasSize(JournalContract.ENTITIES);
     assertThat(reader.persistenceIds("Other|", "", 100)).isEmpty();
   }
 
   @Test
   void forces_areSharedByThoseWhoWait() {
-    enterAtOnce();
-    assertThat(server.forces().performed()).isLessThan(ENTITIES * ENTRIES);
+    JournalContract.enterAtOnce(journal(), "Ledger|at-once");
+    assertThat(server.forces().performed())
+        .isLessThan(JournalContract.ENTITIES * JournalContract.ENTRIES);
   }
 
   @Test
   void write_whenNoServerAnswers_failsInTimeByName() {
     JournalSettings settings = settings();
     server.close();
-    try (JournalReads reads = new JournalReads(settings)) {
-      assertThatThrownBy(
-              () -> reads.submit("ask", session -> EventTable.highest(session, "x")).join())
+    try (H2Store store = new H2Store(settings)) {
+      assertThatThrownBy(() -> store.highest("x"))
           .hasRootCauseInstanceOf(ConnectException.class)
-          .hasMessageContaining("could not ask");
+          .hasMessageContaining("could not recover x");
     }
     server = JournalServer.start(directory.resolve("journal"), 0);
   }

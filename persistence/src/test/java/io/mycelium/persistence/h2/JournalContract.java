@@ -110,15 +110,15 @@ public abstract class JournalContract {
 
   @Test
   void manyEntities_writingAtOnce_keepTheirLogsApart() {
-    for (String ledger : enterAtOnce()) {
+    for (String ledger : enterAtOnce(journal(), id)) {
       assertThat(stored(ledger)).hasSize(ENTRIES);
     }
   }
 
   /** Has many ledgers take their entries at the same time; returns their ids. */
-  protected final List<String> enterAtOnce() {
+  static List<String> enterAtOnce(Config journal, String id) {
     List<String> ids = new ArrayList<>();
-    try (Ledgers ledgers = new Ledgers(journal())) {
+    try (Ledgers ledgers = new Ledgers(journal)) {
       List<CompletableFuture<Ledger.Sum>> all = new ArrayList<>();
       for (int i = 0; i < ENTITIES; i++) {
         ids.add(id + "-" + i);

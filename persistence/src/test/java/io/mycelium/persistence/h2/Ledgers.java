@@ -2,6 +2,7 @@ package io.mycelium.persistence.h2;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.mycelium.persistence.plugin.ReadAhead;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

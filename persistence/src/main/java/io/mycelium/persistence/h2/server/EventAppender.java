@@ -5,6 +5,7 @@ import io.mycelium.actors.event.Openness;
 import io.mycelium.api.TaskId;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.Stub;
 import io.mycelium.persistence.h2.NewEvents;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -32,6 +33,7 @@ final class EventAppender implements AutoCloseable {
   private final PreparedStatement insert;
   private final PreparedStatement open;
   private final PreparedStatement close;
+  private final Archiver archiver;
 
   // One transaction inserts at a time, so events are numbered as they are committed.
   private final ReentrantLock turn = new ReentrantLock();
@@ -39,6 +41,7 @@ final class EventAppender implements AutoCloseable {
   EventAppender(Connection connection) throws SQLException {
     this.connection = connection;
     connection.setAutoCommit(false);
+    archiver = new Archiver(connection);
     insert = connection.prepareStatement(INSERT);
     open = connection.prepareStatement("MERGE INTO JOURNAL.OPEN KEY (PERSISTENCE_ID) VALUES (?)");
     close = connection.prepareStatement("DELETE FROM JOURNAL.OPEN WHERE PERSISTENCE_ID = ?");
@@ -49,6 +52,7 @@ final class EventAppender implements AutoCloseable {
     takeTurn();
     try {
       for (NewEvent event : events.events()) {
+        archiver.requireNotArchived(event.row().persistenceId());
         bind(event.row(), event.envelope());
         var _ = insert.executeUpdate();
       }
@@ -56,6 +60,21 @@ final class EventAppender implements AutoCloseable {
         change(change.getKey(), change.getValue());
       }
       connection.commit();
+    } catch (SQLException | RuntimeException | Error e) {
+      undo(e);
+      throw e;
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /** Commits the replacement of an entity by its stub; it is not on disk yet. */
+  boolean archive(Stub stub) throws SQLException {
+    takeTurn();
+    try {
+      boolean archived = archiver.archive(stub);
+      connection.commit();
+      return archived;
     } catch (SQLException | RuntimeException | Error e) {
       undo(e);
       throw e;

@@ -1,5 +1,6 @@
 package io.mycelium.persistence.h2.server;
 
+import io.mycelium.persistence.Stub;
 import io.mycelium.persistence.h2.NewEvents;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -7,6 +8,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.h2.api.ErrorCode;
+import org.h2.message.DbException;
 
 /** What nodes may call, by aliases of the database. H2 finds static methods only. */
 public final class JournalCalls {
@@ -44,6 +47,18 @@ public final class JournalCalls {
     Served served = called(caller);
     served.appender().append(NewEvents.decode(events));
     served.force().force();
+  }
+
+  /** {@code CALL JOURNAL.ARCHIVE(id, sequenceNr, bytes)}, for the administrator only. */
+  public static boolean archive(Connection caller, String id, long sequenceNr, byte[] bytes)
+      throws SQLException {
+    if (!caller.getMetaData().getUserName().equals(Secrets.ADMINISTRATOR_USER)) {
+      throw DbException.get(ErrorCode.ADMIN_RIGHTS_REQUIRED).getSQLException();
+    }
+    Served served = called(caller);
+    boolean archived = served.appender().archive(new Stub(id, sequenceNr, bytes));
+    served.force().force();
+    return archived;
   }
 
   private static Served called(Connection caller) throws SQLException {

@@ -46,6 +46,12 @@ final class JournalSchema {
           )""",
           // Release 0.1.0 allowed 1 MiB. H2 widens a column without copying the table.
           "ALTER TABLE JOURNAL.SNAPSHOTS ALTER COLUMN ENCODED SET DATA TYPE VARBINARY",
+          """
+          CREATE TABLE IF NOT EXISTS JOURNAL.STUBS (
+            PERSISTENCE_ID VARCHAR(255) PRIMARY KEY,
+            SEQUENCE_NR BIGINT NOT NULL,
+            ENCODED VARBINARY(65536) NOT NULL
+          )""",
           // Of an earlier layout, whose nodes inserted by themselves.
           "DROP TABLE IF EXISTS JOURNAL.TURN",
           "CREATE TABLE IF NOT EXISTS JOURNAL.OPEN (PERSISTENCE_ID VARCHAR(255) PRIMARY KEY)");
@@ -55,6 +61,7 @@ final class JournalSchema {
           "REVOKE INSERT ON JOURNAL.EVENTS FROM " + NODE_USER,
           "GRANT SELECT ON JOURNAL.EVENTS TO " + NODE_USER,
           "GRANT SELECT, INSERT, DELETE ON JOURNAL.SNAPSHOTS TO " + NODE_USER,
+          "GRANT SELECT ON JOURNAL.STUBS TO " + NODE_USER,
           "GRANT SELECT ON JOURNAL.OPEN TO " + NODE_USER);
 
   private JournalSchema() {}
@@ -69,7 +76,7 @@ final class JournalSchema {
       statement.execute("SET DEFAULT_LOCK_TIMEOUT 10000");
       statement.execute("DROP CONSTANT IF EXISTS JOURNAL.SERVER_ID");
       statement.execute("CREATE CONSTANT JOURNAL.SERVER_ID VALUE '" + serverId + "'");
-      for (String call : List.of("FORCE", "APPEND")) {
+      for (String call : List.of("FORCE", "APPEND", "ARCHIVE")) {
         statement.execute("DROP ALIAS IF EXISTS JOURNAL." + call);
         statement.execute(
             "CREATE ALIAS JOURNAL.%s FOR '%s.%s'"

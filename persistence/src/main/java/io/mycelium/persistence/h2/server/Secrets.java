@@ -13,8 +13,8 @@ import java.util.Base64;
  * database without it can be opened by nobody; the node user's is new at every start.
  */
 record Secrets(String administrator, String node) {
-  static final String ADMINISTRATOR_USER = "WARDEN";
-  static final String ADMINISTRATOR_FILE = "administrator.secret";
+  static final String ADMINISTRATOR_USER = JournalEndpoint.ADMINISTRATOR_USER;
+  static final String ADMINISTRATOR_FILE = JournalEndpoint.ADMINISTRATOR_FILE;
 
   private static final int BYTES = 32;
 

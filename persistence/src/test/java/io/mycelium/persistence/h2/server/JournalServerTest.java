@@ -69,6 +69,8 @@ class JournalServerTest {
         "INSERT INTO JOURNAL.EVENTS SELECT * FROM JOURNAL.EVENTS",
         "INSERT INTO JOURNAL.OPEN VALUES ('Task|x')",
         "DELETE FROM JOURNAL.OPEN",
+        "CALL JOURNAL.ARCHIVE('Task|x', 1, X'00')",
+        "DELETE FROM JOURNAL.STUBS",
         "UPDATE JOURNAL.SNAPSHOTS SET SEQUENCE_NR = 1",
         "CREATE ALIAS EVIL FOR 'java.lang.System.exit'",
         "CREATE ALIAS EVIL AS 'void f() {}'",

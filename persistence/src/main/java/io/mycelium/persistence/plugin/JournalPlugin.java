@@ -1,15 +1,14 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.plugin;
 
 import io.mycelium.actors.event.AuditSerializer;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.JournalSettings;
+import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -26,28 +25,27 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
-/** The journal of this machine as a plug-in of Pekko Persistence. */
-public final class H2Journal extends AsyncWriteJournal {
+/** The journal plug-in of Pekko Persistence, for any store. */
+public final class JournalPlugin extends AsyncWriteJournal {
   private static final int PAGE = 500;
 
   private final Serialization serialization;
-  private final JournalReads reads;
-  private final JournalWriter writer;
+  private final JournalStore store;
+  private final BlockingCalls reads;
   private final ReadAhead ahead;
 
   /** Made by Pekko; configured by {@code mycelium.journal}. */
-  public H2Journal() {
+  public JournalPlugin() {
     JournalSettings settings = JournalSettings.of(context().system());
     this.serialization = SerializationExtension.get(context().system());
-    this.reads = new JournalReads(settings);
-    this.writer = new JournalWriter(settings);
+    this.store = SystemStore.of(context().system());
+    this.reads = new BlockingCalls(settings, context().dispatcher());
     this.ahead = ReadAhead.of(context().system());
     ahead.serve(this::highest);
   }
 
   @Override
   public void postStop() {
-    writer.close();
     reads.close();
   }
 
@@ -55,13 +53,14 @@ public final class H2Journal extends AsyncWriteJournal {
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
     List<NewEvent> events = new ArrayList<>();
-    Map<String, Openness> changes = new HashMap<>();
+    // Pekko passes the writes of one entity at a time.
+    Openness change = Openness.UNCHANGED;
     List<Optional<Exception>> outcomes = new ArrayList<>();
     for (AtomicWrite message : messages) {
       try {
         events.addAll(
             CollectionConverters.asJava(message.payload()).stream().map(this::newEvent).toList());
-        CollectionConverters.asJava(message.payload()).forEach(event -> note(event, changes));
+        change = openness(message, change);
         outcomes.add(Optional.empty());
       } catch (RuntimeException rejected) {
         outcomes.add(Optional.of(rejected));
@@ -70,17 +69,19 @@ public final class H2Journal extends AsyncWriteJournal {
     if (events.isEmpty()) {
       return FutureConverters.asScala(CompletableFuture.completedFuture(outcomes));
     }
-    return FutureConverters.asScala(writer.append(events, changes))
+    return FutureConverters.asScala(store.events().append(events, change))
         .map(done -> outcomes, context().dispatcher());
   }
 
-  private static void note(PersistentRepr event, Map<String, Openness> changes) {
-    if (event.payload() instanceof Tagged tagged) {
-      Openness said = Openness.of(CollectionConverters.asJava(tagged.tags()));
-      if (said != Openness.UNCHANGED) {
-        changes.put(event.persistenceId(), said);
+  private static Openness openness(AtomicWrite write, Openness before) {
+    Openness last = before;
+    for (PersistentRepr event : CollectionConverters.asJava(write.payload())) {
+      if (event.payload() instanceof Tagged tagged) {
+        Openness said = Openness.of(CollectionConverters.asJava(tagged.tags()));
+        last = said == Openness.UNCHANGED ? last : said;
       }
     }
+    return last;
   }
 
   private NewEvent newEvent(PersistentRepr event) {
@@ -112,23 +113,22 @@ public final class H2Journal extends AsyncWriteJournal {
       long toSequenceNr,
       long max,
       Consumer<PersistentRepr> replay) {
-    return Done.toScala(
-        reads.submit(
-            "replay " + persistenceId,
-            session -> {
-              long from = fromSequenceNr;
-              long left = max;
-              List<StoredRow> page;
-              do {
-                int limit = (int) Math.min(PAGE, left);
-                page = EventTable.ofEntity(session, persistenceId, from, toSequenceNr, limit);
-                page.forEach(row -> replay.accept(event(row)));
-                left -= page.size();
-                from += PAGE;
-              } while (page.size() == PAGE && left > 0);
-              return Done.DONE;
-            }),
-        context().dispatcher());
+    return reads.run(
+        "replay " + persistenceId,
+        () -> {
+          long from = fromSequenceNr;
+          long left = max;
+          while (left > 0 && from <= toSequenceNr) {
+            int limit = (int) Math.min(PAGE, left);
+            List<StoredRow> page = store.reader().events(persistenceId, from, toSequenceNr, limit);
+            page.forEach(row -> replay.accept(event(row)));
+            if (page.size() < limit) {
+              return;
+            }
+            left -= limit;
+            from = page.getLast().sequenceNr() + 1;
+          }
+        });
   }
 
   private PersistentRepr event(StoredRow row) {
@@ -153,16 +153,6 @@ public final class H2Journal extends AsyncWriteJournal {
   }
 
   private CompletableFuture<Long> highest(String persistenceId) {
-    return reads.submit(
-        "recover " + persistenceId,
-        session -> {
-          long highest = EventTable.highest(session, persistenceId);
-          // A write that failed may be committed but not forced; nobody acts on it before.
-          // A new entity has stored nothing, so there is nothing to force either.
-          if (highest > 0) {
-            EventTable.force(session);
-          }
-          return highest;
-        });
+    return reads.submit("recover " + persistenceId, () -> store.events().highest(persistenceId));
   }
 }

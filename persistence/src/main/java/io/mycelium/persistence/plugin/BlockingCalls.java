@@ -1,23 +1,28 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.plugin;
 
+import io.mycelium.persistence.Deadline;
+import io.mycelium.persistence.Done;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalUnavailableException;
-import java.sql.SQLException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.FutureConverters;
 
-/** Work on the journal for callers that must not block: a few threads, a bounded queue, a limit. */
-final class JournalReads implements AutoCloseable {
+/** Calls a store for callers that must not block: a few threads, a bounded queue, a time limit. */
+final class BlockingCalls implements AutoCloseable {
   private final JournalSettings settings;
-  private final JournalSessions sessions;
   private final ThreadPoolExecutor threads;
+  private final ExecutionContext context;
 
-  JournalReads(JournalSettings settings) {
+  BlockingCalls(JournalSettings settings, ExecutionContext context) {
+    this.context = context;
     this.settings = settings;
-    this.sessions = new JournalSessions(settings.connectionFile(), System::nanoTime);
     this.threads =
         new ThreadPoolExecutor(
             settings.readers(),
@@ -29,10 +34,10 @@ final class JournalReads implements AutoCloseable {
   }
 
   /** Runs the work; {@code what} names it in errors. */
-  <T> CompletableFuture<T> submit(String what, JournalSessions.SqlWork<T> work) {
+  <T> CompletableFuture<T> submit(String what, Supplier<T> work) {
     Deadline<T> deadline = Deadline.of(what, settings);
     try {
-      threads.execute(() -> deadline.run(() -> sessions.call(work)));
+      threads.execute(() -> deadline.run(work));
     } catch (RejectedExecutionException e) {
       deadline.fail(
           new JournalUnavailableException(
@@ -43,15 +48,21 @@ final class JournalReads implements AutoCloseable {
     return deadline.result();
   }
 
-  /** Work that may fail as SQL does. */
-  @FunctionalInterface
-  interface Attempt<T> {
-    T run() throws SQLException;
+  /** Runs work without a result, in the form that Pekko expects. */
+  @SuppressWarnings("NullAway") // the one value of Void
+  Future<Void> run(String what, Runnable work) {
+    CompletableFuture<Done> done =
+        submit(
+            what,
+            () -> {
+              work.run();
+              return Done.DONE;
+            });
+    return FutureConverters.asScala(done).map(_ -> null, context);
   }
 
   @Override
   public void close() {
     threads.shutdownNow();
-    sessions.close();
   }
 }

@@ -1,14 +1,13 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence;
 
-import io.mycelium.persistence.JournalSettings;
-import io.mycelium.persistence.JournalUnavailableException;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** A result that comes in time or fails with the name of what was asked and of the limit. */
-final class Deadline<T> {
+public final class Deadline<T> {
   private final String what;
   private final JournalSettings settings;
   private final CompletableFuture<T> work = new CompletableFuture<>();
@@ -19,7 +18,7 @@ final class Deadline<T> {
     this.settings = settings;
   }
 
-  static <T> Deadline<T> of(String what, JournalSettings settings) {
+  public static <T> Deadline<T> of(String what, JournalSettings settings) {
     Deadline<T> deadline = new Deadline<>(what, settings);
     var _ =
         deadline
@@ -36,30 +35,30 @@ final class Deadline<T> {
     return deadline;
   }
 
-  CompletableFuture<T> result() {
+  public CompletableFuture<T> result() {
     return result;
   }
 
   /** Whether nobody waits any more. */
-  boolean isOver() {
+  public boolean isOver() {
     return work.isDone();
   }
 
-  void succeed(T value) {
+  public void succeed(T value) {
     work.complete(value);
   }
 
-  void fail(Throwable failure) {
+  public void fail(Throwable failure) {
     work.completeExceptionally(failure);
   }
 
-  void run(JournalReads.Attempt<T> attempt) {
+  public void run(Supplier<T> attempt) {
     if (isOver()) {
       return;
     }
     try {
-      succeed(attempt.run());
-    } catch (SQLException | RuntimeException e) {
+      succeed(attempt.get());
+    } catch (RuntimeException e) {
       fail(e);
     }
   }

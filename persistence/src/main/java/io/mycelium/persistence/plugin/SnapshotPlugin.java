@@ -1,6 +1,8 @@
-package io.mycelium.persistence.h2;
+package io.mycelium.persistence.plugin;
 
 import io.mycelium.persistence.JournalSettings;
+import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.SnapshotStore.Snapshot;
 import java.util.Optional;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
@@ -13,32 +15,34 @@ import org.apache.pekko.serialization.Serializers;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** Snapshots beside the journal. They are not forced to disk: events can replace them. */
-public final class H2SnapshotStore extends SnapshotStore {
+/** The snapshot plug-in of Pekko Persistence, for any store. */
+public final class SnapshotPlugin extends SnapshotStore {
   private final Serialization serialization;
-  private final JournalReads store;
+  private final JournalStore store;
+  private final BlockingCalls calls;
 
   /** Made by Pekko; configured by {@code mycelium.journal}. */
-  public H2SnapshotStore() {
+  public SnapshotPlugin() {
     this.serialization = SerializationExtension.get(context().system());
-    this.store = new JournalReads(JournalSettings.of(context().system()));
+    this.store = SystemStore.of(context().system());
+    this.calls = new BlockingCalls(JournalSettings.of(context().system()), context().dispatcher());
   }
 
   @Override
   public void postStop() {
-    store.close();
+    calls.close();
   }
 
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
     return FutureConverters.asScala(
-        store.submit(
+        calls.submit(
             "load the snapshot of " + persistenceId,
-            session -> SnapshotTable.latest(session, persistenceId, criteria).map(this::selected)));
+            () -> store.snapshots().latest(persistenceId, criteria).map(this::selected)));
   }
 
-  private SelectedSnapshot selected(SnapshotTable.Row row) {
+  private SelectedSnapshot selected(Snapshot row) {
     return SelectedSnapshot.create(
         row.metadata(),
         serialization.deserialize(row.bytes(), row.serializer(), row.manifest()).get());
@@ -47,18 +51,14 @@ public final class H2SnapshotStore extends SnapshotStore {
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
     Serializer serializer = serialization.findSerializerFor(snapshot);
-    SnapshotTable.Row row =
-        new SnapshotTable.Row(
+    Snapshot row =
+        new Snapshot(
             metadata,
             serializer.identifier(),
             Serializers.manifestFor(serializer, snapshot),
             serialization.serialize(snapshot).get());
-    return run(
-        "save a snapshot of " + metadata.persistenceId(),
-        session -> {
-          SnapshotTable.save(session, row);
-          return Done.DONE;
-        });
+    return calls.run(
+        "save a snapshot of " + metadata.persistenceId(), () -> store.snapshots().save(row));
   }
 
   @Override
@@ -71,15 +71,8 @@ public final class H2SnapshotStore extends SnapshotStore {
 
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return run(
+    return calls.run(
         "delete snapshots of " + persistenceId,
-        session -> {
-          SnapshotTable.delete(session, persistenceId, criteria);
-          return Done.DONE;
-        });
-  }
-
-  private Future<Void> run(String what, JournalSessions.SqlWork<Done> work) {
-    return Done.toScala(store.submit(what, work), context().dispatcher());
+        () -> store.snapshots().delete(persistenceId, criteria));
   }
 }

@@ -1,0 +1,58 @@
+package io.mycelium.persistence.h2;
+
+import io.mycelium.persistence.Stub;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The statements on the table of stubs. */
+final class StubTable {
+  private static final String SELECT =
+      "SELECT PERSISTENCE_ID, SEQUENCE_NR, ENCODED FROM JOURNAL.STUBS";
+
+  private StubTable() {}
+
+  /** Needs a session of the administrator. */
+  static boolean archive(JournalSession session, Stub stub) throws SQLException {
+    PreparedStatement call = session.prepared("CALL JOURNAL.ARCHIVE(?, ?, ?)");
+    call.setString(1, stub.persistenceId());
+    call.setLong(2, stub.sequenceNr());
+    call.setBytes(3, stub.bytes());
+    try (ResultSet result = call.executeQuery()) {
+      return result.next() && result.getBoolean(1);
+    }
+  }
+
+  static Optional<Stub> find(JournalSession session, String id) throws SQLException {
+    PreparedStatement select = session.prepared(SELECT + " WHERE PERSISTENCE_ID = ?");
+    select.setString(1, id);
+    return stubs(select).stream().findFirst();
+  }
+
+  static List<Stub> list(JournalSession session, String prefix, String after, int limit)
+      throws SQLException {
+    PreparedStatement select =
+        session.prepared(
+            SELECT
+                + " WHERE PERSISTENCE_ID > ? AND LEFT(PERSISTENCE_ID, ?) = ?"
+                + " ORDER BY PERSISTENCE_ID LIMIT ?");
+    select.setString(1, after);
+    select.setInt(2, prefix.length());
+    select.setString(3, prefix);
+    select.setInt(4, limit);
+    return stubs(select);
+  }
+
+  private static List<Stub> stubs(PreparedStatement select) throws SQLException {
+    List<Stub> stubs = new ArrayList<>();
+    try (ResultSet result = select.executeQuery()) {
+      while (result.next()) {
+        stubs.add(new Stub(result.getString(1), result.getLong(2), result.getBytes(3)));
+      }
+    }
+    return stubs;
+  }
+}

@@ -1,0 +1,5 @@
+/** Tests of the plug-ins. */
+@NullMarked
+package io.mycelium.persistence.plugin;
+
+import org.jspecify.annotations.NullMarked;
