@@ -6,6 +6,70 @@ libexec="${BASH_SOURCE[0]%/*}"
 # shellcheck source=launcher/libexec/common.sh
 source "$libexec/common.sh"
 
+# The charset of the user's locale if it is neither UTF-8 nor ASCII, for example ISO-8859-1.
+legacy_charset=""
+
+# Switches to a UTF-8 locale, from which the JVM takes the encoding of arguments and file names.
+# The warden, the nodes and the processes of components inherit it.
+use_utf8() {
+  local candidate probe=$'\xc3\xa9' users="${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}"
+  case "$users" in
+    C | POSIX | *.[Uu][Tt][Ff]-8 | *.[Uu][Tt][Ff]8) ;;
+    *) legacy_charset="$(locale charmap 2>/dev/null || true)" ;;
+  esac
+  case "$legacy_charset" in UTF-8 | ANSI_X3.4-1968 | US-ASCII | ASCII) legacy_charset="" ;; esac
+  for candidate in C.UTF-8 en_US.UTF-8 "$users"; do
+    { export LC_ALL="$candidate"; } 2>/dev/null
+    if ((${#probe} == 1)); then return 0; fi
+  done
+  export LC_ALL=C
+}
+use_utf8
+
+# to_utf8 TEXT: sets "converted" to the text in UTF-8. Text in an ISO 8859 locale that is valid
+# UTF-8 already comes from a script or a file name, and stays.
+to_utf8() {
+  converted="$1"
+  [[ -n "$legacy_charset" && "$1" == *[^[:ascii:]]* ]] || return 0
+  if [[ "$legacy_charset" == ISO-8859-* ]] && printf %s "$1" | iconv -f UTF-8 -t UTF-8 &>/dev/null; then return 0; fi
+  # The dot keeps line breaks at the end of the text.
+  converted="$(printf %s. "$1" | iconv -f "$legacy_charset" -t UTF-8 2>/dev/null)" ||
+    fail "an argument can't be converted from $legacy_charset with iconv; use a UTF-8 locale"
+  converted="${converted%.}"
+}
+
+# Sets "arguments" to the arguments in UTF-8, and converts the passphrase too.
+convert_arguments() {
+  local argument converted file
+  unset MYCELIUM_CONVERTED
+  for argument in "$@"; do
+    to_utf8 "$argument"
+    if [[ "$converted" != "$argument" ]]; then
+      file="${argument#--input=}"
+      [[ "$file" != @* || ! -e "${file#@}" ]] ||
+        fail "the name of the file '${file#@}' is in $legacy_charset; use a name in UTF-8 or ASCII"
+      # The program knows which arguments are paths, and refuses those.
+      export MYCELIUM_CONVERTED="${MYCELIUM_CONVERTED:-} ${converted:0:4200}"
+    fi
+    arguments+=("$converted")
+  done
+  if [[ -n "${MYCELIUM_PASSPHRASE:-}" ]]; then
+    to_utf8 "$MYCELIUM_PASSPHRASE"
+    MYCELIUM_PASSPHRASE="$converted"
+  fi
+}
+
+# Adds to "java" the charset of a terminal, and exports its width. Pipes and files get UTF-8.
+describe_terminal() {
+  local descriptor size streams=(stdin stdout stderr)
+  for descriptor in 0 1 2; do
+    if [[ -n "$legacy_charset" && -t "$descriptor" ]]; then
+      java+=("-D${streams[descriptor]}.encoding=$legacy_charset")
+    fi
+  done
+  if [[ -t 1 ]] && { size="$(stty size <&3 2>/dev/null)"; } 3>&1; then export COLUMNS="${size#* }"; fi
+}
+
 # One set of flags for everything that Mycelium runs; a warden passes its own on to its nodes.
 # The JDK keeps classes of components in soft references, which must go at the second collection.
 # A node removes the shutdown hooks of a component, which needs --add-opens.
@@ -97,5 +161,8 @@ launch() {
     fi
   fi
   if [[ -n "$more_jars" ]]; then add_jars "$more_jars"; fi
-  exec "${java[@]}" -cp "$class_path" io.mycelium.node.Mycelium "$@"
+  local arguments=(io.mycelium.node.Mycelium)
+  convert_arguments "$@"
+  describe_terminal
+  exec "${java[@]}" -cp "$class_path" "${arguments[@]}"
 }

@@ -1,6 +1,9 @@
 package io.mycelium.distribution.bundle;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.distribution.trust.VerificationException.Reason;
@@ -106,7 +109,7 @@ public record PreparedBundle(Declaration declaration, Map<String, Path> files) {
 
   private static Declaration readDeclaration(Path file) throws IOException {
     try {
-      return DeclarationJson.read(Files.readAllBytes(file));
+      return DeclarationJson.read(TextFile.read(file).getBytes(UTF_8));
     } catch (VerificationException e) {
       throw new VerificationException(e.reason(), file + ": " + e.getMessage(), e);
     }

@@ -1,6 +1,7 @@
 package io.mycelium.distribution.source;
 
 import io.mycelium.api.json.Json;
+import io.mycelium.distribution.TextFile;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -63,7 +64,7 @@ final class WebLogin {
         throw new IllegalArgumentException(
             "the login file %s has %d bytes, the limit is %d".formatted(file, length, MAX_BYTES));
       }
-      String line = Files.readString(file).strip();
+      String line = TextFile.read(file).strip();
       if (line.indexOf(':') < 1 || line.lines().count() != 1) {
         throw new IllegalArgumentException(
             "the login file %s must have one line, USER:PASSWORD".formatted(file));

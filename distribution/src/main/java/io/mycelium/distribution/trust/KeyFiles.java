@@ -1,6 +1,7 @@
 package io.mycelium.distribution.trust;
 
 import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.cbor.CborException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,12 +12,12 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -83,9 +84,10 @@ public final class KeyFiles {
 
   /** Whether this file is framed as one with a key. */
   public static boolean isKey(Path file) throws IOException {
-    byte[] begin = "-----BEGIN MYCELIUM".getBytes(StandardCharsets.US_ASCII);
     try (InputStream in = Files.newInputStream(file)) {
-      return Arrays.equals(in.readNBytes(begin.length), begin);
+      return TextFile.lenient(in.readNBytes(MAX_FILE_BYTES))
+          .strip()
+          .startsWith("-----BEGIN MYCELIUM");
     }
   }
 
@@ -242,7 +244,12 @@ public final class KeyFiles {
       throw new IOException(
           "%s has %d bytes; a key file has at most %d".formatted(file, size, MAX_FILE_BYTES));
     }
-    return Files.readString(file, StandardCharsets.US_ASCII);
+    // Copying a key by hand adds or drops blank lines and spaces.
+    return TextFile.read(file)
+        .lines()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty())
+        .collect(Collectors.joining("\n", "", "\n"));
   }
 
   private static String begin(String label) {

@@ -15,6 +15,7 @@ import io.mycelium.node.settings.MemberSettings;
 import io.mycelium.node.settings.NodeFolders;
 import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.node.warden.ControlLine;
+import io.mycelium.node.warden.KeptPort;
 import io.mycelium.node.warden.MemberAddress;
 import io.mycelium.node.warden.NodeChannel;
 import java.nio.file.Path;
@@ -118,6 +119,7 @@ public final class BootstrapAgent {
                 fleet.rootPublicKeyFor(order.name()),
                 new Tokens(fleet.tokens()::all),
                 HttpSettings.loopback(order.httpPort()),
+                new KeptPort(fleet.root(), order.name()),
                 () -> NodeNameFiles.read(fleet.root())),
             ended);
     networking.beforeTermination(node::close);

@@ -72,7 +72,7 @@ final class LiveNode implements AutoCloseable {
         LiveFleet.api(parts, agent, new JournalAudit(journal, parts.registry()::verified));
     List<Route> routes =
         NamedNodeRoutes.over(Routes.over(api), setup.names(), new JournalCreationTimes(journal));
-    this.http = HttpApi.start(setup.http(), setup.tokens(), routes);
+    this.http = ApiWiring.start(setup.http(), setup.keptPort(), setup.tokens(), routes);
     long incarnation = join(agent, observations);
     entities.startWakers();
     context.spawn(

@@ -8,6 +8,7 @@ import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.settings.NodeFolders;
+import io.mycelium.node.warden.KeptPort;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -25,6 +26,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param root the fleet's root key
  * @param tokens who may use the API
  * @param http how the API is served
+ * @param keptPort the port that the API had before
  * @param names the current names of the nodes
  */
 record NodeSetup(
@@ -38,4 +40,5 @@ record NodeSetup(
     PublicKeySet root,
     Tokens tokens,
     HttpSettings http,
+    KeptPort keptPort,
     Supplier<NodeNames> names) {}

@@ -6,13 +6,15 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Reads a path, and refuses one that would name another file than the one that was typed. */
 final class PathConverter implements ITypeConverter<Path> {
-  /** Set by the launcher when it has converted an argument to UTF-8 from this charset. */
-  private static final String CONVERTED = "MYCELIUM_CONVERTED_FROM";
+  /** The beginnings of the arguments that the launcher has converted to UTF-8. */
+  private static final String CONVERTED = "MYCELIUM_CONVERTED";
 
   @Override
   public Path convert(String value) {
     String whole = value.startsWith("/") ? value : System.getProperty("user.dir") + "/" + value;
-    boolean converted = System.getenv(CONVERTED) != null && value.chars().anyMatch(c -> c > 0x7f);
+    boolean converted =
+        System.getenv().getOrDefault(CONVERTED, "").contains(value)
+            && value.chars().anyMatch(each -> each > 0x7f);
     if (converted || whole.indexOf(ProcessConsole.UNDECODED) >= 0) {
       throw new TypeConversionException(
           "the path '%s' is not in UTF-8; use a name in UTF-8 or ASCII".formatted(whole));

@@ -14,6 +14,7 @@ import io.mycelium.node.cli.fleet.MemoryCommand;
 import io.mycelium.node.cli.fleet.NodeCommand;
 import io.mycelium.node.cli.fleet.NodeVerbsCommand;
 import io.mycelium.node.cli.fleet.RestoreCommand;
+import io.mycelium.node.cli.fleet.StatusCommand;
 import io.mycelium.node.cli.fleet.TokenCommand;
 import io.mycelium.node.cli.fleet.UpCommand;
 import io.mycelium.node.cli.fleet.WaitCommand;
@@ -54,6 +55,7 @@ public final class RootCommand implements Callable<Integer> {
       List.of(
           UpCommand.class,
           DownCommand.class,
+          StatusCommand.class,
           GetCommand.class,
           DescribeCommand.class,
           WaitCommand.class,

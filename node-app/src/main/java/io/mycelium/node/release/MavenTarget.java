@@ -1,6 +1,7 @@
 package io.mycelium.node.release;
 
 import io.mycelium.api.Version;
+import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.delta.PieceList;
 import io.mycelium.distribution.source.BundleTarget;
@@ -70,7 +71,7 @@ public final class MavenTarget implements BundleTarget {
 
   private static void authenticate(RemoteRepository.Builder builder, Path file) {
     try {
-      String[] login = Files.readString(file).strip().split(":", 2);
+      String[] login = TextFile.read(file).strip().split(":", 2);
       builder.setAuthentication(
           new AuthenticationBuilder()
               .addUsername(login[0])

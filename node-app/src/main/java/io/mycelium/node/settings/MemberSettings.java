@@ -31,7 +31,7 @@ public record MemberSettings(
             "mycelium.journal.connection-file", journalConnection.toString(),
             "pekko.persistence.journal.plugin", "mycelium.persistence.journal",
             "pekko.persistence.snapshot-store.plugin", "mycelium.persistence.snapshot-store");
-    Config set = ConfigFactory.parseFile(operator.toFile());
+    Config set = SettingsFile.parse(operator);
     Config defaults = ConfigFactory.load();
     KnownSettings.require(set.resolveWith(set.withFallback(defaults).resolve()));
     return ConfigFactory.parseMap(own)

@@ -86,6 +86,7 @@ public final class OwnProgram {
 
   private static boolean isShared(String flag) {
     return !flag.startsWith("-Djava.class.path")
+        && !flag.matches("-Dstd(in|out|err)\\.encoding=.*")
         && !flag.startsWith("-agentlib")
         && !flag.startsWith("-javaagent")
         && !flag.startsWith("-XX:AOTCacheOutput");

@@ -6,8 +6,8 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.node.api.TaskSubmission;
+import io.mycelium.node.operator.Durations;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -87,10 +87,10 @@ final class TaskBodies {
 
   private static Duration duration(String option, String text) {
     try {
-      return Duration.parse(text);
-    } catch (DateTimeParseException e) {
+      return Durations.parse(text);
+    } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "option %s='%s' is not a duration like PT30S".formatted(option, text), e);
+          "option %s='%s' is not a duration like PT30S or 30s".formatted(option, text), e);
     }
   }
 }

@@ -32,6 +32,11 @@ public record HttpSettings(
     allowedHosts = Set.copyOf(allowedHosts);
   }
 
+  /** The same on another port. */
+  public HttpSettings withPort(int other) {
+    return new HttpSettings(host, other, allowedHosts, maxRequests, maxStreams);
+  }
+
   /** Loopback only, with the default limits. */
   public static HttpSettings loopback(int port) {
     return new HttpSettings("127.0.0.1", port, Set.of(), MAX_REQUESTS, MAX_STREAMS);

@@ -108,7 +108,9 @@ public final class ApiClient {
     AtomicReference<String> rest = new AtomicReference<>(path);
     Predicate<JsonNode> reader =
         event -> {
-          rest.set(after(path, event.path("name").asText()));
+          if (event.has("name")) {
+            rest.set(after(path, event.path("name").asText()));
+          }
           return goOn.test(event);
         };
     String before;
@@ -304,7 +306,11 @@ public final class ApiClient {
 
   private static RefusedException refusal(int status, String body) {
     try {
-      JsonNode error = Json.MAPPER.readTree(body).path("error");
+      JsonNode answer = Json.MAPPER.readTree(body);
+      if (answer.has("ready")) {
+        return new UndecidedException("not ready: " + answer.path("reason").asText());
+      }
+      JsonNode error = answer.path("error");
       if (error.has("message")) {
         String message =
             "%s (%s)".formatted(error.path("message").asText(), error.path("code").asText());

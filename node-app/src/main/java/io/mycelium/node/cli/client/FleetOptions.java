@@ -1,6 +1,10 @@
 package io.mycelium.node.cli.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.distribution.TextFile;
 import io.mycelium.node.api.NodeNames;
+import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.cli.output.NameSource;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.NodeNameFiles;
@@ -83,6 +87,11 @@ public final class FleetOptions implements NameSource {
     return data.toAbsolutePath().normalize();
   }
 
+  /** Whether the fleet is given by a URL, so that the directory says nothing about it. */
+  public boolean isRemote() {
+    return url != null;
+  }
+
   /** The warden that looks after the nodes of the directory. */
   public WardenClient warden() {
     return WardenClient.find(data())
@@ -157,6 +166,11 @@ public final class FleetOptions implements NameSource {
     }
   }
 
+  /** The name of a resource with a node's id in place of the node's name. */
+  public String resourceName(ResourceKind kind, String typed) {
+    return kind == ResourceKind.TASKS ? typed : names().inResource(kind, typed);
+  }
+
   /** The id of the node with this name, id or id prefix. */
   public String nodeId(String typed) {
     return NodeNames.ID.matcher(typed).matches() ? typed : LocalNames.id(names(), typed);
@@ -190,12 +204,18 @@ public final class FleetOptions implements NameSource {
   private String token() {
     String fromEnvironment = System.getenv("MYCELIUM_TOKEN");
     if (fromEnvironment != null && !fromEnvironment.isBlank()) {
-      String token = fromEnvironment.strip();
+      // A token that was read from a file may begin with that file's byte order mark.
+      String token = TextFile.lenient(fromEnvironment.getBytes(UTF_8)).strip();
       if (token.chars().anyMatch(Character::isWhitespace)) {
         throw new RefusedException(
             ("MYCELIUM_TOKEN (%d characters) contains spaces or line breaks, which a token"
                     + " never has")
                 .formatted(token.length()));
+      }
+      if (token.chars().anyMatch(each -> each < ' ' || each > '~')) {
+        throw new RefusedException(
+            "MYCELIUM_TOKEN has characters that a token never has; if it comes from a file saved"
+                + " as UTF-16, save that as UTF-8");
       }
       return token;
     }

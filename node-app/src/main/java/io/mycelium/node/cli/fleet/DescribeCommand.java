@@ -40,7 +40,7 @@ public final class DescribeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ApiClient client = fleet.client();
-    String path = Names.path(client, what.kind(), fleet.names().inResource(what.kind(), name));
+    String path = Names.path(client, what.kind(), fleet.resourceName(what.kind(), name));
     spec.commandLine().getOut().println(output.one(client.get(path), trace));
     return ExitCodes.DONE;
   }

@@ -1,7 +1,10 @@
 package io.mycelium.node.cli.fleet;
 
+import io.mycelium.node.operator.Durations;
+import io.mycelium.node.warden.KeptPort;
 import io.mycelium.node.warden.WardenState;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -28,8 +31,10 @@ final class FleetReport {
         out.println(
             "READY %s %s process %d %s"
                 .formatted(node.name(), node.node(), node.pid(), node.http()));
+        warnOfOtherPort(new KeptPort(Path.of(state.root()), node.name()), node.http());
       }
-      String problem = "%s can't run: %s".formatted(node.name(), node.problem());
+      String problem =
+          "%s can't run: %s".formatted(node.name(), Durations.inMessage(node.problem()));
       if (!node.problem().isEmpty() && shown.add(problem)) {
         // One that is held down keeps nobody waiting.
         if (!complete && refusal == null && !node.isHeld()) {
@@ -52,6 +57,15 @@ final class FleetReport {
   /** What kept a node from running before all of them had run once. */
   synchronized Optional<String> refusal() {
     return Optional.ofNullable(refusal);
+  }
+
+  private void warnOfOtherPort(KeptPort kept, String address) {
+    int port = kept.read();
+    if (port != 0 && !address.endsWith(":" + port)) {
+      err.println(
+          "%s: its port %d is in use, so its API is at %s for now; delete %s to let it keep another"
+              .formatted(kept.node(), port, address, kept.file()));
+    }
   }
 
   private void warnOfFew(int nodes) {

@@ -47,7 +47,8 @@ public final class UpCommand implements Callable<Integer> {
       names = "--http-port",
       paramLabel = "BASE",
       description =
-          "The port of the first node's API; node-2 uses the next one. 0 picks free ports.",
+          "The port of the first node's API; node-2 uses the next one (default: the ports"
+              + " of the last start, or free ones).",
       defaultValue = "0")
   private int httpPort;
 

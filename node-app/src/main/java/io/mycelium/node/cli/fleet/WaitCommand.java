@@ -68,7 +68,7 @@ public final class WaitCommand implements Callable<Integer> {
     String wanted = condition.substring(equals + 1);
     ApiClient client = fleet.client();
     long end = System.nanoTime() + limit.toNanos();
-    String whole = fleet.names().inResource(what.kind(), name);
+    String whole = fleet.resourceName(what.kind(), name);
     CountDownLatch never = new CountDownLatch(1);
     String seen = "nothing";
     String shown = "";

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -44,12 +45,17 @@ public final class OutputOptions {
   /** Words values with the node names of the fleet that the command is for. */
   public Display display() {
     return Optional.ofNullable(command).stream()
-        .flatMap(spec -> spec.mixins().values().stream())
+        .flatMap(OutputOptions::mixins)
         .map(CommandSpec::userObject)
         .filter(NameSource.class::isInstance)
         .findFirst()
         .map(names -> new Display((NameSource) names, InstantSource.system().instant()))
         .orElseGet(Display::withoutNames);
+  }
+
+  private static Stream<CommandSpec> mixins(CommandSpec spec) {
+    return spec.mixins().values().stream()
+        .flatMap(mixin -> Stream.concat(Stream.of(mixin), mixins(mixin)));
   }
 
   /** Resources as a table of these columns, or all of them in JSON or YAML. */

@@ -3,6 +3,7 @@ package io.mycelium.node.cli.release;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseProof;
 import io.mycelium.distribution.trust.PublicKeySet;
@@ -133,7 +134,7 @@ final class ReleaseProofCommand implements Callable<Integer> {
         throw new RefusedException(
             "%s has %d bytes; a proof has at most %d".formatted(file, size, MAX_BYTES));
       }
-      return Json.MAPPER.readTree(Files.readAllBytes(file));
+      return Json.MAPPER.readTree(TextFile.read(file));
     } catch (IOException e) {
       throw new RefusedException(
           "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);

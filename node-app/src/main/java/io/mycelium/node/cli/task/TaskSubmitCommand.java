@@ -1,7 +1,6 @@
 package io.mycelium.node.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.api.TaskSubmission;
 import io.mycelium.node.api.http.TaskJson;
@@ -10,10 +9,7 @@ import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
-import io.mycelium.node.operator.RefusedException;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,19 +63,33 @@ final class TaskSubmitCommand implements Callable<Integer> {
   @Option(
       names = "--option",
       paramLabel = "KEY=VALUE",
-      description = "A task option, for example node=node-2.")
+      description = "A task option, for example time-limit=30s.")
   private Map<String, String> options = new HashMap<>();
+
+  @Option(names = "--on", paramLabel = "NODE", description = "The node that must run the task.")
+  private @Nullable String on;
+
+  @Option(
+      names = "--raw",
+      description = "Sends the bytes of @FILE without converting text to UTF-8.")
+  private boolean raw;
+
+  @Option(names = "--trace", description = "With --wait, shows the stack trace of a failure.")
+  private boolean trace;
 
   @Override
   public Integer call() throws InterruptedException {
     ApiClient client = fleet.client();
     TaskSubmission task = task();
+    if (!task.options().containsKey("node") && !output.isForPrograms()) {
+      fleet.nodeHint("run the task there").ifPresent(spec.commandLine().getErr()::println);
+    }
     byte[] body = TaskJson.write(task).getBytes(StandardCharsets.UTF_8);
     JsonNode answer = client.postIdempotent("/v1/tasks", body);
     if (waiting.isWanted()) {
       answer = waiting.await(client, task.id(), spec.commandLine().getErr());
     }
-    spec.commandLine().getOut().println(output.one(answer));
+    spec.commandLine().getOut().println(output.one(answer, trace));
     boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("succeeded");
     return good ? ExitCodes.DONE : ExitCodes.FAILED;
   }
@@ -102,24 +112,18 @@ final class TaskSubmitCommand implements Callable<Integer> {
   private Map<String, String> namedOptions() {
     Map<String, String> named = new HashMap<>(options);
     named.computeIfPresent("node", (key, node) -> fleet.nodeId(node));
+    if (on != null) {
+      String node = fleet.nodeId(on);
+      if (!named.computeIfAbsent("node", _ -> node).equals(node)) {
+        throw new IllegalArgumentException("--on and --option node= name different nodes");
+      }
+    }
     return named;
   }
 
   private byte[] inputBytes() {
-    if (!input.startsWith("@")) {
-      return input.getBytes(StandardCharsets.UTF_8);
-    }
-    Path file = Path.of(input.substring(1));
-    try {
-      long size = Files.size(file);
-      if (size > TaskContext.MAX_INPUT_BYTES) {
-        throw new RefusedException(
-            "%s has %d bytes, the limit of an input is %d"
-                .formatted(file, size, TaskContext.MAX_INPUT_BYTES));
-      }
-      return Files.readAllBytes(file);
-    } catch (IOException e) {
-      throw new RefusedException("%s can't be read: %s".formatted(file, e), e);
-    }
+    return input.startsWith("@")
+        ? InputFile.read(Path.of(input.substring(1)), raw)
+        : input.getBytes(StandardCharsets.UTF_8);
   }
 }

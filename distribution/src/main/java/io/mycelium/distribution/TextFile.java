@@ -1,0 +1,96 @@
+package io.mycelium.distribution;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads text that people have saved: UTF-8 with or without a byte order mark, UTF-16 or UTF-32,
+ * with lines that end in LF, CRLF or CR. Callers bound the size of the file.
+ */
+public final class TextFile {
+  /** What a lenient read puts in place of bytes that are not valid. */
+  public static final char INVALID = 0xfffd;
+
+  private static final String MARK = Character.toString(0xfeff);
+
+  /** UTF-32LE comes before UTF-16LE, whose mark is a prefix of its own. */
+  private static final List<Charset> CHARSETS =
+      List.of(
+          UTF_8,
+          StandardCharsets.UTF_32LE,
+          StandardCharsets.UTF_32BE,
+          StandardCharsets.UTF_16LE,
+          StandardCharsets.UTF_16BE);
+
+  private TextFile() {}
+
+  /**
+   * The text without a byte order mark, and with LF for every line ending.
+   *
+   * @throws IOException also if the bytes are not text; the message names the line and the remedy
+   */
+  public static String read(Path file) throws IOException {
+    return withLineFeeds(decode(Files.readAllBytes(file), file));
+  }
+
+  /** The same for bytes, with {@link #INVALID} in place of those that are not valid. */
+  public static String lenient(byte[] bytes) {
+    return withLineFeeds(withoutMark(new String(bytes, charset(bytes))));
+  }
+
+  /** The text of a file's bytes, without a byte order mark; line endings stay as they are. */
+  public static String decode(byte[] bytes, Path file) throws IOException {
+    Charset charset = charset(bytes);
+    CharBuffer text = CharBuffer.allocate(bytes.length);
+    boolean invalid = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
+    String decoded = withoutMark(text.flip().toString());
+    if (invalid) {
+      throw new IOException(
+          "line %d of %s is not valid %s; save the file as UTF-8"
+              .formatted((decoded + ".").lines().count(), file, charset));
+    }
+    return decoded;
+  }
+
+  /** Whether the bytes begin with a byte order mark. */
+  public static boolean hasMark(byte[] bytes) {
+    return marked(bytes).isPresent();
+  }
+
+  private static Optional<Charset> marked(byte[] bytes) {
+    return CHARSETS.stream()
+        .filter(
+            charset -> {
+              byte[] mark = MARK.getBytes(charset);
+              return Arrays.equals(mark, Arrays.copyOf(bytes, Math.min(bytes.length, mark.length)));
+            })
+        .findFirst();
+  }
+
+  // Without a mark, UTF-16 shows in the zero byte of a first character that is ASCII.
+  private static Charset charset(byte[] bytes) {
+    boolean utf16 =
+        bytes.length >= 2 && bytes.length % 2 == 0 && (bytes[0] == 0) != (bytes[1] == 0);
+    return marked(bytes)
+        .orElse(
+            !utf16 ? UTF_8 : bytes[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
+  }
+
+  private static String withoutMark(String text) {
+    return text.startsWith(MARK) ? text.substring(1) : text;
+  }
+
+  private static String withLineFeeds(String text) {
+    return text.replace("\r\n", "\n").replace('\r', '\n');
+  }
+}

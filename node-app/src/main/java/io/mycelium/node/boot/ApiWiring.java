@@ -1,0 +1,33 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.node.api.http.HttpApi;
+import io.mycelium.node.api.http.HttpSettings;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.warden.KeptPort;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the HTTP API on the port that the operator chose, else on the one it had before. */
+final class ApiWiring {
+  private static final Logger LOG = LoggerFactory.getLogger(ApiWiring.class);
+
+  private ApiWiring() {}
+
+  static HttpApi start(HttpSettings settings, KeptPort kept, Tokens tokens, List<Route> routes) {
+    int before = kept.read();
+    if (settings.port() != 0 || before == 0) {
+      HttpApi api = HttpApi.start(settings, tokens, routes);
+      kept.keep(api.port());
+      return api;
+    }
+    try {
+      return HttpApi.start(settings.withPort(before), tokens, routes);
+    } catch (IllegalStateException e) {
+      // The kept port stays kept, and the next start tries it again.
+      LOG.warn("the API uses another port for now: {}", e.getMessage());
+      return HttpApi.start(settings, tokens, routes);
+    }
+  }
+}
