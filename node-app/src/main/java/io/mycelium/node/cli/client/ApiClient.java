@@ -214,8 +214,7 @@ public final class ApiClient {
         } catch (TimeoutException e) {
           boolean alive = nodes.chooseLive() && nodes.current().equals(node);
           if (!alive && !task.isDone()) {
-            throw new IOException(
-                "no answer to a liveness probe; the node may be frozen, try another one", e);
+            throw new IOException("the node seems frozen or overloaded", e);
           }
         }
       }

@@ -21,6 +21,7 @@ final class EventLine {
   private static final int MIN_ENTITY_COLUMNS = 24;
   private static final int ENTITY_COLUMNS = 33;
   private static final int TYPE_COLUMNS = 26;
+  private static final int MIN_DETAIL_COLUMNS = 12;
 
   private EventLine() {}
 
@@ -39,18 +40,23 @@ final class EventLine {
                 TerminalText.pad(TerminalText.cut(entity, room), Math.min(room, ENTITY_COLUMNS)),
                 TerminalText.pad(shown(facts.path("type").asText()), TYPE_COLUMNS));
     List<String> fields = new ArrayList<>();
+    if (facts.has("task") && !entity.startsWith("Task|")) {
+      fields.add("task=" + facts.path("task").asText());
+    }
     facts
         .path("event")
         .forEachEntry(
             (key, value) -> {
-              if (value.isValueNode() && !value.asText().isEmpty()) {
+              if (value.isValueNode() && !value.asText().isEmpty() && !key.equals("task")) {
                 fields.add(key + "=" + Display.withoutFrames(display.value(key, value)));
               }
             });
     if (facts.has("principal")) {
-      fields.add("principal=" + facts.path("principal").asText());
+      fields.add("principal=" + display.named(facts.path("principal").asText()));
     }
-    return TerminalText.cut((head + " " + shown(String.join(" ", fields))).stripTrailing(), width);
+    String details =
+        width - head.length() < MIN_DETAIL_COLUMNS ? "" : shown(String.join(" ", fields));
+    return TerminalText.cut((head + " " + details).stripTrailing(), width);
   }
 
   /** All facts, with whole ids. */

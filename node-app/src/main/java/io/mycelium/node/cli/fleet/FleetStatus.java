@@ -23,7 +23,8 @@ final class FleetStatus {
 
   private final Map<String, Object> facts = new LinkedHashMap<>();
   private final Map<String, Map<String, Object>> nodes =
-      new TreeMap<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+      new TreeMap<>(
+          Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
   private final List<String> problems = new ArrayList<>();
 
   void fact(String key, String value) {

@@ -13,6 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Turns values into text for people: node names for ids, readable durations, and ages.
@@ -33,6 +36,22 @@ public record Display(NameSource names, Instant now) {
   /** Knows no names, and counts ages to the present. */
   public static Display withoutNames() {
     return new Display(() -> NodeNames.NONE, InstantSource.system().instant());
+  }
+
+  /** Knows the names of the first {@link NameSource} among a command's mixins. */
+  public static Display of(@Nullable CommandSpec command) {
+    return Optional.ofNullable(command).stream()
+        .flatMap(Display::mixins)
+        .map(CommandSpec::userObject)
+        .filter(NameSource.class::isInstance)
+        .findFirst()
+        .map(names -> new Display((NameSource) names, InstantSource.system().instant()))
+        .orElseGet(Display::withoutNames);
+  }
+
+  private static Stream<CommandSpec> mixins(CommandSpec spec) {
+    return spec.mixins().values().stream()
+        .flatMap(mixin -> Stream.concat(Stream.of(mixin), mixins(mixin)));
   }
 
   /** A message with names for node ids and with readable durations; not yet escaped. */

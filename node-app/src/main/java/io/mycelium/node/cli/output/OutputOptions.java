@@ -5,11 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.operator.RefusedException;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -44,18 +41,7 @@ public final class OutputOptions {
 
   /** Words values with the node names of the fleet that the command is for. */
   public Display display() {
-    return Optional.ofNullable(command).stream()
-        .flatMap(OutputOptions::mixins)
-        .map(CommandSpec::userObject)
-        .filter(NameSource.class::isInstance)
-        .findFirst()
-        .map(names -> new Display((NameSource) names, InstantSource.system().instant()))
-        .orElseGet(Display::withoutNames);
-  }
-
-  private static Stream<CommandSpec> mixins(CommandSpec spec) {
-    return spec.mixins().values().stream()
-        .flatMap(mixin -> Stream.concat(Stream.of(mixin), mixins(mixin)));
+    return Display.of(command);
   }
 
   /** Resources as a table of these columns, or all of them in JSON or YAML. */

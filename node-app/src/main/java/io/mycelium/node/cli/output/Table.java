@@ -5,6 +5,7 @@ import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.operator.Durations;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +38,14 @@ public final class Table {
   static String of(List<String> columns, List<JsonNode> items, Display display) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(columns.stream().map(column -> column.toUpperCase(Locale.ROOT)).toList());
-    for (JsonNode item : items) {
+    // Nodes come in the order of their ids, which people do not know.
+    Comparator<JsonNode> byName =
+        Comparator.comparing(
+            item ->
+                columns.getFirst().equals("name") && item.path("facts").has("node")
+                    ? "%10s".formatted(item.path("facts").path("name").asText())
+                    : "");
+    for (JsonNode item : items.stream().sorted(byName).toList()) {
       JsonNode facts = item.path("facts");
       rows.add(columns.stream().map(column -> cell(column, facts, display)).toList());
     }

@@ -6,22 +6,28 @@ import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.client.SecondsConverter;
+import io.mycelium.node.cli.output.Display;
 import io.mycelium.node.cli.output.ProgressBar;
 import io.mycelium.node.cli.output.Table;
 import io.mycelium.node.cli.output.TerminalText;
-import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.RefusedException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Waits until a task is over. */
 public final class TaskWaiting {
   private static final Set<String> OVER = Set.of("succeeded", "failed", "cancelled");
   private static final long POLL_MS = 150;
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
 
   @Option(names = "--wait", description = "Waits for the outcome.")
   private boolean wait;
@@ -67,10 +73,13 @@ public final class TaskWaiting {
     }
   }
 
-  private static String progress(String state, JsonNode task) {
+  private String progress(String state, JsonNode task) {
     JsonNode fraction = task.path("facts").path("progress");
     String bar = fraction.isNumber() ? ProgressBar.of(fraction.asDouble()) + " " : "";
     String reason = Names.fact(task, "reason").lines().findFirst().orElse("");
-    return bar + state + " " + TerminalText.line(Table.shortened(Durations.inMessage(reason)));
+    return bar
+        + state
+        + " "
+        + TerminalText.line(Table.shortened(Display.of(command).message(reason)));
   }
 }
