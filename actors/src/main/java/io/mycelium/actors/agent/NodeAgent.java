@@ -37,6 +37,9 @@ public final class NodeAgent {
     /** The node has started under this incarnation. */
     record Incarnated(long incarnation) implements Command {}
 
+    /** The node shuts down: running attempts are cancelled, and report no outcome. */
+    record Stopping() implements Command {}
+
     /** The release log is said to have this head; it is read now. */
     record ReadReleases(LogHead head) implements Command {}
 
@@ -66,6 +69,7 @@ public final class NodeAgent {
       Function<Consumer<CardCapacity>, Behavior<ResourceMonitor.Command>> monitor,
       Function<LongSupplier, Behavior<DynamicComponentManager.Message>> manager) {}
 
+  private final ActorContext<Command> context;
   private final SporeBoard board;
   private final AtomicLong incarnation;
   private final ActorRef<BasicSporeClient.Command> spores;
@@ -77,6 +81,7 @@ public final class NodeAgent {
 
   private NodeAgent(ActorContext<Command> context, AtomicLong incarnation, Parts parts) {
     ActorRef<Command> self = context.getSelf();
+    this.context = context;
     this.board = parts.spores();
     this.incarnation = incarnation;
     this.spores = context.spawn(parts.sporeClient(), "spores");
@@ -143,6 +148,7 @@ public final class NodeAgent {
         incarnation.accumulateAndGet(started, Math::max);
         spores.tell(new BasicSporeClient.Command.Incarnated(started));
       }
+      case Command.Stopping() -> context.stop(manager);
       case Command.Describe(var change) ->
           spores.tell(new BasicSporeClient.Command.Describe(change));
       case Command.ReadReleases(var head) -> {

@@ -13,7 +13,7 @@ import io.mycelium.distribution.Digest;
  * @param failures how often it failed in a row
  * @param retryAtEpochMs before which it is not tried again
  * @param yanked whether the release may not be used any more
- * @param lasting whether another node does better, and waiting here helps nobody
+ * @param lasting whether the last failure is one that waiting does not mend
  */
 public record Bundle(
     Version version,

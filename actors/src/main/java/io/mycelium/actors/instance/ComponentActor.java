@@ -258,7 +258,9 @@ public final class ComponentActor
             ? "node %s is lost with incarnation %d"
                 .formatted(id.node().shortForm(), acquire.incarnation())
             : "node %s is unavailable".formatted(id.node().shortForm());
-    return Decision.reply(acquire.replyTo()::tell, new LeaseReply.Refused(asked, reason, !lost));
+    LeaseReply.Kind kind = lost ? LeaseReply.Kind.NODE_ENDED : LeaseReply.Kind.OTHER;
+    return Decision.reply(
+        acquire.replyTo()::tell, new LeaseReply.Refused(asked, reason, !lost, kind));
   }
 
   private Optional<String> notNow(ComponentState state) {

@@ -310,7 +310,8 @@ final class ComponentFold {
                 },
                 failed.reason(),
                 failed.retryAtEpochMs(),
-                failed.stage() == AgentReport.Stage.UNENTITLED));
+                failed.stage() == AgentReport.Stage.UNENTITLED
+                    || (!failed.retryable() && failed.stage() != AgentReport.Stage.MEMORY)));
   }
 
   private void end(long of, Slot.Phase phase, String detail) {

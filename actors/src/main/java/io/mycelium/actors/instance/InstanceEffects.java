@@ -252,8 +252,7 @@ final class InstanceEffects {
                 "asking %s whether it can be replaced by %s"
                     .formatted(question.slot().version(), question.to())));
       }
-      case LeaseVerdict.Refuse(var reason, boolean retryable) ->
-          replyTo.tell(new LeaseReply.Refused(request.asked(), reason, retryable));
+      case LeaseVerdict.Refuse refusal -> replyTo.tell(refusal.to(request.asked()));
     }
   }
 

@@ -91,7 +91,8 @@ final class LeaseDecisions {
     ComponentState state = draft.state();
     if (request.incarnation() < state.incarnation()) {
       return Optional.of(
-          stale(draft, "incarnation", request.incarnation(), state.incarnation(), request));
+          LeaseVerdict.Refuse.nodeEnded(
+              stale(draft, "incarnation", request.incarnation(), state.incarnation(), request)));
     }
     if (request.incarnation() > state.incarnation()) {
       return refuse(
@@ -100,21 +101,20 @@ final class LeaseDecisions {
               .formatted(request.incarnation(), id.node().shortForm(), state.incarnation()));
     }
     if (state.lost() >= state.incarnation()) {
-      return refuse(false, "node %s is lost".formatted(id.node().shortForm()));
+      return Optional.of(
+          LeaseVerdict.Refuse.nodeEnded("node %s is lost".formatted(id.node().shortForm())));
     }
     long known = state.attemptOf(request.holder().task());
     return request.holder().attempt() < known
-        ? Optional.of(stale(draft, "attempt", request.holder().attempt(), known, request))
+        ? refuse(false, stale(draft, "attempt", request.holder().attempt(), known, request))
         : Optional.empty();
   }
 
-  private static LeaseVerdict stale(
+  private static String stale(
       PendingEvents draft, String number, long given, long known, LeaseRequest request) {
     draft.refuse("acquire", number, given, known, request.holder());
-    return new LeaseVerdict.Refuse(
-        "%s %d of task '%s' is older than %d"
-            .formatted(number, given, request.holder().task(), known),
-        false);
+    return "%s %d of task '%s' is older than %d"
+        .formatted(number, given, request.holder().task(), known);
   }
 
   private static void supersede(PendingEvents draft, LeaseHolder holder) {
@@ -252,12 +252,12 @@ final class LeaseDecisions {
 
   private Optional<LeaseVerdict> barred(Bundle bundle, long nowEpochMs) {
     if (bundle.phase() == Bundle.Phase.QUARANTINED) {
-      return refuse(
+      return refuseLoad(
           false,
           "%s %s is quarantined: %s".formatted(id.component(), bundle.version(), bundle.detail()));
     }
     if (bundle.failures() > 0 && nowEpochMs < bundle.retryAtEpochMs()) {
-      return refuse(
+      return refuseLoad(
           !bundle.lasting(),
           "%s %s failed %d times (%s) and is tried again at %s"
               .formatted(
@@ -352,5 +352,9 @@ final class LeaseDecisions {
 
   private static Optional<LeaseVerdict> refuse(boolean retryable, String reason) {
     return Optional.of(new LeaseVerdict.Refuse(reason, retryable));
+  }
+
+  private static Optional<LeaseVerdict> refuseLoad(boolean retryable, String reason) {
+    return Optional.of(LeaseVerdict.Refuse.ofLoad(reason, retryable));
   }
 }

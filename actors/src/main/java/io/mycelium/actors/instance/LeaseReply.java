@@ -2,6 +2,7 @@ package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.ComponentId;
+import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The answers to {@link ComponentCommand.Acquire}. */
@@ -44,5 +45,25 @@ public sealed interface LeaseReply extends WireMessage {
    * @param reason for people; names the value and the limit
    * @param retryable whether the same request may succeed later
    */
-  record Refused(Asked asked, String reason, boolean retryable) implements LeaseReply {}
+  record Refused(Asked asked, String reason, boolean retryable, Kind kind) implements LeaseReply {
+    /** A node of an earlier build sends no kind. */
+    public Refused {
+      kind = Objects.requireNonNullElse(kind, Kind.OTHER);
+    }
+
+    /** A refusal of no special kind. */
+    public Refused(Asked asked, String reason, boolean retryable) {
+      this(asked, reason, retryable, Kind.OTHER);
+    }
+  }
+
+  /** The refusals that a task tells apart. */
+  enum Kind {
+    /** The component can't be loaded on this node, and waiting will not help. */
+    LOAD_FAILED,
+    /** The start of the node that the attempt was placed on has ended. */
+    NODE_ENDED,
+    /** Any other. */
+    OTHER
+  }
 }

@@ -12,5 +12,24 @@ sealed interface LeaseVerdict {
   record AskFirst(Deferring.Verdict.Ask question) implements LeaseVerdict {}
 
   /** It is refused. */
-  record Refuse(String reason, boolean retryable) implements LeaseVerdict {}
+  record Refuse(String reason, boolean retryable, LeaseReply.Kind kind) implements LeaseVerdict {
+    Refuse(String reason, boolean retryable) {
+      this(reason, retryable, LeaseReply.Kind.OTHER);
+    }
+
+    /** Because a load has failed. */
+    static Refuse ofLoad(String reason, boolean retryable) {
+      return new Refuse(
+          reason, retryable, retryable ? LeaseReply.Kind.OTHER : LeaseReply.Kind.LOAD_FAILED);
+    }
+
+    /** Because the start of the node has ended that the request names. */
+    static Refuse nodeEnded(String reason) {
+      return new Refuse(reason, false, LeaseReply.Kind.NODE_ENDED);
+    }
+
+    LeaseReply.Refused to(LeaseReply.Asked asked) {
+      return new LeaseReply.Refused(asked, reason, retryable, kind);
+    }
+  }
 }

@@ -81,12 +81,12 @@ final class ReportDecisions {
           return instead(
               draft,
               failed.generation(),
-              new LeaseVerdict.Refuse(failed.reason(), failed.retryable()));
+              LeaseVerdict.Refuse.ofLoad(failed.reason(), failed.retryable()));
         }
       }
       case AgentReport.Quarantined(long generation, var evidence) -> {
         LoadDecisions.quarantined(draft, generation, evidence);
-        return instead(draft, generation, new LeaseVerdict.Refuse(evidence, false));
+        return instead(draft, generation, LeaseVerdict.Refuse.ofLoad(evidence, false));
       }
       case AgentReport.Isolated isolated -> IsolationDecisions.isolated(draft, isolated);
       case AgentReport.Stalled(long generation, var evidence) ->

@@ -7,6 +7,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** What the holder of a lease asks of the runner of its slot. */
 public sealed interface RunnerCommand extends WireMessage {
+  /** The most attempts that one slot runs at once; more wait for their turn. */
+  int MAX_RUNNING = 256;
 
   /**
    * Runs an operation under a lease. The same attempt again changes nothing and is answered like

@@ -23,7 +23,9 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
   /** How events are stored. */
   public static final EventCodec<NodeEvent> EVENTS = EventCodec.of(NodeEvent.class);
 
-  private static final EventCodec<NodeState> STATES = EventCodec.of(NodeState.class);
+  static final EventCodec<NodeState> STATES =
+      EventCodec.of(NodeState.class)
+          .withUpcast("node.state", 1, state -> state.set("stopped", state.arrayNode()));
 
   private final NodeId node;
   private final NodeInstances instances;
@@ -74,6 +76,7 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
       case NodeCommand.Unregister unregister -> byItself("unregister");
       case NodeCommand.ChangeCapacity change -> byItself("change-capacity");
       case NodeCommand.Describe describe -> byItself("describe");
+      case NodeCommand.Stopping stopping -> byItself("stopping");
       case NodeCommand.Stop stop -> byItself("stop");
     };
   }
@@ -95,6 +98,9 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
               .thenRun(after -> drains.set(node, after.drained()))
               .thenReply(replyTo::tell, after -> new NodeReply.Accepted());
       case NodeCommand.ChangeKind change -> changeKind(state, change);
+      case NodeCommand.Stopping(long incarnation, var replyTo) ->
+          Decision.<NodeEvent, NodeState>persistAll(NodeDecisions.stopping(state, incarnation))
+              .thenReply(replyTo::tell, after -> new NodeReply.Accepted());
       case NodeCommand.Lost(long incarnation, var cause) ->
           Decision.<NodeEvent, NodeState>persistAll(NodeDecisions.lost(state, incarnation))
               .thenRun(after -> tellOfLoss(after, incarnation));

@@ -36,6 +36,9 @@ public sealed interface NodeCommand extends WireMessage {
   record ChangeKind(NodeKind kind, long term, Cause cause, ActorRef<NodeReply> replyTo)
       implements NodeCommand {}
 
+  /** This start is being ended on purpose; may be repeated. */
+  record Stopping(long incarnation, ActorRef<NodeReply> replyTo) implements NodeCommand {}
+
   /** The node is lost with this start; may be repeated. */
   record Lost(long incarnation, Cause cause) implements NodeCommand {}
 

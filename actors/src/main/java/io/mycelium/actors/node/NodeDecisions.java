@@ -128,6 +128,15 @@ final class NodeDecisions {
         : List.of(new NodeEvent.KindChanged(kind, term));
   }
 
+  /** The node is stopped on purpose, unless this start has ended otherwise already. */
+  static List<NodeEvent> stopping(NodeState state, long incarnation) {
+    return incarnation != state.incarnation()
+            || state.lost()
+            || state.stopped().contains(incarnation)
+        ? List.of()
+        : List.of(new NodeEvent.Stopping(incarnation));
+  }
+
   /** The node is lost with this start; told twice it changes nothing. */
   static List<NodeEvent> lost(NodeState state, long incarnation) {
     if (incarnation < state.incarnation()) {

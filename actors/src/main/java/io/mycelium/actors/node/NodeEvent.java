@@ -34,6 +34,10 @@ public sealed interface NodeEvent {
   @EventType(name = "node.kind-changed")
   record KindChanged(NodeKind kind, long term) implements NodeEvent {}
 
+  /** This start is being ended on purpose; its loss follows. */
+  @EventType(name = "node.stopping")
+  record Stopping(long incarnation) implements NodeEvent {}
+
   /** It is lost with this start. */
   @EventType(name = "node.lost")
   record Lost(long incarnation) implements NodeEvent {}

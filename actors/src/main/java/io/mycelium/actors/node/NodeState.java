@@ -6,6 +6,7 @@ import io.mycelium.actors.node.NodeEvent.StaleRefused;
 import io.mycelium.api.ComponentId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What is known of a node.
@@ -20,8 +21,9 @@ import java.util.List;
  * @param drained whether it takes no new task
  * @param lost whether it is lost with the start that counts
  * @param refused what was refused last, so that a repetition is not stored again
+ * @param stopped the last starts that were ended on purpose, the oldest first
  */
-@EventType(name = "node.state")
+@EventType(name = "node.state", version = 2)
 public record NodeState(
     long incarnation,
     String start,
@@ -32,7 +34,8 @@ public record NodeState(
     List<ComponentId> instances,
     boolean drained,
     boolean lost,
-    List<StaleRefused> refused)
+    List<StaleRefused> refused,
+    List<Long> stopped)
     implements Folding<NodeEvent, NodeState> {
   /** The most components on one node. */
   public static final int MAX_INSTANCES = 4096;
@@ -44,6 +47,7 @@ public record NodeState(
   public static final int MAX_NAME_LENGTH = 128;
 
   static final int MAX_REMEMBERED_REFUSALS = 64;
+  static final int MAX_REMEMBERED_STOPS = 64;
 
   /** Before the first start. */
   public static final NodeState EMPTY =
@@ -57,47 +61,67 @@ public record NodeState(
           List.of(),
           false,
           false,
+          List.of(),
           List.of());
 
   /** Copies the lists. */
   public NodeState {
     instances = List.copyOf(instances);
     refused = List.copyOf(refused);
+    // A node of an earlier build sends none.
+    stopped = List.copyOf(Objects.requireNonNullElse(stopped, List.of()));
   }
 
   @Override
   public NodeState after(NodeEvent event) {
     return switch (event) {
       case NodeEvent.Started(long of, var by, var as, var in, var with) ->
-          new NodeState(of, by, as, term, in, with, instances, drained, false, refused);
+          new NodeState(of, by, as, term, in, with, instances, drained, false, refused, stopped);
       case NodeEvent.InstanceListed(var component) -> with(plus(instances, component));
       case NodeEvent.InstanceUnlisted(var component) ->
           with(instances.stream().filter(each -> !each.equals(component)).toList());
       case NodeEvent.CapacityChanged(var now) ->
           new NodeState(
-              incarnation, start, kind, term, zone, now, instances, drained, lost, refused);
+              incarnation,
+              start,
+              kind,
+              term,
+              zone,
+              now,
+              instances,
+              drained,
+              lost,
+              refused,
+              stopped);
       case NodeEvent.Drained() -> with(true, lost);
       case NodeEvent.Resumed() -> with(false, lost);
       case NodeEvent.KindChanged(var now, long under) ->
           new NodeState(
-              incarnation, start, now, under, zone, capacity, instances, drained, lost, refused);
+              incarnation,
+              start,
+              now,
+              under,
+              zone,
+              capacity,
+              instances,
+              drained,
+              lost,
+              refused,
+              stopped);
       case NodeEvent.Lost(long of) -> with(drained, true);
-      case StaleRefused stale -> remember(stale);
+      case NodeEvent.Stopping(long of) ->
+          remembering(refused, last(MAX_REMEMBERED_STOPS, plus(stopped, of)));
+      case StaleRefused stale ->
+          remembering(last(MAX_REMEMBERED_REFUSALS, plus(refused, stale)), stopped);
     };
   }
 
   private NodeState with(List<ComponentId> listed) {
     return new NodeState(
-        incarnation, start, kind, term, zone, capacity, listed, drained, lost, refused);
+        incarnation, start, kind, term, zone, capacity, listed, drained, lost, refused, stopped);
   }
 
   private NodeState with(boolean nowDrained, boolean nowLost) {
-    return new NodeState(
-        incarnation, start, kind, term, zone, capacity, instances, nowDrained, nowLost, refused);
-  }
-
-  private NodeState remember(StaleRefused stale) {
-    List<StaleRefused> more = plus(refused, stale);
     return new NodeState(
         incarnation,
         start,
@@ -106,9 +130,19 @@ public record NodeState(
         zone,
         capacity,
         instances,
-        drained,
-        lost,
-        more.subList(Math.max(0, more.size() - MAX_REMEMBERED_REFUSALS), more.size()));
+        nowDrained,
+        nowLost,
+        refused,
+        stopped);
+  }
+
+  private NodeState remembering(List<StaleRefused> refusals, List<Long> stops) {
+    return new NodeState(
+        incarnation, start, kind, term, zone, capacity, instances, drained, lost, refusals, stops);
+  }
+
+  private static <T> List<T> last(int count, List<T> list) {
+    return list.subList(Math.max(0, list.size() - count), list.size());
   }
 
   private static <T> List<T> plus(List<T> list, T last) {

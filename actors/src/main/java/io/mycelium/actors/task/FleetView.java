@@ -13,15 +13,44 @@ import java.util.Optional;
  * What one member believes of the fleet at one moment: hints, good enough to place by. The instance
  * on the chosen node has the last word.
  */
-public record FleetView(List<NodeFacts> nodes, ReleaseView releases) {
+public record FleetView(List<NodeFacts> nodes, ReleaseView releases, Load load) {
   /** Copies the list. */
   public FleetView {
     nodes = List.copyOf(nodes);
   }
 
+  /** A view in which no node runs anything. */
+  public FleetView(List<NodeFacts> nodes, ReleaseView releases) {
+    this(nodes, releases, Load.NONE);
+  }
+
+  /** The same view under another load. */
+  FleetView with(Load other) {
+    return new FleetView(nodes, releases, other);
+  }
+
+  /** The tasks that are placed on the nodes. */
+  @FunctionalInterface
+  public interface Load {
+    /** No tasks anywhere. */
+    Load NONE = (node, component) -> new Usage(0, false, true);
+
+    /** The load on a node, for a task that runs the component. */
+    Usage on(NodeId node, ComponentId component);
+  }
+
+  /**
+   * The load on one node.
+   *
+   * @param tasks an estimate of its tasks, of all components
+   * @param inUse whether one of them runs the component, so that the bundle is there or on its way
+   * @param hasRoom whether it takes one more task of the component
+   */
+  public record Usage(long tasks, boolean inUse, boolean hasRoom) {}
+
   /** The same view, in which a start of a node that is known to have ended is unreachable. */
   FleetView without(TaskState.NodeStart ended) {
-    return new FleetView(nodes.stream().map(node -> node.unless(ended)).toList(), releases);
+    return new FleetView(nodes.stream().map(node -> node.unless(ended)).toList(), releases, load);
   }
 
   /** One node as others see it. */

@@ -6,10 +6,14 @@ import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeCommand;
+import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -21,6 +25,8 @@ final class LeaseClient {
   // Declared by name: instances and tasks know each other, their classes need not.
   private static final EntityTypeKey<ComponentCommand> INSTANCES =
       EntityTypeKey.create(ComponentCommand.class, "Component");
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   private final TaskId task;
   private final Entities entities;
@@ -86,6 +92,35 @@ final class LeaseClient {
         .findFirst()
         .map(NetworkTask.Need::range)
         .orElse(null);
+  }
+
+  /**
+   * Asks the entity of the attempt's node whether its end was orderly. Without an answer nothing
+   * follows: the next tick meets the same loss again.
+   */
+  void askWhyEnded(TaskState.Attempting current, String reason, ActorRef<TaskCommand> self) {
+    var _ =
+        entities
+            .ask(NodeActor.KEY, current.node().value(), NodeCommand.Describe::new, ANSWER_LIMIT)
+            .thenApply((NodeDescription node) -> node.state().stopped())
+            .thenApply(stopped -> stopped.contains(current.incarnation()))
+            .thenAccept(
+                orderly ->
+                    self.tell(new TaskCommand.NodeEnded(current.attempt(), reason, orderly)));
+  }
+
+  /** Gives back all leases of an attempt that has ended. */
+  void releaseAll(TaskState.Attempting old, AttemptProgress memory, Cause cause) {
+    List<Lease> held =
+        old instanceof TaskState.Running running ? running.leases() : memory.leases(old.needs());
+    held.forEach(lease -> release(lease, cause));
+  }
+
+  /** Gives back the leases that others have replaced. */
+  void releaseReplaced(TaskState.Running old, TaskState.Running running, Cause cause) {
+    old.leases().stream()
+        .filter(lease -> !running.leases().contains(lease))
+        .forEach(lease -> release(lease, cause));
   }
 
   /** Gives a lease back. */

@@ -31,8 +31,8 @@ sealed interface Loads {
    */
   record Not(String text, boolean awaited) implements Loads {}
 
-  /** A node that will do, and what the task loads there. */
-  record Fit(FleetView.NodeFacts node, These loads) {}
+  /** A node that will do, what the task loads there, and how busy it is. */
+  record Fit(FleetView.NodeFacts node, These loads, FleetView.Usage usage) {}
 
   /**
    * On a node.

@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.actors.task.FleetView.ReleaseFacts;
@@ -18,8 +19,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Where a task may run, and why not elsewhere: a function of the view and nothing else. */
 public sealed interface Placement {
-  /** What a node that holds every bundle already is worth. */
-  int HOLDINGS_SCORE = 1_000;
+  /** What it costs to download the task's bundles, however small; for some of them, a part. */
+  int DOWNLOAD_PENALTY = 1_000;
+
+  /** What each MiB of a download costs on top. */
+  int MIB_PENALTY = 10;
+
+  /** What each task on a node costs: four outweigh a small download, eight one of 100 MiB. */
+  int TASK_PENALTY = 250;
+
+  /** Why a node will not do that lacks only room. */
+  String FULL = "at its limit of %d tasks of the component".formatted(RunnerCommand.MAX_RUNNING);
 
   /** What a node with all of its memory free is worth. */
   int MEMORY_SCORE = 400;
@@ -27,10 +37,7 @@ public sealed interface Placement {
   /** What an idle node is worth. */
   int CPU_SCORE = 200;
 
-  /** What it costs to have lost an earlier attempt of the task: more than all else can outweigh. */
-  int LOST_HERE_PENALTY = 2_000;
-
-  /** What it costs to be in a zone where one was lost: as much as half of the memory is worth. */
+  /** What it costs to be in a zone where an attempt was lost: as much as half of the memory. */
   int LOST_IN_ZONE_PENALTY = 200;
 
   // Coarse steps make similar nodes equal, so that the hash spreads a burst of tasks over them.
@@ -49,6 +56,11 @@ public sealed interface Placement {
     /** Copies the list. */
     public Nowhere {
       nodes = List.copyOf(nodes);
+    }
+
+    /** The nodes that lack only room. */
+    List<NodeId> full() {
+      return nodes.stream().filter(node -> node.reason().equals(FULL)).map(NotHere::node).toList();
     }
   }
 
@@ -89,8 +101,11 @@ public sealed interface Placement {
           case Loads.These loads -> {
             reason = noRoom(node, body.work().requirements(), loads.releases());
             elsewhere = true;
-            if (reason == null) {
-              fit.add(new Loads.Fit(node, loads));
+            FleetView.Usage usage = view.load().on(node.node(), releases.getFirst().component());
+            if (reason == null && usage.hasRoom()) {
+              fit.add(new Loads.Fit(node, loads, usage));
+            } else if (reason == null) {
+              reason = FULL;
             }
           }
         }
@@ -123,11 +138,10 @@ public sealed interface Placement {
             .collect(Collectors.toUnmodifiableSet());
     return fit.stream()
         .max(
-            Comparator.<Loads.Fit>comparingInt(
+            Comparator.<Loads.Fit, Boolean>comparing(is -> !lostOn.contains(is.node().node()))
+                .thenComparingLong(
                     is ->
-                        score(is.node(), is.loads().releases())
-                            - (lostOn.contains(is.node().node()) ? LOST_HERE_PENALTY : 0)
-                            - (lostIn.contains(is.node().zone()) ? LOST_IN_ZONE_PENALTY : 0))
+                        score(is) - (lostIn.contains(is.node().zone()) ? LOST_IN_ZONE_PENALTY : 0))
                 .thenComparing(is -> preference(task, is.node().node())))
         .map(is -> new Here(is.node().node(), is.node().incarnation(), is.loads().besides()));
   }
@@ -165,13 +179,19 @@ public sealed interface Placement {
     return null;
   }
 
-  private static int score(NodeFacts node, List<ReleaseFacts> releases) {
-    long held = releases.stream().filter(it -> node.holdings().mayHold(it.root())).count();
-    long totalBytes = Math.max(1, node.capacity().memoryTotalBytes());
-    double memory = (double) node.capacity().memoryFreeBytes() / totalBytes;
-    return (int) (HOLDINGS_SCORE * held / releases.size())
-        + stepped(memory, MEMORY_SCORE)
-        + stepped(node.capacity().cpuIdle(), CPU_SCORE);
+  private static long score(Loads.Fit fit) {
+    FleetView.Capacity capacity = fit.node().capacity();
+    double memory = (double) capacity.memoryFreeBytes() / Math.max(1, capacity.memoryTotalBytes());
+    return (long) stepped(memory, MEMORY_SCORE)
+        + stepped(capacity.cpuIdle(), CPU_SCORE)
+        - TASK_PENALTY * fit.usage().tasks()
+        - (fit.usage().inUse() ? 0 : downloadPenalty(fit.node(), fit.loads().releases()));
+  }
+
+  private static long downloadPenalty(NodeFacts node, List<ReleaseFacts> releases) {
+    long missing = releases.stream().filter(it -> !node.holdings().mayHold(it.root())).count();
+    return DOWNLOAD_PENALTY * missing / releases.size()
+        + MIB_PENALTY * (missingBytes(node, releases) >> 20);
   }
 
   private static int stepped(double fraction, int worth) {

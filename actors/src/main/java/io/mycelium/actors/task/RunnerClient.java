@@ -61,9 +61,11 @@ final class RunnerClient {
   }
 
   /** Stops an attempt that ended without having run to its end. */
-  void abandon(TaskState.Attempting old, AttemptProgress memory) {
+  void close(TaskState.Attempting old, TaskState after, AttemptProgress memory) {
+    boolean done =
+        after instanceof TaskState.Ended ended && ended.outcome() == TaskState.Outcome.SUCCEEDED;
     ActorRef<RunnerCommand> runner = memory.runner(old.order().body());
-    if (old instanceof TaskState.Running && runner != null) {
+    if (!done && old instanceof TaskState.Running && runner != null) {
       runner.tell(new RunnerCommand.Cancel(task, old.attempt()));
     }
   }

@@ -8,13 +8,10 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
-import io.mycelium.actors.task.TaskReply.Accepted;
 import io.mycelium.actors.task.TaskReply.Refused;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +55,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final LeaseClient leases;
   private final RunnerClient runner;
   private final TaskAlarms alarms;
-  private final Deque<ActorRef<TaskReply>> awaiting = new ArrayDeque<>();
+  private final QueueClient queue;
+  private final AwaitingEnd awaiting = new AwaitingEnd();
 
   /** The older attempts whose outcome is written down already; there are never many attempts. */
   private final Set<Long> refused = new HashSet<>();
@@ -87,6 +85,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         new RunnerClient(
             task, context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new));
     this.alarms = new TaskAlarms(context, timers, ports);
+    ActorRef<TaskCommand> self = context.getSelf();
+    this.queue = new QueueClient(task, ports, () -> self.tell(new TaskCommand.TryPlace()));
     this.origin = Cause.of("core:task", "drive").withTask(task);
     this.memory = new AttemptProgress(0, ports.nanos().getAsLong());
   }
@@ -118,28 +118,21 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   protected Decision<TaskEvent, TaskState> decide(TaskState state, TaskCommand command) {
     return switch (command) {
       case TaskCommand.Submit(var body, var cause, var replyTo) ->
-          admit(
-              state,
-              TaskDecisions.submit(state, task, body, cause, ports.fleet().current()),
-              replyTo);
+          admit(state, TaskDecisions.submit(state, task, body, cause, queue.view()), replyTo);
       case TaskCommand.Cancel cancel -> cancel(state, cancel);
       case TaskCommand.Retry(var cause, var replyTo) ->
           state instanceof TaskState.Known known
-              ? admit(state, TaskDecisions.retry(known, cause, ports.fleet().current()), replyTo)
+              ? admit(state, TaskDecisions.retry(known, cause, queue.view()), replyTo)
               : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
-      case TaskCommand.NodeEnded(long attempt, String reason, boolean orderly) ->
-          carry(
-              state,
-              orderly
-                  ? TaskDecisions.nodeStopped(state, attempt, ports.fleet().current())
-                  : TaskDecisions.lostAndPlaced(state, attempt, reason, ports.fleet().current()));
+      case TaskCommand.NodeEnded ended ->
+          carry(state, TaskDecisions.nodeEnded(state, ended, queue.view()));
       case TaskCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case TaskCommand.AwaitEnd(var replyTo) -> awaitEnd(state, replyTo);
       case TaskCommand.LeaseLost lost ->
           leases.isOurs(lost.lease()) ? leaseLost(state, lost) : Decision.none();
       case TaskCommand.LeaseOutdated(Lease lease) ->
           Rebinding.isHeld(state, lease)
-              ? carry(state, Rebinding.selected(state, ports.fleet().current()))
+              ? carry(state, Rebinding.selected(state, queue.view()))
               : Decision.none();
       case TaskCommand.FromInstance(LeaseReply reply) -> fromInstance(state, reply);
       case TaskCommand.FromRunner(RunnerReport report) -> fromRunner(state, report);
@@ -164,20 +157,19 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   @Override
   protected void recovered(TaskState state) {
+    queue.track(state);
     drive(state);
-    if (state instanceof TaskState.Waiting) {
-      context.getSelf().tell(new TaskCommand.TryPlace());
-    }
   }
 
   @Override
   protected void stopped(TaskState state) {
     alarms.ignoreView();
+    queue.leave();
   }
 
   private Decision<TaskEvent, TaskState> admit(
       TaskState state, TaskDecisions.Submission submission, ActorRef<TaskReply> replyTo) {
-    return switch (submission) {
+    return switch (queue.admitted(state, submission)) {
       case TaskDecisions.Submission.New(var events) ->
           carry(state, events).thenReply(replyTo::tell, this::accepted);
       case TaskDecisions.Submission.Same() -> Decision.reply(replyTo::tell, accepted(state));
@@ -190,15 +182,12 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     if (!(state instanceof TaskState.Open)) {
       return Decision.reply(replyTo::tell, described(state));
     }
-    awaiting.addLast(replyTo);
-    if (awaiting.size() > MAX_AWAITING) {
-      awaiting.removeFirst().tell(described(state));
-    }
+    awaiting.add(replyTo, () -> described(state));
     return Decision.none();
   }
 
   private TaskReply described(TaskState state) {
-    return TaskDescriptions.describe(task, state, memory, ports.fleet().current());
+    return TaskDescriptions.describe(task, state, memory, queue.view());
   }
 
   private Decision<TaskEvent, TaskState> cancel(TaskState state, TaskCommand.Cancel command) {
@@ -239,22 +228,40 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         }
         yield Decision.none();
       }
-      case LeaseReply.Refused(var asked, String reason, boolean retryable)
-          when current instanceof TaskState.Running && !current.names(asked.component()) -> {
-        memory.lost().refused(asked.component(), reason);
-        yield Decision.none();
-      }
-      case LeaseReply.Refused(var asked, String reason, boolean retryable) -> {
-        String text = "%s refused: %s".formatted(asked.component(), reason);
-        memory.detail(text);
-        if (current instanceof TaskState.Running running) {
-          // Whether its leases have ended, and whether their node has, is the answer to this.
-          leases.renew(running, running.leases());
-          yield Decision.none();
-        }
-        yield retryable ? Decision.none() : carry(state, TaskDecisions.lost(state, attempt, text));
-      }
+      case LeaseReply.Refused refused -> refused(current, refused);
     };
+  }
+
+  private Decision<TaskEvent, TaskState> refused(
+      TaskState.Attempting current, LeaseReply.Refused refusal) {
+    var component = refusal.asked().component();
+    if (current instanceof TaskState.Running && !current.names(component)) {
+      memory.lost().refused(component, refusal.reason());
+      return Decision.none();
+    }
+    String text = "%s refused: %s".formatted(component, refusal.reason());
+    memory.detail(text);
+    if (current instanceof TaskState.Running running) {
+      // Whether its leases have ended, and whether their node has, is the answer to this.
+      leases.renew(running, running.leases());
+      return Decision.none();
+    }
+    return switch (refusal.kind()) {
+      case LOAD_FAILED -> {
+        String reason = "%s can't be loaded: %s".formatted(component, refusal.reason());
+        yield carry(current, TaskDecisions.loadFailed(current, reason, queue.view()));
+      }
+      case NODE_ENDED -> nodeEnded(current, text);
+      case OTHER ->
+          refusal.retryable()
+              ? Decision.none()
+              : carry(current, TaskDecisions.lost(current, current.attempt(), text));
+    };
+  }
+
+  private Decision<TaskEvent, TaskState> nodeEnded(TaskState.Attempting current, String reason) {
+    leases.askWhyEnded(current, reason, context.getSelf());
+    return Decision.none();
   }
 
   private Decision<TaskEvent, TaskState> granted(
@@ -287,7 +294,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
               running,
               running.attempt(),
               "lease on %s was replaced".formatted(granted.lease().component()),
-              ports.fleet().current()));
+              queue.view()));
     }
     boolean known = memory.runner(running.order().body()) != null;
     memory.granted(granted);
@@ -309,12 +316,12 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     Lease lease = lost.lease();
     if (!Rebinding.isHeld(state, lease)) {
       String text = "lease lost: " + lost.reason();
-      FleetView view = ports.fleet().current();
-      return carry(
-          state,
-          lost.withNode()
-              ? TaskDecisions.nodeLost(state, lease, text, view)
-              : TaskDecisions.leaseLost(state, lease, text, view));
+      return lost.withNode()
+              && state instanceof TaskState.Attempting current
+              && current.attempt() == lease.attempt()
+              && TaskDecisions.isNamed(state, lease)
+          ? nodeEnded(current, text)
+          : carry(state, TaskDecisions.leaseLost(state, lease, text, queue.view()));
     }
     if (memory.lost(lease, lost.reason(), ports.nanos().getAsLong())) {
       alarms.leaseLost();
@@ -336,20 +343,24 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case RunnerReport.Progress progress ->
           memory.progress(progress.fraction(), progress.message());
       case RunnerReport.LogLines(var ignored, var attempt, var lines) -> memory.log(lines);
-      case RunnerReport.Succeeded ignored -> {}
-      case RunnerReport.Failed ignored -> {}
-      case RunnerReport.Cancelled ignored -> {}
-      case RunnerReport.NotRunning ignored -> {}
+      case RunnerReport.Succeeded _, RunnerReport.Failed _ -> {}
+      case RunnerReport.Cancelled _, RunnerReport.NotRunning _ -> {}
     }
-    return carry(state, TaskDecisions.report(state, report, ports.fleet().current()));
+    return carry(state, TaskDecisions.report(state, report, queue.view()));
   }
 
   private Decision<TaskEvent, TaskState> tryPlace(TaskState state) {
-    if (!(state instanceof TaskState.Waiting) || !alarms.mayPlace()) {
+    if (!(state instanceof TaskState.Waiting waiting) || !alarms.mayPlace()) {
       return Decision.none();
     }
-    alarms.placeAgain();
-    return carry(state, TaskDecisions.place(state, ports.fleet().current()));
+    Placement placement = TaskDecisions.placement(waiting, queue.view());
+    if (placement instanceof Placement.Here here) {
+      return carry(state, List.of(TaskDecisions.placed(waiting.attempt() + 1, here)));
+    }
+    List<NodeId> full = placement instanceof Placement.Nowhere nowhere ? nowhere.full() : List.of();
+    queue.awaitRoom(waiting, full);
+    alarms.placeAgain(!full.isEmpty());
+    return Decision.none();
   }
 
   private Decision<TaskEvent, TaskState> tick(TaskState state) {
@@ -376,7 +387,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     if (!running.cancelling() && memory.longerThan(limit, now)) {
       return carry(running, TaskDecisions.outOfTime(running));
     }
-    FleetView view = ports.fleet().current();
+    FleetView view = queue.view();
     Optional<String> overdue = memory.lost().overdue(settings.prepareLimit(), now);
     if (overdue.isPresent()) {
       return carry(
@@ -390,10 +401,12 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   private Decision.Proceed<TaskEvent, TaskState> carry(TaskState before, List<TaskEvent> events) {
-    return events.isEmpty()
-        ? Decision.none()
-        : Decision.<TaskEvent, TaskState>persistAll(events)
-            .thenRun(after -> entered(before, after));
+    if (events.isEmpty()) {
+      return Decision.none();
+    }
+    queue.track(TaskDecisions.fold(before, events));
+    return Decision.<TaskEvent, TaskState>persistAll(events)
+        .thenRun(after -> entered(before, after));
   }
 
   /**
@@ -402,43 +415,26 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
    */
   private void entered(TaskState before, TaskState after) {
     if (after instanceof TaskState.Ended ended) {
-      awaiting.forEach(replyTo -> replyTo.tell(described(ended)));
-      awaiting.clear();
+      awaiting.answer(() -> described(ended));
     }
     if (before instanceof TaskState.Attempting old
         && !(after instanceof TaskState.Attempting now && now.attempt() == old.attempt())) {
-      close(old, after);
+      runner.close(old, after, memory);
+      leases.releaseAll(old, memory, origin);
     }
     if (before instanceof TaskState.Running old
         && after instanceof TaskState.Running running
         && old.cancelling() == running.cancelling()) {
-      rebound(old, running);
+      leases.releaseReplaced(old, running, origin);
+      memory.lost().retain(running.leases());
+      if (!running.leases().equals(old.leases())) {
+        runner.rebound(running, memory);
+      }
     } else if (after instanceof TaskState.Running running) {
       memory.phaseStarted(ports.nanos().getAsLong());
       runner.startOrStop(running, memory);
     }
     drive(after);
-  }
-
-  private void rebound(TaskState.Running old, TaskState.Running running) {
-    List<Lease> replaced = new ArrayList<>(old.leases());
-    replaced.removeAll(running.leases());
-    replaced.forEach(lease -> leases.release(lease, origin));
-    memory.lost().retain(running.leases());
-    if (!running.leases().equals(old.leases())) {
-      runner.rebound(running, memory);
-    }
-  }
-
-  private void close(TaskState.Attempting old, TaskState after) {
-    boolean done =
-        after instanceof TaskState.Ended ended && ended.outcome() == TaskState.Outcome.SUCCEEDED;
-    if (!done) {
-      runner.abandon(old, memory);
-    }
-    List<Lease> held =
-        old instanceof TaskState.Running running ? running.leases() : memory.leases(old.needs());
-    held.forEach(lease -> leases.release(lease, origin));
   }
 
   /** Does what the state calls for; may be called again for the same state. */
@@ -468,7 +464,6 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   private TaskReply accepted(TaskState state) {
-    long attempt = state instanceof TaskState.Known known ? known.attempt() : 0;
-    return new Accepted(task, TaskDescriptions.phase(state, memory), attempt);
+    return TaskDescriptions.accepted(task, state, memory);
   }
 }

@@ -33,9 +33,17 @@ final class TaskAlarms {
     timers.cancel(IDLE_TIMER);
     timers.cancel(TICK_TIMER);
     timers.cancel(LIMIT_TIMER);
-    Duration wait = lost == 0 ? ports.settings().placeRetry() : TaskDecisions.backoff(lost);
-    notBeforeNanos = ports.nanos().getAsLong() + (lost == 0 ? 0 : wait.toNanos());
-    timers.startSingleTimer(PLACE_TIMER, new TaskCommand.TryPlace(), wait);
+    Duration wait = lost == 0 ? Duration.ZERO : TaskDecisions.backoff(lost);
+    notBeforeNanos = ports.nanos().getAsLong() + wait.toNanos();
+    if (lost == 0) {
+      self.tell(new TaskCommand.TryPlace());
+    } else {
+      timers.startSingleTimer(PLACE_TIMER, new TaskCommand.TryPlace(), wait);
+    }
+    followView();
+  }
+
+  private void followView() {
     if (view == null) {
       ActorRef<TaskCommand> to = self;
       view = ports.fleet().subscribe(() -> to.tell(new TaskCommand.TryPlace()));
@@ -47,8 +55,17 @@ final class TaskAlarms {
     return notBeforeNanos - ports.nanos().getAsLong() <= 0;
   }
 
-  /** The next time is due when this one places nothing. */
-  void placeAgain() {
+  /**
+   * Nothing was placed this time.
+   *
+   * @param queued whether the queue wakes the task; thousands must not wake at each new card
+   */
+  void placeAgain(boolean queued) {
+    if (queued) {
+      ignoreView();
+    } else {
+      followView();
+    }
     timers.startSingleTimer(PLACE_TIMER, new TaskCommand.TryPlace(), ports.settings().placeRetry());
   }
 

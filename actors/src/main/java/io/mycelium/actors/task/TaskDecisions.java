@@ -174,7 +174,30 @@ final class TaskDecisions {
     return andPlaced(state, lost(state, attempt, reason, true), view);
   }
 
-  private static boolean isNamed(TaskState state, Lease lease) {
+  /** The node of the attempt has ended; before the task ran there, the next one backs off. */
+  static List<TaskEvent> nodeEnded(TaskState state, TaskCommand.NodeEnded ended, FleetView view) {
+    if (ended.orderly()) {
+      return nodeStopped(state, ended.attempt(), view);
+    }
+    return state instanceof TaskState.Running running && running.attempt() == ended.attempt()
+        ? nodeLost(state, running.leases().getFirst(), ended.reason(), view)
+        : lost(state, ended.attempt(), ended.reason());
+  }
+
+  /**
+   * The node can't load a component, and waiting will not help. The cause may be its platform, keys
+   * or settings, so a node that has not been tried comes next; without one the task fails.
+   */
+  static List<TaskEvent> loadFailed(TaskState.Attempting current, String reason, FleetView view) {
+    List<TaskEvent> lost = lost(current, current.attempt(), reason);
+    return fold(current, lost) instanceof TaskState.Waiting waiting
+            && placement(waiting, view.with(FleetView.Load.NONE)) instanceof Placement.Here next
+            && !waiting.losses().on().contains(next.node())
+        ? andPlaced(current, lost, view)
+        : List.of(lost.getFirst(), new TaskEvent.Failed(current.attempt(), cut(reason)));
+  }
+
+  static boolean isNamed(TaskState state, Lease lease) {
     return state instanceof TaskState.Attempting current
         && current.node().equals(lease.node())
         && current.names(lease.component());
@@ -279,7 +302,7 @@ final class TaskDecisions {
     return after;
   }
 
-  private static TaskEvent placed(long attempt, Placement.Here here) {
+  static TaskEvent placed(long attempt, Placement.Here here) {
     return new TaskEvent.Placed(attempt, here.node(), here.incarnation(), here.besides());
   }
 

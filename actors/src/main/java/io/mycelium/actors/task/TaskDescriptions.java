@@ -45,6 +45,11 @@ final class TaskDescriptions {
     };
   }
 
+  static TaskReply accepted(TaskId task, TaskState state, AttemptProgress memory) {
+    long attempt = state instanceof TaskState.Known known ? known.attempt() : 0;
+    return new TaskReply.Accepted(task, phase(state, memory), attempt);
+  }
+
   static Phase phase(TaskState state, AttemptProgress memory) {
     return switch (state) {
       case TaskState.Absent ignored -> Phase.SUBMITTED;
@@ -66,8 +71,12 @@ final class TaskDescriptions {
         switch (TaskDecisions.placement(waiting, view)) {
           case Placement.Here here -> "will be placed on " + here.node().shortForm();
           case Placement.NoRelease(String text) -> text;
-          case Placement.Nowhere(var refused) -> {
+          case Placement.Nowhere nowhere -> {
+            List<Placement.NotHere> refused = nowhere.nodes();
             nodes = refused.subList(0, Math.min(MAX_NODES, refused.size()));
+            if (!nowhere.full().isEmpty()) {
+              yield "queued: every eligible node is " + Placement.FULL;
+            }
             yield refused.isEmpty()
                 ? "no node is known"
                 : "none of %d nodes is eligible".formatted(refused.size());

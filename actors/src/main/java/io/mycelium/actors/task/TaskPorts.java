@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
  *
  * @param entities how instances are reached
  * @param fleet what is believed of the nodes
+ * @param queue the open tasks of this node
  * @param clock the time that is written into events
  * @param nanos a monotonic clock, for limits
  * @param settings how long things may take
@@ -18,6 +19,7 @@ import java.util.function.LongSupplier;
 public record TaskPorts(
     Entities entities,
     FleetViews fleet,
+    TaskQueue queue,
     InstantSource clock,
     LongSupplier nanos,
     TaskSettings settings,

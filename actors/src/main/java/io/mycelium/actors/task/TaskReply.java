@@ -52,7 +52,7 @@ public sealed interface TaskReply extends WireMessage {
 
   /** Where a task is in its life. */
   enum Phase {
-    /** No node was found yet. */
+    /** It waits for an eligible node, or for room on one. */
     SUBMITTED,
     /** A node was chosen. */
     PLACED,

@@ -8,6 +8,10 @@
  * running attempt leases only because its component needs it is leased anew when it is lost or
  * replaced: {@link io.mycelium.actors.task.Rebinding}.
  *
+ * <p>A task that finds every eligible node full waits in the {@link
+ * io.mycelium.actors.task.TaskQueue} of the node that hosts its entity. An attempt whose node was
+ * stopped on purpose does not count. A failed or cancelled task can be {@code Retried}.
+ *
  * <p>The undisturbed path stores four events in three writes: {@code Submitted} with {@code
  * Placed}, {@code Running} once every lease is granted and before the runner is told, and the
  * outcome. Preparation, progress and log lines are not facts to be kept; they live in memory.

@@ -64,6 +64,7 @@ class LargestStatesTest {
           entry("Description.nodes", 1_024),
           entry("NodeState.instances", NodeState.MAX_INSTANCES),
           entry("NodeState.refused", 64),
+          entry("NodeState.stopped", 64),
           entry("ComponentState.bundles", ComponentState.MAX_BUNDLES),
           entry("ComponentState.slots", ComponentState.MAX_LIVE_SLOTS + 16),
           entry("ComponentState.leases", ComponentState.MAX_LEASES),
@@ -194,6 +195,9 @@ class LargestStatesTest {
           : elements.collect(Collectors.toMap(key -> key, key -> largest(of[1], field)));
     }
     Class<?> raw = (Class<?>) type;
+    if (raw == Long.class) {
+      return Long.MAX_VALUE;
+    }
     if (raw == String.class) {
       return field.startsWith("StaleRefused") ? "x".repeat(64) : "€".repeat(TEXT);
     }

@@ -81,7 +81,17 @@ class FleetSupervisorTest {
     NodeState empty = NodeState.EMPTY;
     NodeState known =
         new NodeState(
-            1, "start", empty.kind(), 1, "", empty.capacity(), List.of(), false, lost, List.of());
+            1,
+            "start",
+            empty.kind(),
+            1,
+            "",
+            empty.capacity(),
+            List.of(),
+            false,
+            lost,
+            List.of(),
+            List.of());
     fleet.runCommand(new FleetCommand.FromNode(new NodeDescription(NODE, known)));
   }
 

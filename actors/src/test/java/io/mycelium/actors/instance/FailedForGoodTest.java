@@ -38,12 +38,15 @@ class FailedForGoodTest {
   }
 
   @Test
-  void nextTask_whereAStartHasFailed_waitsForTheNextTry() {
+  void nextTask_whereAStartHasFailed_isToldSoAtOnce() {
     instance.fails(AgentReport.Stage.LOAD, "the database is away");
-    assertThat(instance.refused().retryable()).isFalse();
+    assertThat(instance.refused().kind()).isEqualTo(LeaseReply.Kind.LOAD_FAILED);
 
     instance.acquire("second", 1);
-    assertThat(instance.refused().retryable()).isTrue();
+    LeaseReply.Refused second = instance.refused();
+    assertThat(second.kind()).isEqualTo(LeaseReply.Kind.LOAD_FAILED);
+    assertThat(second.retryable()).isFalse();
+    assertThat(second.reason()).contains("the database is away");
   }
 
   @Test

@@ -201,6 +201,17 @@ class NodeActorTest {
   }
 
   @Test
+  void stopping_isRememberedOverLaterStarts_butNotForAStartThatWasLost() {
+    start("p1");
+    node.<NodeReply>runCommand(replyTo -> new NodeCommand.Stopping(1, replyTo));
+    start("p2");
+    node.runCommand(new NodeCommand.Lost(2, CAUSE));
+    node.<NodeReply>runCommand(replyTo -> new NodeCommand.Stopping(2, replyTo));
+
+    assertThat(node.restart().state().state().stopped()).containsExactly(1L);
+  }
+
+  @Test
   void events_areReadAsTheyWereStored() {
     Golden.verify(
         NodeEvent.class,
@@ -213,6 +224,7 @@ class NodeActorTest {
             new NodeEvent.Drained(),
             new NodeEvent.Resumed(),
             new NodeEvent.KindChanged(NodeKind.DYNAMIC_SCLEROTIUM, 7),
+            new NodeEvent.Stopping(3),
             new NodeEvent.Lost(3),
             new NodeEvent.StaleRefused("lost", "incarnation", 1, 3)));
   }
@@ -231,6 +243,7 @@ class NodeActorTest {
             new NodeCommand.ChangeCapacity(1, CAPACITY),
             new NodeCommand.SetDrained(true, CAUSE, reply.getRef()),
             new NodeCommand.ChangeKind(NodeKind.RHIZOMORPH, 1, CAUSE, reply.getRef()),
+            new NodeCommand.Stopping(1, reply.getRef()),
             new NodeCommand.Lost(1, CAUSE),
             new NodeCommand.Describe(description.getRef()),
             new NodeCommand.Stop()));

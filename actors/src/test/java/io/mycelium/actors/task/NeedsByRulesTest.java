@@ -303,6 +303,7 @@ class NeedsByRulesTest {
     return new TaskPorts(
         instances,
         new OneNode(registry, view),
+        Tasks.queue(10),
         InstantSource.fixed(Instant.ofEpochMilli(1_000)),
         nanos::get,
         TaskSettings.DEFAULTS,

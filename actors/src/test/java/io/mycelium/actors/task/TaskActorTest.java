@@ -56,6 +56,7 @@ class TaskActorTest {
       new TaskPorts(
           instances,
           fleet,
+          Tasks.queue(10),
           InstantSource.fixed(Instant.ofEpochMilli(1_000)),
           nanos::get,
           TaskSettings.DEFAULTS,
@@ -117,8 +118,7 @@ class TaskActorTest {
 
   @Test
   void submit_whenANodeWillDo_placesInOneWriteAndAsksForTheLease() {
-    var result =
-        task.<TaskReply>runCommand(reply -> new TaskCommand.Submit(search(), CAUSE, reply));
+    var result = task.<TaskReply>runCommand(to -> new TaskCommand.Submit(search(), CAUSE, to));
 
     assertThat(result.reply()).isEqualTo(new TaskReply.Accepted(TASK, Phase.PLACED, 1));
     assertThat(types(result.events())).containsExactly("task.submitted", "task.placed");

@@ -80,6 +80,19 @@ class TaskAttemptsTest {
   }
 
   @Test
+  void loadFailure_triesEachNodeOnce_thenFailsWithTheReason() {
+    FleetView two = fleetOf(2);
+    TaskState.Placed first = (TaskState.Placed) submitted(two);
+
+    var second = (TaskState.Placed) fold(first, TaskDecisions.loadFailed(first, "no class", two));
+    var ended = (TaskState.Ended) fold(second, TaskDecisions.loadFailed(second, "no class", two));
+
+    assertThat(second.node()).isNotEqualTo(first.node());
+    assertThat(ended.outcome()).isEqualTo(TaskState.Outcome.FAILED);
+    assertThat(ended.reason()).isEqualTo("no class");
+  }
+
+  @Test
   void retry_ofAFailedTask_hasAllAttemptsAgainAndKeepsItsTier() {
     TaskState.Ended failed = exhausted(submitted(ONE_NODE));
 

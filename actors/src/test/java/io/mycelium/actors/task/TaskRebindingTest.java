@@ -19,6 +19,7 @@ import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.task.FleetView.Besides;
 import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.api.ComponentId;
@@ -77,6 +78,7 @@ class TaskRebindingTest {
               new TaskPorts(
                   instances,
                   fleet,
+                  Tasks.queue(10),
                   InstantSource.fixed(Instant.ofEpochMilli(1_000)),
                   nanos::get,
                   BY_HAND,
@@ -185,12 +187,11 @@ class TaskRebindingTest {
         .as("whether its lease has ended is asked first")
         .contains(new ComponentCommand.Renew(RUNS, COMPATIBLE));
 
-    assertThat(tell(new TaskCommand.LeaseLost(RUNS, "the lease has ended", true)))
-        .containsExactly("task.attempt-lost", "task.placed");
+    assertThat(crashUnder(RUNS)).containsExactly("task.attempt-lost", "task.placed");
     grant(new Lease(TASK, 2, NODE, CLOCK, ONE, 2, 1, 7));
     Lease second = new Lease(TASK, 2, NODE, SEARCH, ONE, 2, 1, 7);
     grant(second);
-    assertThat(tell(new TaskCommand.LeaseLost(second, "the lease has ended", true)))
+    assertThat(crashUnder(second))
         .containsExactly("task.attempt-lost", "task.isolation-raised", "task.placed");
     instances.clear();
     task.restart();
@@ -203,6 +204,15 @@ class TaskRebindingTest {
             ("attempt 2 of task %s was running on node %s when the node died, and an earlier"
                     + " attempt was also lost")
                 .formatted(TASK, NODE.shortForm()));
+  }
+
+  private List<String> crashUnder(Lease lease) {
+    String reason = "the lease has ended";
+    assertThat(tell(new TaskCommand.LeaseLost(lease, reason, true))).isEmpty();
+    assertThat(instances.messagesTo(NodeActor.KEY, NODE.value()))
+        .as("the node's entity is asked whether the end was orderly")
+        .hasSize((int) lease.attempt());
+    return tell(new TaskCommand.NodeEnded(lease.attempt(), reason, false));
   }
 
   @Test

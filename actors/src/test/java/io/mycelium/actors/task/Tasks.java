@@ -131,6 +131,11 @@ final class Tasks {
         IntStream.rangeClosed(1, nodes).mapToObj(number -> facts(node(number))).toList(), SEARCH);
   }
 
+  /** The queue of a node that hosts all tasks. */
+  static TaskQueue queue(int maxWaiting) {
+    return new TaskQueue(new QueueLimits(maxWaiting, GIB), () -> 1);
+  }
+
   static Lease lease(long attempt, NodeId node, ComponentId component) {
     return new Lease(TASK, attempt, node, component, ONE, 1, 1, 7);
   }

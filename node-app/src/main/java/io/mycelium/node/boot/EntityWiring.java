@@ -12,9 +12,12 @@ import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.RolloutWaker;
+import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskWaker;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
@@ -28,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
@@ -69,9 +73,28 @@ final class EntityWiring {
                 () -> reach.get().members()),
             observations,
             this::sclerotia,
+            taskQueue(reach),
             InstantSource.system(),
-            System::nanoTime,
-            journal::nanos));
+            withoutPauses(System::nanoTime),
+            withoutPauses(journal::nanos)));
+  }
+
+  private TaskQueue taskQueue(ClusterReach reach) {
+    ShardShare share = new ShardShare(context.node().value());
+    context.repeat(
+        Duration.ZERO,
+        WAKE_EVERY,
+        () ->
+            share.update(
+                sclerotia(),
+                reach.get().reachable().stream().map(NodeId::value).collect(Collectors.toSet())));
+    return new TaskQueue(QueueLimits.from(context.system().settings().config()), share);
+  }
+
+  private LongSupplier withoutPauses(LongSupplier nanos) {
+    RunningTime time = new RunningTime(nanos);
+    context.repeat(Duration.ZERO, RunningTime.READ_EVERY, time::getAsLong);
+    return time;
   }
 
   /** Starts to wake the fleet supervisor, open tasks and open rollouts. */

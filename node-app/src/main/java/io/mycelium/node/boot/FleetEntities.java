@@ -31,6 +31,7 @@ import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskPorts;
+import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskSettings;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.FleetKeys;
@@ -74,6 +75,7 @@ final class FleetEntities {
    * @param keys by which evidence of nodes is judged
    * @param witness signs what is seen on this node
    * @param sclerotia the node ids that are sclerotia now
+   * @param queue the open tasks whose entities live here
    * @param clock stamps events
    * @param nanos a monotonic clock
    * @param writableNanos one that stands still while the event log can't be reached
@@ -87,6 +89,7 @@ final class FleetEntities {
       FleetKeys keys,
       ObservationSigner witness,
       Supplier<Set<String>> sclerotia,
+      TaskQueue queue,
       InstantSource clock,
       LongSupplier nanos,
       LongSupplier writableNanos) {}
@@ -165,6 +168,7 @@ final class FleetEntities {
         new TaskPorts(
             entities,
             ports.views(),
+            ports.queue(),
             ports.clock(),
             ports.nanos(),
             TaskSettings.DEFAULTS,

@@ -74,6 +74,7 @@ final class LiveNode implements AutoCloseable {
         NamedNodeRoutes.over(Routes.over(api), setup.names(), new JournalCreationTimes(journal));
     this.http = ApiWiring.start(setup.http(), setup.keptPort(), setup.tokens(), routes);
     long incarnation = join(agent, observations);
+    OrderlyStop.install(context, incarnation, agent);
     entities.startWakers();
     context.spawn(
         "standing",

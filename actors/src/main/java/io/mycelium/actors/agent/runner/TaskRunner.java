@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   /** The most attempts that one slot runs at once. */
-  public static final int MAX_RUNNING = 256;
+  public static final int MAX_RUNNING = RunnerCommand.MAX_RUNNING;
 
   /** The most outcomes that are kept. */
   public static final int MAX_OUTCOMES = 1_024;
@@ -92,6 +94,10 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private final Map<LeaseHolder, RunnerAttempt> ended = new LinkedHashMap<>();
   private final Map<TaskId, Long> newest = new LinkedHashMap<>();
   private final ActorRef<RunnerCommand> orders;
+  private final TimerScheduler<Message> timers;
+
+  /** The live attempts that came when the slot was full; their leases bound their number. */
+  private final SequencedMap<LeaseHolder, RunnerCommand.Start> deferred = new LinkedHashMap<>();
 
   private TaskRunner(
       ActorContext<Message> context,
@@ -103,7 +109,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     this.settings = settings;
     this.slot = slot;
     this.orders = context.messageAdapter(RunnerCommand.class, Order::new);
-    timers.startTimerWithFixedDelay(new ReportsDue(), REPORT_INTERVAL);
+    this.timers = timers;
     timers.startTimerWithFixedDelay(new RenewalsDue(), settings.renewInterval());
     started.accept(orders);
   }
@@ -176,13 +182,6 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       start.replyTo().tell(new RunnerReport.NotRunning(holder.task(), holder.attempt()));
       return;
     }
-    if (live.size() >= MAX_RUNNING) {
-      String reason =
-          "the slot runs %d attempts, the limit is %d".formatted(live.size(), MAX_RUNNING);
-      // That says nothing of the version, so nobody bears witness to it.
-      start.replyTo().tell(new RunnerReport.Failed(holder.task(), holder.attempt(), reason));
-      return;
-    }
     live.keySet().stream()
         .filter(other -> other.task().equals(holder.task()) && other.attempt() < holder.attempt())
         .toList()
@@ -190,13 +189,25 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     RunnerAttempt attempt = new RunnerAttempt(start.lease(), start.beside(), start.replyTo());
     live.put(holder, attempt);
     begun(holder);
-    attempt.runs(
-        slot.run(
-            holder.task(),
-            holder.attempt(),
-            start.operation(),
-            start.input(),
-            new Relay(getContext().getSelf(), holder)));
+    if (live.size() - deferred.size() > MAX_RUNNING) {
+      deferred.put(holder, start);
+      attempt.progressed(0, "not started: the slot runs %d attempts".formatted(MAX_RUNNING));
+      attempt.report();
+    } else {
+      run(start);
+    }
+  }
+
+  private void run(RunnerCommand.Start start) {
+    LeaseHolder holder = start.lease().holder();
+    Objects.requireNonNull(live.get(holder))
+        .runs(
+            slot.run(
+                holder.task(),
+                holder.attempt(),
+                start.operation(),
+                start.input(),
+                new Relay(getContext().getSelf(), holder)));
   }
 
   private void begun(LeaseHolder holder) {
@@ -225,6 +236,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     RunnerAttempt attempt = live.get(holder);
     if (attempt != null) {
       attempt.cancel();
+      if (deferred.containsKey(holder)) {
+        onSaid(holder, new Say.End(new RunnerReport.Cancelled(holder.task(), holder.attempt())));
+      }
     }
   }
 
@@ -242,6 +256,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     if (attempt == null) {
       return;
     }
+    if (!(say instanceof Say.End) && !timers.isTimerActive(new ReportsDue())) {
+      timers.startSingleTimer(new ReportsDue(), REPORT_INTERVAL);
+    }
     switch (say) {
       case Say.Progress(double fraction, String message) -> attempt.progressed(fraction, message);
       case Say.Line(String text) -> attempt.logged(text);
@@ -254,6 +271,11 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
         ended.put(holder, attempt);
         if (ended.size() > MAX_OUTCOMES) {
           ended.remove(ended.keySet().iterator().next());
+        }
+        if (deferred.remove(holder) == null && !deferred.isEmpty()) {
+          RunnerCommand.Start next = deferred.pollFirstEntry().getValue();
+          Objects.requireNonNull(live.get(next.lease().holder())).progressed(0, "");
+          run(next);
         }
       }
     }

@@ -170,6 +170,36 @@ class TaskRunnerTest {
   }
 
   @Test
+  void start_whenTheSlotIsFull_waitsForAnEndUnlessItIsCancelled() {
+    for (int i = 1; i <= TaskRunner.MAX_RUNNING + 2; i++) {
+      Lease one = lease(1, GENERATION, INCARNATION);
+      runner.tell(
+          order(
+              new Lease(
+                  new TaskId("t-" + i),
+                  i,
+                  one.node(),
+                  one.component(),
+                  one.version(),
+                  GENERATION,
+                  INCARNATION,
+                  1)));
+    }
+    long first = TaskRunner.MAX_RUNNING + 1L;
+    assertThat(holder.expectMessageClass(RunnerReport.Progress.class).attempt()).isEqualTo(first);
+    holder.expectMessageClass(RunnerReport.Progress.class);
+    runner.tell(new RunnerCommand.Cancel(new TaskId("t-" + first), first));
+    holder.expectMessageClass(RunnerReport.Cancelled.class);
+    assertThat(slot.started).hasValue(TaskRunner.MAX_RUNNING);
+
+    slot.listener(1).succeeded(new byte[0]);
+    holder.expectMessageClass(RunnerReport.Succeeded.class);
+    runner.tell(new RunnerCommand.Watch(TASK, 9, holder.ref()));
+    holder.expectMessageClass(RunnerReport.NotRunning.class);
+    assertThat(slot.listeners).containsKey(first + 1).doesNotContainKey(first);
+  }
+
+  @Test
   void runner_thatIsStopped_stopsItsAttempts() {
     start(1);
     KIT.stop(self.get());

@@ -84,6 +84,12 @@ final class ActorFleetCommands implements FleetCommands {
     Cause cause = cause(who, "submit");
     CountDownLatch never = new CountDownLatch(1);
     try {
+      NodeId node = body.work().requirements().node();
+      if (node != null && !exists(node)) {
+        return refused(
+            Outcome.Reason.INVALID,
+            "there is no node '%s'; 'mycelium get nodes' lists them".formatted(node.shortForm()));
+      }
       TaskReply reply = submit(task.id(), body, cause);
       long tries = KnownLog.LIMIT.toMillis() / ASK_AGAIN_MS;
       // The task may live on a node that has not read on to a release that is known here.
@@ -192,9 +198,7 @@ final class ActorFleetCommands implements FleetCommands {
   @Override
   public Outcome drain(NodeId node, boolean drained, Principal who) {
     try {
-      NodeDescription known =
-          asking.untilAnswered(NodeActor.KEY, node.value(), NodeCommand.Describe::new);
-      if (known.state().incarnation() == 0) {
+      if (!exists(node)) {
         return refused(
             Outcome.Reason.NOT_FOUND, "there is no node '%s'".formatted(node.shortForm()));
       }
@@ -211,5 +215,11 @@ final class ActorFleetCommands implements FleetCommands {
     } catch (UnavailableException e) {
       return unavailable(e);
     }
+  }
+
+  private boolean exists(NodeId node) {
+    NodeDescription known =
+        asking.untilAnswered(NodeActor.KEY, node.value(), NodeCommand.Describe::new);
+    return known.state().incarnation() > 0;
   }
 }

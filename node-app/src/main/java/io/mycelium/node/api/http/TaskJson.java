@@ -14,7 +14,16 @@ import java.util.Set;
 /** A task in JSON; the input is any bytes in base64 or a plain JSON value. */
 public final class TaskJson {
   private static final Set<String> FIELDS =
-      Set.of("id", "kind", "component", "versions", "operation", "input", "input-json", "options");
+      Set.of(
+          "id",
+          "kind",
+          "component",
+          "versions",
+          "operation",
+          "input",
+          "input-json",
+          "node",
+          "options");
 
   private TaskJson() {}
 
@@ -95,6 +104,10 @@ public final class TaskJson {
     JsonNode value = node.path("options");
     Map<String, String> options = new HashMap<>();
     value.properties().forEach(option -> options.put(option.getKey(), option.getValue().asText()));
+    String on = text(node, "node", "");
+    if (!on.isEmpty() && !options.computeIfAbsent("node", _ -> on).equals(on)) {
+      throw invalid("the field 'node' and the option 'node' name different nodes; give one");
+    }
     return options;
   }
 

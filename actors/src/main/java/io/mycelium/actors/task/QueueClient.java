@@ -1,0 +1,75 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.task.TaskDecisions.Submission;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import java.util.List;
+
+/** Keeps the {@link TaskQueue} of the node up to date with one task. */
+final class QueueClient {
+  private final TaskId task;
+  private final TaskQueue queue;
+  private final FleetViews fleet;
+  private final Runnable wake;
+
+  /** {@code wake} is called on any thread when there is room for the waiting task. */
+  QueueClient(TaskId task, TaskPorts ports, Runnable wake) {
+    this.task = task;
+    this.queue = ports.queue();
+    this.fleet = ports.fleet();
+    this.wake = wake;
+  }
+
+  /** The fleet with the load on its nodes. */
+  FleetView view() {
+    return fleet.current().with(queue.loadFor(task));
+  }
+
+  /** Refuses a submission or retry that would have to wait in a full queue. */
+  Submission admitted(TaskState state, Submission submission) {
+    if (submission instanceof Submission.New(var events)
+        && TaskDecisions.fold(state, events) instanceof TaskState.Waiting waiting) {
+      return queue.refusal(inputBytes(waiting)).map(this::refused).orElse(submission);
+    }
+    return submission;
+  }
+
+  private Submission refused(String limit) {
+    return new Submission.Refused(
+        TaskReply.Reason.QUEUE_FULL,
+        "task %s would have to wait, and the queue is full: %s; try again later or raise the limit"
+            .formatted(task, limit));
+  }
+
+  /** Records the state; call it before the write, so that the next task of a burst sees it. */
+  void track(TaskState state) {
+    switch (state) {
+      case TaskState.Waiting waiting -> awaitRoom(waiting, List.of());
+      case TaskState.Attempting current ->
+          queue.placed(task, new InstanceId(current.node(), component(current)));
+      case TaskState.Absent _, TaskState.Ended _ -> leave();
+    }
+  }
+
+  /** Waits for room on one of these nodes. */
+  void awaitRoom(TaskState.Waiting waiting, List<NodeId> nodes) {
+    List<InstanceId> full =
+        nodes.stream().map(node -> new InstanceId(node, component(waiting))).toList();
+    queue.waits(task, new TaskQueue.Waiter(inputBytes(waiting), full, wake));
+  }
+
+  /** Gives up the task's place. */
+  void leave() {
+    queue.remove(task);
+  }
+
+  private static ComponentId component(TaskState.Known state) {
+    return state.order().body().loads().getFirst().component();
+  }
+
+  private static int inputBytes(TaskState.Known state) {
+    return state.order().body().work().input().length;
+  }
+}

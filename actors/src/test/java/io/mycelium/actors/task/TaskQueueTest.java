@@ -1,0 +1,128 @@
+package io.mycelium.actors.task;
+
+import static io.mycelium.actors.task.Tasks.CAUSE;
+import static io.mycelium.actors.task.Tasks.SEARCH;
+import static io.mycelium.actors.task.Tasks.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.event.RecordingEntities;
+import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.task.TaskDecisions.Submission;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Placement and admission within a burst, while the cards of the nodes do not change. */
+class TaskQueueTest {
+  private final Map<String, TaskState> states = new HashMap<>();
+  private final List<String> woken = new ArrayList<>();
+  private FleetView view = Tasks.fleetOf(1);
+  private TaskQueue queue = Tasks.queue(2);
+
+  private QueueClient client(String id) {
+    var ports =
+        new TaskPorts(
+            new RecordingEntities(),
+            new FakeFleet(view),
+            queue,
+            InstantSource.system(),
+            () -> 0,
+            TaskSettings.DEFAULTS,
+            _ -> {});
+    return new QueueClient(new TaskId(id), ports, () -> woken.add(id));
+  }
+
+  private Submission submit(String id) {
+    QueueClient client = client(id);
+    TaskState absent = new TaskState.Absent();
+    Submission submission =
+        client.admitted(
+            absent,
+            TaskDecisions.submit(absent, new TaskId(id), Tasks.search(), CAUSE, client.view()));
+    if (submission instanceof Submission.New(var events)) {
+      states.put(id, TaskDecisions.fold(absent, events));
+      place(id);
+    }
+    return submission;
+  }
+
+  private TaskState place(String id) {
+    QueueClient client = client(id);
+    TaskState before = states.getOrDefault(id, new TaskState.Absent());
+    TaskState after = TaskDecisions.fold(before, TaskDecisions.place(before, client.view()));
+    states.put(id, after);
+    if (after instanceof TaskState.Waiting waiting) {
+      var nowhere = (Placement.Nowhere) TaskDecisions.placement(waiting, client.view());
+      client.awaitRoom(waiting, nowhere.full());
+    } else {
+      client.track(after);
+    }
+    return after;
+  }
+
+  private Map<NodeId, Long> burst(int tasks) {
+    for (int i = states.size(); i < tasks; i++) {
+      submit("t-" + i);
+    }
+    return states.values().stream()
+        .filter(TaskState.Placed.class::isInstance)
+        .collect(
+            Collectors.groupingBy(task -> ((TaskState.Placed) task).node(), Collectors.counting()));
+  }
+
+  @Test
+  void burst_staysWithTheBundleAtFirst_thenSpreadsEvenly() {
+    FleetView.Capacity capacity = Tasks.facts(node(1)).capacity();
+    var holder =
+        new FleetView.NodeFacts(
+            node(1), 1, NodeKind.RHIZOMORPH, "north", capacity, _ -> true, true, false);
+    view = Tasks.fleet(List.of(holder, Tasks.facts(node(2)), Tasks.facts(node(3))), SEARCH);
+
+    assertThat(burst(4)).isEqualTo(Map.of(node(1), 4L));
+    assertThat(burst(60)).isEqualTo(Map.of(node(1), 20L, node(2), 20L, node(3), 20L));
+  }
+
+  @Test
+  void nodeWithAQuarterOfTheShards_fillsAQuarterOfAnInstance() {
+    queue = new TaskQueue(new QueueLimits(100, 1_000), () -> 0.25);
+
+    assertThat(burst(100)).isEqualTo(Map.of(node(1), RunnerCommand.MAX_RUNNING / 4L));
+  }
+
+  @Test
+  void tasksBeyondCapacity_waitInOrder_andBeyondTheLimitAreRefused() {
+    burst(RunnerCommand.MAX_RUNNING);
+    submit("first");
+    submit("second");
+
+    Submission.Refused refused = (Submission.Refused) submit("third");
+    assertThat(refused.reason()).isEqualTo(TaskReply.Reason.QUEUE_FULL);
+    assertThat(refused.text()).contains("2 waiting tasks (mycelium.tasks.max-waiting)");
+    assertThat(woken).isEmpty();
+
+    client("t-0").leave();
+    assertThat(woken).containsExactly("first");
+    assertThat(place("second")).as("out of turn").isInstanceOf(TaskState.Waiting.class);
+    client("first").leave();
+    assertThat(woken).as("the turn of a cancelled task").containsExactly("first", "second");
+    assertThat(place("second")).isInstanceOf(TaskState.Placed.class);
+    assertThat(submit("third")).isInstanceOf(Submission.New.class);
+  }
+
+  @Test
+  void waitingInput_beyondItsLimit_isRefused() {
+    view = Tasks.fleetOf(0);
+    queue = new TaskQueue(new QueueLimits(100, 5), () -> 1);
+
+    assertThat(submit("three-bytes")).isInstanceOf(Submission.New.class);
+    assertThat(((Submission.Refused) submit("three-more")).text())
+        .contains("5 bytes of input (mycelium.tasks.max-waiting-input)");
+  }
+}
