@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
  * The blocks of code of a page. What stands behind the language says what a block is: {@code sh}
  * alone is to be run, {@code sh fails} must fail, {@code sh install} is done by the test in its own
  * way, {@code text} is what the block before it says, line by line, and any other language has the
- * path of a file.
+ * path of a file. {@code sh second-terminal} keeps running, and {@code text second-terminal} is
+ * what it says next.
  */
 record Tutorial(List<Block> blocks) {
   private static final Pattern FENCE = Pattern.compile("```(\\S+) ?(.*)");

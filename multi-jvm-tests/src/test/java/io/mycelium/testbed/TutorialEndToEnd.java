@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,7 +22,9 @@ final class TutorialEndToEnd {
   private static final Path HOME =
       Path.of(System.getProperty("mycelium.home", "..")).toAbsolutePath().normalize();
   private static final Path TEMPLATE = HOME.resolve("components/template");
+  private static final Duration BUILD_LIMIT = Duration.ofMinutes(5);
 
+  private int secondTerminalRead;
   private Path work = Path.of("");
   private Shell shell = new Shell(work, work, work);
 
@@ -47,6 +51,7 @@ final class TutorialEndToEnd {
 
   @AfterEach
   void end() throws Exception {
+    stopSecondTerminal();
     if (Files.isDirectory(work.resolve("author/fleet"))) {
       shell.run("MYCELIUM_DATA=%s mycelium down".formatted(work.resolve("author/fleet")));
     }
@@ -71,6 +76,8 @@ final class TutorialEndToEnd {
         Path file = shell.folder().resolve(block.argument());
         Files.createDirectories(file.resolveSibling(""));
         Files.writeString(file, block.text());
+      } else if (block.argument().equals("second-terminal")) {
+        inSecondTerminal(block, where);
       } else if (block.language().equals("text")) {
         assertThat(Tutorial.missing(block.text(), output)).as("%s: %s", where, output).isEmpty();
       } else if (block.argument().equals("install")) {
@@ -84,7 +91,48 @@ final class TutorialEndToEnd {
             .isEqualTo(block.argument().equals("fails"));
       }
     }
+    stopSecondTerminal();
+    assertThat(Files.readString(work.resolve("second.log"))).contains("stopping the fleet");
     assertIsTheTemplate(files);
+  }
+
+  /** Starts the block's command, or waits for the block's text in its further output. */
+  private void inSecondTerminal(Block block, String where) throws Exception {
+    Path log = work.resolve("second.log");
+    if (block.language().equals("sh")) {
+      Files.createFile(log);
+      shell.run(
+          "%s >>\"$WORK/second.log\" 2>&1 & echo $! >\"$WORK/second.pid\""
+              .formatted(block.text().strip()));
+      return;
+    }
+    // Each step ends with this line, whether it succeeded or not.
+    Waiting.awaitTrue(where, BUILD_LIMIT, () -> unread(log).contains("press Ctrl-C to stop"));
+    String output = unread(log);
+    secondTerminalRead += output.length();
+    assertThat(Tutorial.missing(block.text(), output)).as("%s: %s", where, output).isEmpty();
+  }
+
+  private String unread(Path log) {
+    try {
+      return Files.readString(log).substring(secondTerminalRead);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void stopSecondTerminal() throws IOException {
+    Path pid = work.resolve("second.pid");
+    if (Files.exists(pid)) {
+      ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+          .ifPresent(
+              process -> {
+                process.destroy();
+                Waiting.awaitTrue(
+                    "the end of the second terminal", BUILD_LIMIT, () -> !process.isAlive());
+              });
+      Files.delete(pid);
+    }
   }
 
   /** What can be copied is what was explained. */

@@ -6,6 +6,7 @@ import io.mycelium.node.cli.MissingBenchCommand;
 import io.mycelium.node.cli.ProcessConsole;
 import io.mycelium.node.cli.RootCommand;
 import io.mycelium.node.demo.DemoCommand;
+import io.mycelium.node.dev.DevCommand;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.startup.StartupCacheCommand;
@@ -60,6 +61,7 @@ public final class Mycelium {
   static CommandLine commandLine() {
     CommandLine line =
         RootCommand.commandLine()
+            .addSubcommand(new DevCommand(RootCommand::commandLine))
             .addSubcommand(new DemoCommand(RootCommand::commandLine))
             .addSubcommand(new StartupCacheCommand(RootCommand::commandLine));
     for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {

@@ -140,6 +140,25 @@ public record Declaration(
         Map.of());
   }
 
+  /** The same with another version. */
+  public Declaration withVersion(Version other) {
+    return new Declaration(
+        component,
+        other,
+        mainClass,
+        moduleName,
+        api,
+        platform,
+        dependencies,
+        provides,
+        requires,
+        retention,
+        memoryBytes,
+        operations,
+        isolation,
+        restricted);
+  }
+
   /** The same with another retention. */
   public Declaration withRetention(Duration other) {
     return new Declaration(

@@ -32,6 +32,11 @@ public record FleetSource(Path folder) {
     }
   }
 
+  /** Deletes the bundle with this root, if it is there. */
+  public void delete(Digest root) throws IOException {
+    new Place(folder.resolve(root.hex() + ENDING), true).giveBack();
+  }
+
   /** Puts a bundle where it is looked for by the root of its content. */
   public Place put(Path bundle, Digest root) throws IOException {
     Path target = folder.resolve(root.hex() + ENDING);
