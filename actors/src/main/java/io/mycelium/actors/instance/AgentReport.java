@@ -38,19 +38,44 @@ public sealed interface AgentReport extends ComponentCommand {
    *
    * @param forged whether it is not what was published
    */
-  record FetchFailed(Version version, String reason, boolean forged) implements AgentReport {}
+  record FetchFailed(Version version, String reason, boolean forged) implements AgentReport {
+    /** Limits the text. */
+    public FetchFailed {
+      reason = FailureText.limited(reason);
+    }
+  }
 
   /** The slot that is about to work is kept from the node by more than a layer, and why. */
-  record Isolated(long generation, Isolation isolation, String why) implements AgentReport {}
+  record Isolated(long generation, Isolation isolation, String why) implements AgentReport {
+    /** Limits the text. */
+    public Isolated {
+      why = FailureText.limited(why);
+    }
+  }
 
   /** The slot did not end its start in time; that it does not work is told next. */
-  record Stalled(long generation, String evidence) implements AgentReport {}
+  record Stalled(long generation, String evidence) implements AgentReport {
+    /** Limits the text. */
+    public Stalled {
+      evidence = FailureText.limited(evidence);
+    }
+  }
 
   /** The process of a slot that worked has ended by itself; nothing of it is left. */
-  record Died(long generation, String reason) implements AgentReport {}
+  record Died(long generation, String reason) implements AgentReport {
+    /** Limits the text. */
+    public Died {
+      reason = FailureText.limited(reason);
+    }
+  }
 
   /** The slot has ended the JVM of the node in which it was, before the present start. */
-  record EndedNode(Version version, long generation, String evidence) implements AgentReport {}
+  record EndedNode(Version version, long generation, String evidence) implements AgentReport {
+    /** Limits the text. */
+    public EndedNode {
+      evidence = FailureText.limited(evidence);
+    }
+  }
 
   /** The slot works. */
   record Loaded(long generation, ActorRef<RunnerCommand> runner, long durationMs, long memoryBytes)
@@ -69,17 +94,32 @@ public sealed interface AgentReport extends ComponentCommand {
 
   /** The slot does not work. */
   record LoadFailed(long generation, Stage stage, String reason, boolean retryable)
-      implements AgentReport {}
+      implements AgentReport {
+    /** Limits the text. */
+    public LoadFailed {
+      reason = FailureText.limited(reason);
+    }
+  }
 
   /** The bundle is not what was published, or was signed by a stranger. */
-  record Quarantined(long generation, String evidence) implements AgentReport {}
+  record Quarantined(long generation, String evidence) implements AgentReport {
+    /** Limits the text. */
+    public Quarantined {
+      evidence = FailureText.limited(evidence);
+    }
+  }
 
   /** Nothing of the slot is left in memory. */
   record Unloaded(long generation, long durationMs, long freedBytes, int collections)
       implements AgentReport {}
 
   /** Something holds the slot in memory: the path from a root to it. */
-  record Leaked(long generation, String path) implements AgentReport {}
+  record Leaked(long generation, String path) implements AgentReport {
+    /** Limits the text. */
+    public Leaked {
+      path = FailureText.limited(path);
+    }
+  }
 
   /** The files of the bundle are gone, and why, for people. */
   record Removed(Version version, Digest root, long freedBytes, String why) implements AgentReport {

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.fleet.FleetReply;
 import io.mycelium.actors.fleet.FleetState;
+import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.Attempts;
 import io.mycelium.actors.instance.ComponentDescription;
 import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.instance.FailureText;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.keyvalue.KeyValueEntry;
 import io.mycelium.actors.keyvalue.KeyValueState;
@@ -29,6 +31,7 @@ import java.io.File;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.util.Arrays;
@@ -51,9 +54,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Fills each state to its limits. A collection that is added to a state needs a limit here. */
 class LargestStatesTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
-
-  /** Characters of a failure's description, and of any other free text. */
-  private static final int TEXT = 1_024;
 
   private static final Map<String, Integer> LIMITS =
       Map.ofEntries(
@@ -160,6 +160,13 @@ class LargestStatesTest {
         .hasMessage("payload of 'fact' has 1000001 bytes, the limit is 1000000");
   }
 
+  @Test
+  void failureText_ofAnyLength_keepsItsEndsWithinTheLimit() {
+    String reason = new AgentReport.Died(1, "first" + "€".repeat(1_000_000) + "last").reason();
+    assertThat(reason).startsWith("first€").contains("bytes omitted").endsWith("€last");
+    assertThat(reason.getBytes(StandardCharsets.UTF_8)).hasSizeLessThan(FailureText.MAX_BYTES);
+  }
+
   private NodeId node() {
     return new NodeId("%064x".formatted(serial++));
   }
@@ -199,7 +206,7 @@ class LargestStatesTest {
       return Long.MAX_VALUE;
     }
     if (raw == String.class) {
-      return field.startsWith("StaleRefused") ? "x".repeat(64) : "€".repeat(TEXT);
+      return field.startsWith("StaleRefused") ? "x".repeat(64) : "x".repeat(FailureText.MAX_BYTES);
     }
     return raw.isEnum() ? raw.getEnumConstants()[0] : largestRecord(raw);
   }

@@ -39,7 +39,12 @@ public final class NodeLog extends OutputStream {
 
   /** From now on this process, which prints to the log of a node, holds it to its size. */
   public static void hold(Path directory) {
-    NodeLog log = new NodeLog(of(directory), MAX_BYTES, new FileOutputStream(FileDescriptor.out));
+    holdFile(of(directory));
+  }
+
+  /** The same for any process whose output is appended to this file, such as a detached warden. */
+  public static void holdFile(Path file) {
+    NodeLog log = new NodeLog(file, MAX_BYTES, new FileOutputStream(FileDescriptor.out));
     System.setOut(new PrintStream(log, true, System.out.charset()));
     System.setErr(new PrintStream(log, true, System.err.charset()));
   }

@@ -61,6 +61,7 @@ public final class Warden implements AutoCloseable {
   private final Set<String> toReplace = new HashSet<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private boolean stopping;
+  private boolean unpublished;
 
   /** Writes a backup of the fleet into a file; returns what it holds, in words. */
   @FunctionalInterface
@@ -171,6 +172,9 @@ public final class Warden implements AutoCloseable {
   private void tick() {
     if (stopping) {
       return;
+    }
+    if (unpublished) {
+      publish();
     }
     Map.copyOf(processes)
         .forEach(
@@ -362,8 +366,12 @@ public final class Warden implements AutoCloseable {
               control.port(),
               plan.secret(),
               nodes.values().stream().map(this::state).toList()));
+      unpublished = false;
     } catch (WardenException e) {
-      LOG.error("the warden's state can't be published; retrying at the next change", e);
+      if (!unpublished) {
+        LOG.error("the warden's state can't be published; retrying", e);
+      }
+      unpublished = true;
     }
   }
 

@@ -111,10 +111,10 @@ final class EntityClient {
   }
 
   private static UnavailableException unreachable(JournalUnavailableException e) {
-    return new UnavailableException(
-        "the event log can't be reached: %s; start the warden again with 'mycelium up'"
-            .formatted(e.getMessage()),
-        e);
+    String reason = String.valueOf(e.getMessage());
+    String remedy =
+        reason.contains("no space") ? "" : "; start the warden again with 'mycelium up'";
+    return new UnavailableException("the event log can't be reached: " + reason + remedy, e);
   }
 
   /** The answers that come in time, in the order of the questions; a missing one is left out. */

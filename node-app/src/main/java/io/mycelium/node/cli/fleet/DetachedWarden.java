@@ -157,7 +157,7 @@ final class DetachedWarden {
   private static String lastError(Log log) {
     try {
       byte[] all = Files.readAllBytes(log.file());
-      int from = (int) Math.min(log.from(), all.length);
+      int from = log.from() > all.length ? 0 : (int) log.from();
       List<String> lines =
           new String(all, from, all.length - from, StandardCharsets.UTF_8).lines().toList();
       return lines.stream()

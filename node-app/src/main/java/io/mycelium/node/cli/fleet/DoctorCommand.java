@@ -24,9 +24,11 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -85,6 +87,7 @@ public final class DoctorCommand implements Callable<Integer> {
     checks.add(keys());
     checks.add(certificates());
     checks.add(nodes());
+    checks.add(readiness());
     checks.add(releases());
     List<Resource> items = checks.stream().map(Check::resource).toList();
     spec.commandLine().getOut().println(output.list(Json.MAPPER.valueToTree(items), COLUMNS));
@@ -109,7 +112,8 @@ public final class DoctorCommand implements Callable<Integer> {
       return new Check(
           "disk",
           free >= MIN_FREE_BYTES,
-          "%d MiB free, needs %d".formatted(free >> 20, MIN_FREE_BYTES >> 20));
+          "%s%d MiB free, needs %d"
+              .formatted(free >> 20 == 0 ? "no space: " : "", free >> 20, MIN_FREE_BYTES >> 20));
     } catch (IOException e) {
       return new Check("disk", false, RefusedException.reason(e));
     }
@@ -194,16 +198,34 @@ public final class DoctorCommand implements Callable<Integer> {
     }
   }
 
+  /** What the running nodes say of themselves; they are not ready without their journal. */
+  private Check readiness() {
+    Set<String> reasons = new LinkedHashSet<>();
+    for (WardenState.NodeState node : started()) {
+      try {
+        var _ = fleet.clientOf(node).get("/health/ready");
+      } catch (RefusedException e) {
+        reasons.add(OperatorWords.of(e));
+      }
+    }
+    return new Check(
+        "readiness",
+        reasons.isEmpty(),
+        reasons.isEmpty() ? "no running node refuses requests" : String.join("; ", reasons));
+  }
+
+  private List<WardenState.NodeState> started() {
+    return WardenState.read(fleet.data()).stream()
+        .flatMap(state -> state.nodes().stream())
+        .filter(node -> node.isRunning() && node.isReady())
+        .toList();
+  }
+
   /** Why what is new in the release log is not used, on any node of this machine. */
   private Check releases() {
-    List<WardenState.NodeState> ready =
-        WardenState.read(fleet.data()).stream()
-            .flatMap(state -> state.nodes().stream())
-            .filter(node -> node.isRunning() && node.isReady())
-            .toList();
     // Most often all nodes say the same.
     Map<String, List<String>> waiting = new LinkedHashMap<>();
-    for (WardenState.NodeState node : ready) {
+    for (WardenState.NodeState node : started()) {
       try {
         String why =
             fleet.clientOf(node).get("/v1/witnesses").path("facts").path("waits-for").asText();

@@ -2,6 +2,7 @@ package io.mycelium.node.cli.fleet;
 
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.warden.HttpPorts;
+import io.mycelium.node.warden.NodeLog;
 import io.mycelium.node.warden.WardenProgram;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -22,6 +23,7 @@ public final class WardenProcessCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    NodeLog.holdFile(data.resolve("warden.log"));
     WardenProgram.run(
         new WardenProgram.Settings(data, nodes, new HttpPorts(httpPort)), state -> {});
     return ExitCodes.DONE;

@@ -1,15 +1,21 @@
 package io.mycelium.persistence.h2.server;
 
-import java.sql.Connection;
-import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 import org.h2.mvstore.MVStore;
 
-/** Forces the database to disk; all who call while one force runs share the next. */
+/**
+ * Forces the database to disk; all who call while one force runs share the next.
+ *
+ * <p>H2 does not know what is on disk, so by default it reuses space only after 45 s. Here space is
+ * reused as soon as no version that a recovery could need refers to it.
+ */
 final class GroupForce {
+  /** A recovery follows the chunks from the header's version, which is up to 21 versions old. */
+  private static final int VERSIONS_KEPT = 24;
+
   private final MVStore store;
   private final ReentrantLock oneAtATime = new ReentrantLock();
   private final AtomicLong asked = new AtomicLong();
@@ -18,13 +24,20 @@ final class GroupForce {
   /** INVARIANT: everything committed before this many calls is on disk; guarded by the lock. */
   private long forced;
 
+  /** Forced versions, the oldest first; H2 overwrites nothing of them. Guarded by the lock. */
+  private final List<MVStore.TxCounter> pinned = new ArrayList<>();
+
   private GroupForce(MVStore store) {
     this.store = store;
   }
 
-  static GroupForce of(Connection administrator) throws SQLException {
-    SessionLocal session = (SessionLocal) administrator.unwrap(JdbcConnection.class).getSession();
-    return new GroupForce(session.getDatabase().getStore().getMvStore());
+  /** Takes over from H2 the decision when space may be reused. */
+  static GroupForce of(MVStore store) {
+    GroupForce force = new GroupForce(store);
+    store.setVersionsToKeep(VERSIONS_KEPT);
+    force.force();
+    store.setRetentionTime(0);
+    return force;
   }
 
   /** Returns when everything committed so far is on disk. */
@@ -34,13 +47,49 @@ final class GroupForce {
     try {
       if (forced < mine) {
         long covered = asked.get();
+        MVStore.TxCounter version = store.registerVersionUsage();
         store.commit();
         // CHECKPOINT SYNC would force the file now, and lose what H2's background writer has taken
         // over but not written yet. This waits for that writer first.
         store.executeFilestoreOperation(store.getFileStore()::sync);
+        pin(version);
         forced = covered;
         performed.incrementAndGet();
       }
+    } finally {
+      oneAtATime.unlock();
+    }
+  }
+
+  private void pin(MVStore.TxCounter version) {
+    if (pinned.contains(version)) {
+      store.deregisterVersionUsage(version);
+      return;
+    }
+    pinned.add(version);
+    while (pinned.size() > 1 && pinned.get(1).version <= version.version - VERSIONS_KEPT) {
+      store.deregisterVersionUsage(pinned.removeFirst());
+    }
+  }
+
+  /** Commits empty versions until H2 has freed all chunks that are obsolete now. */
+  void releaseOldVersions() {
+    for (int versions : new int[] {2, 1, VERSIONS_KEPT, 1}) {
+      for (int i = 0; i < versions; i++) {
+        store.setStoreVersion(store.getStoreVersion());
+        store.commit();
+      }
+      force();
+    }
+  }
+
+  /** Forces once more and releases all versions, as H2 requires before it closes the file. */
+  void close() {
+    oneAtATime.lock();
+    try {
+      force();
+      pinned.forEach(store::deregisterVersionUsage);
+      pinned.clear();
     } finally {
       oneAtATime.unlock();
     }

@@ -7,25 +7,18 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.h2.api.ErrorCode;
 import org.h2.message.DbException;
 
 /** What nodes may call, by aliases of the database. H2 finds static methods only. */
 public final class JournalCalls {
-  private static final Map<String, Served> SERVERS = new ConcurrentHashMap<>();
-
-  /**
-   * A journal that is served.
-   *
-   * @param appender adds to it
-   * @param force forces it to disk
-   */
-  record Served(EventAppender appender, GroupForce force) {}
+  private static final Map<String, OpenJournal> SERVERS = new ConcurrentHashMap<>();
 
   private JournalCalls() {}
 
-  static void register(String serverId, Served served) {
+  static void register(String serverId, OpenJournal served) {
     SERVERS.put(serverId, served);
   }
 
@@ -44,9 +37,17 @@ public final class JournalCalls {
    * @param events as {@link NewEvents} encodes them
    */
   public static void append(Connection caller, byte[][] events) throws SQLException {
-    Served served = called(caller);
-    served.appender().append(NewEvents.decode(events));
-    served.force().force();
+    OpenJournal served = called(caller);
+    try {
+      served.appender().append(NewEvents.decode(events));
+      served.force().force();
+    } catch (SQLException | RuntimeException e) {
+      Optional<String> failure = served.failure();
+      if (failure.isPresent()) {
+        throw new SQLException(failure.get(), e);
+      }
+      throw e;
+    }
   }
 
   /** {@code CALL JOURNAL.ARCHIVE(id, sequenceNr, bytes)}, for the administrator only. */
@@ -55,16 +56,16 @@ public final class JournalCalls {
     if (!caller.getMetaData().getUserName().equals(Secrets.ADMINISTRATOR_USER)) {
       throw DbException.get(ErrorCode.ADMIN_RIGHTS_REQUIRED).getSQLException();
     }
-    Served served = called(caller);
+    OpenJournal served = called(caller);
     boolean archived = served.appender().archive(new Stub(id, sequenceNr, bytes));
     served.force().force();
     return archived;
   }
 
-  private static Served called(Connection caller) throws SQLException {
+  private static OpenJournal called(Connection caller) throws SQLException {
     try (Statement statement = caller.createStatement();
         ResultSet id = statement.executeQuery("VALUES JOURNAL.SERVER_ID")) {
-      Served served = id.next() ? SERVERS.get(id.getString(1)) : null;
+      OpenJournal served = id.next() ? SERVERS.get(id.getString(1)) : null;
       if (served == null) {
         throw new SQLException("the journal server is stopping, nothing was stored");
       }

@@ -11,6 +11,11 @@ final class JournalDatabase {
   /** The file of the database in the directory of the journal. */
   static final String DATA_FILE = "journal.mv.db";
 
+  // Compaction replaces H2's own, which stalls writers whenever the file is not 90 % full.
+  // H2's trace file would only repeat the errors that callers get.
+  private static final String SETTINGS =
+      ";DB_CLOSE_DELAY=-1;DB_CLOSE_ON_EXIT=FALSE;AUTO_COMPACT_FILL_RATE=0;TRACE_LEVEL_FILE=0";
+
   private JournalDatabase() {}
 
   static String file(Path directory) {
@@ -28,9 +33,7 @@ final class JournalDatabase {
 
   static Connection open(Path directory, Secrets secrets) throws SQLException {
     return H2Driver.connect(
-        url(directory) + ";DB_CLOSE_DELAY=-1;DB_CLOSE_ON_EXIT=FALSE",
-        Secrets.ADMINISTRATOR_USER,
-        secrets.administrator());
+        url(directory) + SETTINGS, Secrets.ADMINISTRATOR_USER, secrets.administrator());
   }
 
   static void shutdown(Connection administrator) {

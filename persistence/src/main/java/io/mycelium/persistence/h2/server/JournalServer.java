@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.UUID;
+import java.util.Optional;
 import org.h2.tools.Server;
 
 /**
@@ -22,10 +22,7 @@ public final class JournalServer implements AutoCloseable {
 
   private final Path directory;
   private final DirectoryLock lock;
-  private final String serverId;
-  private final Connection administrator;
-  private final GroupForce force;
-  private final EventAppender appender;
+  private final JournalKeeper keeper;
   private final Server server;
   private final JournalEndpoint endpoint;
 
@@ -38,22 +35,11 @@ public final class JournalServer implements AutoCloseable {
   public record Forces(long asked, long performed) {}
 
   private JournalServer(
-      Path directory,
-      DirectoryLock lock,
-      Connection administrator,
-      EventAppender appender,
-      String serverId,
-      Server server,
-      String password)
-      throws SQLException {
+      Path directory, DirectoryLock lock, JournalKeeper keeper, Server server, String password) {
     this.directory = directory;
     this.lock = lock;
-    this.serverId = serverId;
-    this.administrator = administrator;
+    this.keeper = keeper;
     this.server = server;
-    this.force = GroupForce.of(administrator);
-    this.appender = appender;
-    JournalCalls.register(serverId, new JournalCalls.Served(appender, force));
     this.endpoint = new JournalEndpoint(server.getPort(), JournalSchema.NODE_USER, password);
   }
 
@@ -70,33 +56,28 @@ public final class JournalServer implements AutoCloseable {
       return serve(home, lock, port);
     } catch (SQLException | RuntimeException e) {
       lock.close();
+      String reason = DiskSpace.shortage(home, e).orElse(e.getMessage());
       throw new IllegalStateException(
-          "journal in %s cannot be served on port %d: %s".formatted(home, port, e.getMessage()), e);
+          "journal in %s cannot be served on port %d: %s".formatted(home, port, reason), e);
     }
   }
 
   private static JournalServer serve(Path home, DirectoryLock lock, int port) throws SQLException {
     Secrets secrets = Secrets.in(home);
-    String serverId = UUID.randomUUID().toString();
-    Connection administrator = JournalDatabase.open(home, secrets);
+    H2Driver.requireLoopback();
+    JournalKeeper keeper = JournalKeeper.start(home, secrets);
     try {
-      H2Driver.requireLoopback();
-      JournalSchema.prepare(administrator, serverId, secrets);
-      EventAppender appender = new EventAppender(JournalDatabase.open(home, secrets));
-      Server tcp = Server.createTcpServer(arguments(home, port)).start();
+      Server tcp = new Server(new JournalListener(keeper::outage), arguments(home, port)).start();
       try {
-        JournalServer server =
-            new JournalServer(home, lock, administrator, appender, serverId, tcp, secrets.node());
+        JournalServer server = new JournalServer(home, lock, keeper, tcp, secrets.node());
         server.endpoint.write(server.connectionFile());
         return server;
-      } catch (SQLException | RuntimeException e) {
+      } catch (RuntimeException e) {
         tcp.stop();
-        JournalCalls.unregister(serverId);
         throw e;
       }
     } catch (SQLException | RuntimeException e) {
-      // With all its connections: a database that stays open would keep its file.
-      JournalDatabase.shutdown(administrator);
+      keeper.close();
       throw e;
     }
   }
@@ -135,22 +116,36 @@ public final class JournalServer implements AutoCloseable {
     return directory.resolve(CONNECTION_FILE);
   }
 
+  JournalKeeper keeper() {
+    return keeper;
+  }
+
   /** How well forces are shared. */
   public Forces forces() {
-    return force.counts();
+    return keeper.forces();
   }
 
   /** Writes everything committed so far to a new file, while nodes go on writing. */
-  public synchronized void backup(Path file) {
-    try (Connection connection =
-        H2Driver.connect(
-            JournalDatabase.url(directory),
-            Secrets.ADMINISTRATOR_USER,
-            Files.readString(directory.resolve(Secrets.ADMINISTRATOR_FILE)))) {
+  public void backup(Path file) {
+    keeper.maintenance().lock();
+    try (Connection connection = connect()) {
       JournalBackup.write(connection, directory, file);
     } catch (SQLException | IOException e) {
       throw notBackedUp(directory, file, e);
+    } finally {
+      keeper.maintenance().unlock();
     }
+  }
+
+  private Connection connect() throws SQLException, IOException {
+    Optional<String> outage = keeper.outage();
+    if (outage.isPresent()) {
+      throw new SQLException(outage.get());
+    }
+    return H2Driver.connect(
+        JournalDatabase.url(directory),
+        Secrets.ADMINISTRATOR_USER,
+        Files.readString(directory.resolve(Secrets.ADMINISTRATOR_FILE)));
   }
 
   /** Writes a journal that nobody serves to a new file; nobody can serve it meanwhile. */
@@ -161,6 +156,8 @@ public final class JournalServer implements AutoCloseable {
     }
     DirectoryLock lock = DirectoryLock.take(home);
     try (lock) {
+      H2Driver.requireLoopback();
+      InterruptedWrite.repair(home.resolve(JournalDatabase.DATA_FILE));
       Connection administrator = JournalDatabase.open(home, Secrets.in(home));
       try {
         JournalBackup.write(administrator, home, file);
@@ -193,15 +190,8 @@ public final class JournalServer implements AutoCloseable {
   @Override
   public void close() {
     server.stop();
-    JournalCalls.unregister(serverId);
-    try {
-      appender.close();
-    } finally {
-      try {
-        JournalDatabase.shutdown(administrator);
-      } finally {
-        lock.close();
-      }
+    try (lock) {
+      keeper.close();
     }
   }
 }

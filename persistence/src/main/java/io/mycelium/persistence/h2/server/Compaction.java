@@ -1,0 +1,75 @@
+package io.mycelium.persistence.h2.server;
+
+import java.nio.file.Path;
+import org.h2.mvstore.MVStore;
+import org.h2.mvstore.RandomAccessStore;
+
+/**
+ * Keeps the file within a small multiple of its content, in short steps between writes.
+ *
+ * <p>H2 writes each commit as a new chunk and frees a chunk only when none of its pages is current.
+ * A step either rewrites the current pages of sparse chunks, or moves chunks from the end of the
+ * file into gaps and truncates it.
+ */
+final class Compaction {
+  private static final double MAX_RATIO = 2.5;
+  private static final long SLACK_BYTES = 8L << 20;
+  private static final int MOVE_BELOW_PERCENT = 60;
+  private static final int REWRITE_BYTES = 2 << 20;
+  private static final long MOVE_BYTES = 16L << 20;
+  private static final int MAX_FUTILE_STEPS = 20;
+
+  private final MVStore store;
+  private final RandomAccessStore file;
+  private final GroupForce force;
+  private final Path directory;
+
+  /** The least that has been stored beside the content since the file grew too large. */
+  private long leastOverhead = Long.MAX_VALUE;
+
+  private int futileSteps;
+
+  /** The size at which steps no longer helped; they resume when the file outgrows it. */
+  private long stuckAtBytes;
+
+  Compaction(MVStore store, GroupForce force, Path directory) {
+    this.store = store;
+    this.file = (RandomAccessStore) store.getFileStore();
+    this.force = force;
+    this.directory = directory;
+  }
+
+  /** Does one step, if the file is too large and there is room to work in. */
+  void step() {
+    long size = file.size();
+    int fillPercent = file.getFillRate();
+    long chunks = size * fillPercent / 100;
+    long content = chunks * file.getChunksFillRate() / 100;
+    if (size <= MAX_RATIO * content + SLACK_BYTES) {
+      restart(0);
+    } else if (size > stuckAtBytes && directory.toFile().getFreeSpace() > 2 * MOVE_BYTES) {
+      if (fillPercent < MOVE_BELOW_PERCENT) {
+        file.compactMoveChunks(100, MOVE_BYTES, store);
+      } else {
+        store.compact(100, REWRITE_BYTES);
+      }
+      force.releaseOldVersions();
+      count(size + chunks - 2 * content, size);
+    }
+  }
+
+  private void count(long overhead, long size) {
+    if (overhead < leastOverhead) {
+      leastOverhead = overhead;
+      futileSteps = 0;
+    } else if (++futileSteps == MAX_FUTILE_STEPS) {
+      restart(size + SLACK_BYTES);
+    }
+  }
+
+  private void restart(long stuckAt) {
+    leastOverhead = Long.MAX_VALUE;
+    futileSteps = 0;
+    stuckAtBytes = stuckAt;
+  }
+}

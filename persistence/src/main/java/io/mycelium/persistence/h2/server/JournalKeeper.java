@@ -1,0 +1,119 @@
+package io.mycelium.persistence.h2.server;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the database open and compact. After a failed write it reopens it as soon as it can. */
+final class JournalKeeper implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalKeeper.class);
+  private static final long INTERVAL_MS = 250;
+
+  private final Path directory;
+  private final Secrets secrets;
+  private final Lock maintenance = new ReentrantLock();
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("journal-keeper").factory());
+  private volatile OpenJournal journal;
+
+  /** INVARIANT: not null exactly while {@link #journal} is closed after a failure. */
+  private volatile @Nullable String outage;
+
+  private JournalKeeper(Path directory, Secrets secrets, OpenJournal journal) {
+    this.directory = directory;
+    this.secrets = secrets;
+    this.journal = journal;
+  }
+
+  static JournalKeeper start(Path directory, Secrets secrets) throws SQLException {
+    JournalKeeper keeper =
+        new JournalKeeper(directory, secrets, OpenJournal.open(directory, secrets));
+    var _ =
+        keeper.thread.scheduleWithFixedDelay(
+            keeper::maintain, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
+    return keeper;
+  }
+
+  /** Why the journal can't be used now. */
+  Optional<String> outage() {
+    return Optional.ofNullable(outage).or(() -> journal.failure());
+  }
+
+  /** The counts since the database was last opened. */
+  JournalServer.Forces forces() {
+    return journal.force().counts();
+  }
+
+  /** While this is held, the file is neither compacted nor reopened. */
+  Lock maintenance() {
+    return maintenance;
+  }
+
+  private void maintain() {
+    if (!maintenance.tryLock()) {
+      return;
+    }
+    try {
+      if (outage != null) {
+        reopen();
+      } else {
+        journal
+            .failure()
+            .or(() -> DiskSpace.exhausted(directory))
+            .ifPresentOrElse(this::giveUp, journal.compaction()::step);
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("maintenance of the journal failed and will be repeated", e);
+    } finally {
+      maintenance.unlock();
+    }
+  }
+
+  private void giveUp(String failure) {
+    LOG.error(failure);
+    outage = failure;
+    journal.abandon();
+  }
+
+  private void reopen() {
+    try {
+      DiskSpace.probe(directory);
+      journal = OpenJournal.open(directory, secrets);
+      outage = null;
+      LOG.info("the journal in {} works again", directory);
+    } catch (IOException | SQLException | RuntimeException e) {
+      String failure = DiskSpace.explain(directory, e);
+      if (!failure.equals(outage)) {
+        LOG.error(failure);
+      }
+      outage = failure;
+    }
+  }
+
+  @Override
+  public void close() {
+    // No interrupt: it would close the file's channel in the middle of a write.
+    thread.shutdown();
+    boolean interrupted = Thread.interrupted();
+    thread.close();
+    try {
+      if (outage == null) {
+        journal.close();
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}
