@@ -15,10 +15,10 @@ public final class MerkleTree {
   /** The tree over nothing; its root is the digest of nothing. */
   public static final MerkleTree EMPTY = new MerkleTree(0, List.of());
 
-  private static final byte LEAF = 0;
-  private static final byte NODE = 1;
+  static final byte LEAF = 0;
+  static final byte NODE = 1;
 
-  private static final byte[] NOTHING = {};
+  static final byte[] NOTHING = {};
 
   private final long size;
   // INVARIANT: one subtree for each 1 in the binary form of size, the largest first.
@@ -198,7 +198,7 @@ public final class MerkleTree {
     return hash(Digest.sha256(), domain, left, right);
   }
 
-  private static byte[] hash(MessageDigest sha256, byte domain, byte[] left, byte[] right) {
+  static byte[] hash(MessageDigest sha256, byte domain, byte[] left, byte[] right) {
     sha256.update(domain);
     sha256.update(left);
     sha256.update(right);

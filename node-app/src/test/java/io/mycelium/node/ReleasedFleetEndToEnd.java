@@ -125,7 +125,7 @@ final class ReleasedFleetEndToEnd {
     assertThat(surface.fields(request)).as(request).containsAll(recorded);
   }
 
-  private static void unzip(Path archive, Path folder) throws IOException {
+  static void unzip(Path archive, Path folder) throws IOException {
     try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path file = folder.resolve(entry.getName());

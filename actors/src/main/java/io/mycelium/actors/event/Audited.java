@@ -21,6 +21,12 @@ public record Audited<S>(
     return new Audited<>(persistenceId, state, 0, Envelope.GENESIS, 0, HybridTime.ZERO);
   }
 
+  /** A state as of an envelope, without a check of what came before. */
+  public static <S> Audited<S> at(Envelope last, S state) {
+    return new Audited<>(
+        last.persistenceId(), state, last.sequenceNr(), last.digest(), last.writer(), last.time());
+  }
+
   /** The state of a snapshot, read by its codec. */
   public static <S> Audited<S> of(StoredSnapshot stored, EventCodec<S> states) {
     return new Audited<>(

@@ -57,6 +57,8 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   /** INVARIANT: greater than the writer of every envelope read at the last recovery. */
   private long writer;
 
+  private boolean archived;
+
   /** An entity that starts again, ever more slowly, while its journal is unavailable. */
   protected AuditedEntity(PersistenceId id, EventCodec<E> events, InstantSource clock) {
     super(id, SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, BACKOFF_JITTER));
@@ -84,6 +86,16 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   /** After how many events a snapshot is taken. */
   protected int snapshotEvery() {
     return SNAPSHOT_EVERY;
+  }
+
+  /** The state that this payload holds, if it is that of a stub. */
+  protected Optional<S> fromStub(Payload payload) {
+    return Optional.empty();
+  }
+
+  /** Whether the entity recovered from a stub; the store then refuses its events. */
+  protected final boolean isArchived() {
+    return archived;
   }
 
   /** Called once after each recovery, before the first command. */
@@ -117,6 +129,15 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   @Override
   public final EventHandler<Audited<S>, Envelope> eventHandler() {
     return (audited, envelope) -> {
+      // The stub of an archived entity is replayed in place of its events.
+      Optional<S> kept =
+          audited.sequenceNr() == 0 && envelope.sequenceNr() > 1
+              ? fromStub(envelope.payload())
+              : Optional.empty();
+      if (kept.isPresent()) {
+        archived = true;
+        return Audited.at(envelope, kept.get());
+      }
       Sealed<S> next = sealed.poll();
       return next != null && next.envelope().equals(envelope) && next.before().equals(audited)
           ? next.after()

@@ -120,7 +120,7 @@ public final class EventCodec<E> {
   }
 
   /** What an event of that stored type says of its entity. */
-  Openness openness(Payload payload) {
+  public Openness openness(Payload payload) {
     Form<E> form = byName.get(payload.type());
     return form == null ? Openness.UNCHANGED : form.openness();
   }

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
@@ -110,6 +111,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   @Override
+  protected Optional<TaskState> fromStub(Payload payload) {
+    return ArchivedTask.stateOf(payload);
+  }
+
+  @Override
   protected Cause causeOf(TaskCommand command) {
     return TaskCauses.of(command, origin).withTask(task);
   }
@@ -120,6 +126,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskCommand.Submit(var body, var cause, var replyTo) ->
           admit(state, TaskDecisions.submit(state, task, body, cause, queue.view()), replyTo);
       case TaskCommand.Cancel cancel -> cancel(state, cancel);
+      case TaskCommand.Retry(_, var replyTo) when isArchived() ->
+          Decision.reply(replyTo::tell, ArchivedTask.notRetried(task));
       case TaskCommand.Retry(var cause, var replyTo) ->
           state instanceof TaskState.Known known
               ? admit(state, TaskDecisions.retry(known, cause, queue.view()), replyTo)

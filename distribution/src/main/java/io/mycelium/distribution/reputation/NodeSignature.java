@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * @param node who signed
  * @param payload what was signed
  */
-record NodeSignature(NodeId node, byte[] payload) {
+public record NodeSignature(NodeId node, byte[] payload) {
   private static final int MAX_KEY_BYTES = 64;
   private static final int SIGNATURE_BYTES = 64;
   private static final int PARTS = 3;
@@ -28,7 +28,7 @@ record NodeSignature(NodeId node, byte[] payload) {
    *
    * @param domain what the payload is, so that it is taken for nothing else
    */
-  static byte[] sign(
+  public static byte[] sign(
       String domain, byte[] payload, byte[] publicKey, UnaryOperator<byte[]> signer) {
     return new CborWriter()
         .array(PARTS)
@@ -44,7 +44,7 @@ record NodeSignature(NodeId node, byte[] payload) {
    * @throws IllegalArgumentException if the signature is wrong
    * @throws io.mycelium.distribution.cbor.CborException if it has another form
    */
-  static NodeSignature verify(String domain, byte[] signed, int maxBytes) {
+  public static NodeSignature verify(String domain, byte[] signed, int maxBytes) {
     CborReader in = new CborReader(signed, maxBytes);
     if (in.array(PARTS) != PARTS) {
       throw new IllegalArgumentException("%s must have %d parts".formatted(domain, PARTS));

@@ -9,6 +9,7 @@ package io.mycelium.node.api;
  * @param cache what lies on the disk of the node that is asked
  * @param memory what components hold in its memory
  * @param audit queries that replay the event log
+ * @param proof verification and export of the event log
  */
 public record FleetApi(
     FleetQueries queries,
@@ -16,4 +17,5 @@ public record FleetApi(
     EventFeed story,
     CacheControl cache,
     MemoryControl memory,
-    FleetAudit audit) {}
+    FleetAudit audit,
+    FleetProof proof) {}

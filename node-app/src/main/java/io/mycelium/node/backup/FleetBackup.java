@@ -116,6 +116,10 @@ public final class FleetBackup {
         add(zip, name(file), file);
       }
       add(zip, BackupContents.JOURNAL, copy);
+      // INVARIANT: after the journal too, which names an archive only once it is written.
+      for (Path archive : archives()) {
+        add(zip, name(archive), archive);
+      }
       for (Path bundle : bundles()) {
         add(zip, BackupContents.SOURCE + "/" + bundle.getFileName(), bundle);
       }
@@ -147,6 +151,15 @@ public final class FleetBackup {
 
   private String name(Path file) {
     return fleet.root().relativize(file).toString();
+  }
+
+  private List<Path> archives() throws IOException {
+    if (Files.notExists(fleet.archives())) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(fleet.archives())) {
+      return files.filter(file -> file.toString().endsWith(".export")).sorted().toList();
+    }
   }
 
   private List<Path> bundles() throws IOException {

@@ -7,6 +7,7 @@ import io.mycelium.node.api.http.Json;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.PrivateFiles;
 import io.mycelium.node.operator.WardenException;
+import io.mycelium.node.proof.CheckpointFile;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -142,6 +144,9 @@ public final class FleetRestore {
                 () -> new WardenException("it does not belong to fleet " + contents.fleet()));
     // Each key and certificate is read once, so that a damaged one is found now.
     int nodes = fleet.nodeIds().size();
+    for (String node : fleet.nodeNames()) {
+      CheckpointFile.recordRestore(fleet.node(node), InstantSource.system().instant());
+    }
     return "fleet %s with %d nodes, as it was at %s"
         .formatted(contents.fleet(), nodes, contents.createdAt());
   }

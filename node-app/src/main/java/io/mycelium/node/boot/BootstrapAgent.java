@@ -11,6 +11,7 @@ import io.mycelium.node.identity.NodeNameFiles;
 import io.mycelium.node.identity.RevokedNodes;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.WardenException;
+import io.mycelium.node.proof.FleetTrust;
 import io.mycelium.node.settings.MemberSettings;
 import io.mycelium.node.settings.NodeFolders;
 import io.mycelium.node.settings.NodeSettings;
@@ -117,6 +118,8 @@ public final class BootstrapAgent {
                 fleet.source(),
                 Path.of(order.journal()),
                 fleet.rootPublicKeyFor(order.name()),
+                FleetTrust.of(fleet, identity),
+                fleet.archives(),
                 new Tokens(fleet.tokens()::all),
                 HttpSettings.loopback(order.httpPort()),
                 new KeptPort(fleet.root(), order.name()),

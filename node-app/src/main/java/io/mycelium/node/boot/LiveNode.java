@@ -25,7 +25,6 @@ import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
-import io.mycelium.node.audit.JournalAudit;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.persistence.JournalReader;
@@ -46,6 +45,7 @@ final class LiveNode implements AutoCloseable {
   private final NodeContext context;
   private final JournalReader journal;
   private final NodeFeatures features;
+  private final ProofWiring proof;
   private final HttpApi http;
   private volatile Readiness readiness = new Readiness(false, "this node is starting");
 
@@ -67,9 +67,9 @@ final class LiveNode implements AutoCloseable {
     EntityWiring entities = new EntityWiring(context, journal);
     entities.start(features.agent(), identity, setup.root(), observations);
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
-    LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness);
-    FleetApi api =
-        LiveFleet.api(parts, agent, new JournalAudit(journal, parts.registry()::verified));
+    this.proof = new ProofWiring(context, setup, journal);
+    LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness, proof);
+    FleetApi api = LiveFleet.api(parts, agent, proof.audit(), proof.proof());
     List<Route> routes =
         NamedNodeRoutes.over(Routes.over(api), setup.names(), new JournalCreationTimes(journal));
     this.http = ApiWiring.start(setup.http(), setup.keptPort(), setup.tokens(), routes);
@@ -80,6 +80,7 @@ final class LiveNode implements AutoCloseable {
         "standing",
         NodeStanding.create(context.node(), incarnation, context.entities(), agent, ended));
     awaitView(context.settings().startLimit());
+    proof.start();
     readiness = new Readiness(true, "incarnation " + incarnation);
   }
 
@@ -215,6 +216,7 @@ final class LiveNode implements AutoCloseable {
     readiness = new Readiness(false, "this node is stopping");
     http.close();
     features.close();
+    proof.close();
     journal.close();
   }
 }

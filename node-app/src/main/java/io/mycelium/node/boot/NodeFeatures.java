@@ -64,7 +64,11 @@ final class NodeFeatures implements AutoCloseable {
   }
 
   /** What the HTTP API reads and commands. */
-  LiveFleet.Parts api(JournalReader journal, Expulsion expulsion, Supplier<Readiness> readiness) {
+  LiveFleet.Parts api(
+      JournalReader journal,
+      Expulsion expulsion,
+      Supplier<Readiness> readiness,
+      ProofWiring proof) {
     NodeMetrics node = new NodeMetrics(context.system(), context.spores(), context.registry());
     return new LiveFleet.Parts(
         context.system(),
@@ -75,7 +79,7 @@ final class NodeFeatures implements AutoCloseable {
         context.registry(),
         dataPlane.access(),
         readiness,
-        () -> metrics(node),
+        () -> metrics(node, proof),
         downloads.swarms(),
         releases::witnesses,
         expulsion::obeyOfOthers,
@@ -85,7 +89,7 @@ final class NodeFeatures implements AutoCloseable {
         System::nanoTime);
   }
 
-  private List<Metric> metrics(NodeMetrics node) {
+  private List<Metric> metrics(NodeMetrics node, ProofWiring proof) {
     MemoryReading memory = runtime.memory();
     List<Metric> own =
         Stream.of(
@@ -97,6 +101,7 @@ final class NodeFeatures implements AutoCloseable {
                 NodeMetrics.of(memory),
                 NodeMetrics.ofSlots(memory.slots()),
                 List.of(NodeMetrics.leakedLoaders(runtime.leaked())),
+                proof.metrics(),
                 downloads.budgets())
             .flatMap(List::stream)
             .toList();

@@ -7,6 +7,7 @@ import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.Expulsion;
+import io.mycelium.node.proof.FleetTrust;
 import io.mycelium.node.settings.NodeFolders;
 import io.mycelium.node.warden.KeptPort;
 import java.nio.file.Path;
@@ -24,6 +25,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param source the fleet's own folder of bundles
  * @param journal the connection file of the journal
  * @param root the fleet's root key
+ * @param trust whose checkpoints count
+ * @param archives the folder of archived tasks
  * @param tokens who may use the API
  * @param http how the API is served
  * @param keptPort the port that the API had before
@@ -38,6 +41,8 @@ record NodeSetup(
     Path source,
     Path journal,
     PublicKeySet root,
+    FleetTrust trust,
+    Path archives,
     Tokens tokens,
     HttpSettings http,
     KeptPort keptPort,

@@ -19,6 +19,7 @@ import io.mycelium.node.cli.fleet.TokenCommand;
 import io.mycelium.node.cli.fleet.UpCommand;
 import io.mycelium.node.cli.fleet.WaitCommand;
 import io.mycelium.node.cli.fleet.WardenProcessCommand;
+import io.mycelium.node.cli.journal.JournalCommand;
 import io.mycelium.node.cli.keys.KeysCommand;
 import io.mycelium.node.cli.keys.PrivateKeys;
 import io.mycelium.node.cli.output.ExitCodes;
@@ -61,6 +62,7 @@ public final class RootCommand implements Callable<Integer> {
           WaitCommand.class,
           EventsCommand.class,
           AuditCommand.class,
+          JournalCommand.class,
           TaskCommand.class,
           KeysCommand.class,
           BundleCommand.class,

@@ -142,7 +142,7 @@ public final class FleetDirectory {
     return fleet.map(each -> new FleetDirectory(root, each));
   }
 
-  /** The private half of the fleet's root key; it signs delegations and nothing else. */
+  /** The private half of the fleet's root key; it signs delegations and the authority. */
   public Path rootKey() {
     return root.resolve("root.key");
   }
@@ -216,10 +216,7 @@ public final class FleetDirectory {
       filesIn(node(node).resolve(GROUPS)).stream().filter(KeyFiles::isNamedKey).forEach(files::add);
     }
     files.addAll(filesIn(revoked()));
-    Path operator = root.resolve(OPERATOR_FILE);
-    if (Files.exists(operator)) {
-      files.add(operator);
-    }
+    Stream.of(root.resolve(OPERATOR_FILE), endorsement()).filter(Files::exists).forEach(files::add);
     files.removeAll(keysElsewhere());
     return files;
   }
@@ -267,6 +264,16 @@ public final class FleetDirectory {
   /** Where the embedded journal keeps its files. */
   public Path journal() {
     return root.resolve("journal");
+  }
+
+  /** Where finished tasks are archived. */
+  public Path archives() {
+    return root.resolve("archive");
+  }
+
+  /** The root key's signature of the certificate authority; not every fleet has it. */
+  public Path endorsement() {
+    return authority().resolve("endorsement");
   }
 
   private Path authority() {

@@ -20,6 +20,7 @@ import java.util.List;
  * @param collectionInterval between two collections that are forced to prove an unload
  * @param heapInterval between two measurements of the heap of all components; zero for none
  * @param startLimit how long a start may take before the node gives up
+ * @param checkpointInterval between two checkpoints of the event log
  * @param isolation how far components are kept from the node
  * @param processes what holds for components in processes of their own
  * @param modules what holds for components that were built to WebAssembly
@@ -34,6 +35,7 @@ public record NodeSettings(
     Duration collectionInterval,
     Duration heapInterval,
     Duration startLimit,
+    Duration checkpointInterval,
     IsolationPolicy isolation,
     ProcessLimits processes,
     WasmLimits modules,
@@ -46,6 +48,7 @@ public record NodeSettings(
     witnesses = List.copyOf(witnesses);
     requirePositive("mycelium.unload.collection-interval", collectionInterval);
     requirePositive("mycelium.start-limit", startLimit);
+    requirePositive("mycelium.audit.checkpoint-every", checkpointInterval);
     if (heapInterval.isNegative()) {
       throw new IllegalArgumentException(
           "mycelium.memory.measure-heap-every is %s, it must be 0 or above"
@@ -65,6 +68,7 @@ public record NodeSettings(
         config.getDuration("mycelium.unload.collection-interval"),
         config.getDuration("mycelium.memory.measure-heap-every"),
         config.getDuration("mycelium.start-limit"),
+        config.getDuration("mycelium.audit.checkpoint-every"),
         IsolationPolicy.from(config),
         processes(config),
         modules(config),

@@ -6,6 +6,7 @@ import io.mycelium.node.identity.FleetLock;
 import io.mycelium.node.identity.PrivateFiles;
 import io.mycelium.node.identity.WardenKey;
 import io.mycelium.node.operator.WardenException;
+import io.mycelium.node.proof.FleetTrust;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,6 +66,7 @@ public final class WardenProgram {
       List<String> names = names(fleet.nodeNames(), settings);
       // What is wrong with the nodes that are there is said before one is added.
       fleet.nodeIds();
+      FleetTrust.endorseIn(fleet);
       names.forEach(name -> fleet.admit(name, CLOCK, random));
       keep(fleet, names, settings.ports(), random, changes, finished);
     } finally {

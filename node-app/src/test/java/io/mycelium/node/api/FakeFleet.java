@@ -39,7 +39,8 @@ public final class FakeFleet
   private volatile CountDownLatch gate = new CountDownLatch(0);
 
   public FleetApi api() {
-    return new FleetApi(this, this, this, this, this, (_, _) -> Map.of("notes", List.of()));
+    return new FleetApi(
+        this, this, this, this, this, (_, _) -> Map.of("notes", List.of()), new FakeProof());
   }
 
   public void notReady(String reason) {

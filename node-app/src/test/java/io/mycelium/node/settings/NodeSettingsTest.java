@@ -105,6 +105,7 @@ final class NodeSettingsTest {
                 from-zones { "the attic" { max-bytes = 2 GiB, every = 1h } }
               }
               start-limit = 5s
+              audit.checkpoint-every = 3s
               isolation {
                 minimum = process
                 components { "acme.x" = process }
@@ -165,6 +166,7 @@ final class NodeSettingsTest {
                 Duration.ofSeconds(2),
                 Duration.ZERO,
                 Duration.ofSeconds(5),
+                Duration.ofSeconds(3),
                 new IsolationPolicy(
                     Isolation.PROCESS, Map.of(new ComponentId("acme.x"), Isolation.PROCESS)),
                 new ProcessLimits(

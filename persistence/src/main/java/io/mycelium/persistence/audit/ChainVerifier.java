@@ -98,6 +98,28 @@ public final class ChainVerifier {
     return verdicts;
   }
 
+  /**
+   * The head of a chain after one more row.
+   *
+   * @throws BrokenChainException if the row does not continue it
+   * @throws EventFormatException if the row is no envelope
+   */
+  public static Audited<String> follow(Audited<String> last, StoredRow row) {
+    if (!row.isSealed()) {
+      throw new EventFormatException("row %s is not an envelope".formatted(row));
+    }
+    Envelope envelope = row.envelope();
+    last.follow(envelope);
+    if (row.sequenceNr() != envelope.sequenceNr()
+        || !row.persistenceId().equals(envelope.persistenceId())
+        || !Arrays.equals(row.digest(), envelope.digest().bytes())
+        || !Arrays.equals(row.previous(), envelope.previous().bytes())) {
+      throw new BrokenChainException(
+          "columns of row %s differ from its envelope %s".formatted(row, envelope));
+    }
+    return Audited.at(envelope, "");
+  }
+
   /** Follows the chain of one entity. */
   private static final class Check {
     private Audited<String> last;
@@ -111,26 +133,7 @@ public final class ChainVerifier {
     }
 
     void accept(StoredRow row) {
-      if (!row.isSealed()) {
-        throw new EventFormatException("row %s is not an envelope".formatted(row));
-      }
-      Envelope envelope = row.envelope();
-      last.follow(envelope);
-      if (row.sequenceNr() != envelope.sequenceNr()
-          || !row.persistenceId().equals(envelope.persistenceId())
-          || !Arrays.equals(row.digest(), envelope.digest().bytes())
-          || !Arrays.equals(row.previous(), envelope.previous().bytes())) {
-        throw new BrokenChainException(
-            "columns of row %s differ from its envelope %s".formatted(row, envelope));
-      }
-      last =
-          new Audited<>(
-              last.persistenceId(),
-              "",
-              envelope.sequenceNr(),
-              envelope.digest(),
-              envelope.writer(),
-              envelope.time());
+      last = follow(last, row);
     }
 
     Verdict verdict() {

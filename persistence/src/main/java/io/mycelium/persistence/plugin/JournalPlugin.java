@@ -7,6 +7,7 @@ import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.Stub;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -122,6 +123,9 @@ public final class JournalPlugin extends AsyncWriteJournal {
             int limit = (int) Math.min(PAGE, left);
             List<StoredRow> page = store.reader().events(persistenceId, from, toSequenceNr, limit);
             page.forEach(row -> replay.accept(event(row)));
+            if (page.isEmpty() && from == 1) {
+              store.reader().stub(persistenceId).ifPresent(stub -> replay.accept(event(stub)));
+            }
             if (page.size() < limit) {
               return;
             }
@@ -129,6 +133,20 @@ public final class JournalPlugin extends AsyncWriteJournal {
             from = page.getLast().sequenceNr() + 1;
           }
         });
+  }
+
+  /** An archived entity recovers from its stub, which is an envelope. */
+  private PersistentRepr event(Stub stub) {
+    return event(
+        new StoredRow(
+            0,
+            stub.persistenceId(),
+            stub.sequenceNr(),
+            AuditSerializer.ID,
+            "envelope",
+            new byte[0],
+            new byte[0],
+            stub.bytes()));
   }
 
   private PersistentRepr event(StoredRow row) {

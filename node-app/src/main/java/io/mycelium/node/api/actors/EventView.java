@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Events as they are shown: what is stored, without knowing the classes of the events. */
-final class EventView {
+public final class EventView {
   /** Bytes up to this length that are text are shown as text; others only by their length. */
   private static final int MAX_SHOWN_BYTES = 4_096;
 
@@ -22,7 +22,8 @@ final class EventView {
 
   private EventView() {}
 
-  static Resource of(StoredRow row) {
+  /** One event. */
+  public static Resource of(StoredRow row) {
     Map<String, Object> facts = new LinkedHashMap<>();
     facts.put("index", row.ordering());
     if (!row.isSealed()) {

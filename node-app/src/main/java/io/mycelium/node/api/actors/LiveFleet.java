@@ -13,6 +13,7 @@ import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.node.api.CacheControl;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.FleetAudit;
+import io.mycelium.node.api.FleetProof;
 import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.Readiness;
@@ -71,7 +72,8 @@ public final class LiveFleet {
       LongSupplier nanos) {}
 
   /** The ports; {@code agent} is where the hands of this node are told of news. */
-  public static FleetApi api(Parts parts, ActorRef<NodeAgent.Command> agent, FleetAudit audit) {
+  public static FleetApi api(
+      Parts parts, ActorRef<NodeAgent.Command> agent, FleetAudit audit, FleetProof proof) {
     EntityClient asking = new EntityClient(parts.entities(), parts.journal());
     ClusterReach reach = new ClusterReach(parts.system());
     ActorFleetQueries readings =
@@ -101,6 +103,7 @@ public final class LiveFleet {
         new JournalEventFeed(parts.journal(), asking, parts.nanos()),
         parts.cache(),
         parts.memory(),
-        audit);
+        audit,
+        proof);
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.node.api.AuditException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -54,6 +55,25 @@ final class Answer {
     } catch (RuntimeException e) {
       LOG.error("a stream failed", e);
       callback.failed(e);
+      return;
+    }
+    callback.succeeded();
+  }
+
+  /** A failure aborts the response, so that the caller can't take a part for the whole. */
+  void download(ApiResponse.Download file) {
+    begin(200, file.contentType());
+    try {
+      OutputStream out = Content.Sink.asOutputStream(response);
+      file.content().writeTo(out);
+      out.close();
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("a download was aborted", e);
+      if (e instanceof AuditException refusal && !response.isCommitted()) {
+        error(ApiError.of(refusal.reason()), String.valueOf(refusal.getMessage()));
+      } else {
+        callback.failed(e);
+      }
       return;
     }
     callback.succeeded();

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.node.api.FleetProof;
 import java.io.IOException;
 
 /** What a handler answers. */
@@ -12,6 +13,9 @@ public sealed interface ApiResponse {
 
   /** Server-sent events until the source has ended or the caller has gone. */
   record Stream(Source source) implements ApiResponse {}
+
+  /** A file that is sent while it is written. */
+  record Download(String contentType, FleetProof.Content content) implements ApiResponse {}
 
   /** Writes events; runs on a virtual thread and may block. */
   @FunctionalInterface

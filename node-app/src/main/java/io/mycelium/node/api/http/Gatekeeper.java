@@ -94,17 +94,18 @@ final class Gatekeeper extends Handler.Abstract {
           answer.text(status, "application/json", Json.write(value));
       case ApiResponse.Text(int status, String type, String text) ->
           answer.text(status, type, text);
-      case ApiResponse.Stream(var source) -> stream(source, answer);
+      case ApiResponse.Stream(var source) -> stream(() -> answer.stream(source), answer);
+      case ApiResponse.Download file -> stream(() -> answer.download(file), answer);
     }
   }
 
-  private void stream(ApiResponse.Source source, Answer answer) {
+  private void stream(Runnable sending, Answer answer) {
     if (!streams.tryAcquire()) {
       answer.error(ApiError.OVERLOADED, overloaded("streams", settings.maxStreams()));
       return;
     }
     try {
-      answer.stream(source);
+      sending.run();
     } finally {
       streams.release();
     }

@@ -37,7 +37,9 @@ public final class Routes {
   /** All routes over a fleet. */
   public static List<Route> over(FleetApi fleet) {
     // The audit comes first, because /v1/{kind}/{name} would match its paths too.
-    return Stream.concat(AuditRoutes.over(fleet.audit()).stream(), current(fleet).stream())
+    return Stream.of(
+            AuditRoutes.over(fleet.audit()), ProofRoutes.over(fleet.proof()), current(fleet))
+        .flatMap(List::stream)
         .toList();
   }
 

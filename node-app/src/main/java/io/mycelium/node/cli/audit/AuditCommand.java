@@ -11,6 +11,9 @@ import picocli.CommandLine.Spec;
     description = "Answers questions about the past from the event log.",
     mixinStandardHelpOptions = true,
     subcommands = {
+      AuditVerifyCommand.class,
+      AuditExportCommand.class,
+      AuditCheckpointsCommand.class,
       AuditAtCommand.class,
     })
 public final class AuditCommand implements Runnable {

@@ -9,11 +9,14 @@ import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.operator.RefusedException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The options that say which event log a query reads. */
@@ -24,9 +27,18 @@ final class AuditSource {
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
 
+  @Option(
+      names = "--file",
+      paramLabel = "EXPORT",
+      description = "Reads a file of 'audit export' or 'journal archive' instead of a fleet.")
+  private @Nullable Path file;
+
   /** The answer to a query; progress goes to standard error. */
   JsonNode ask(AuditQuery query) {
-    return follow(fleet.client(), path(query), spec.commandLine().getErr());
+    PrintWriter progress = spec.commandLine().getErr();
+    return file == null
+        ? follow(fleet.client(), path(query), progress)
+        : ExportAudit.answer(file, query, progress);
   }
 
   /** The short names of the nodes on this machine. */

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -45,6 +46,7 @@ public final class ApiClient {
   /** For the whole answer, whose headers were in time: of the largest, 55 KB a second. */
   private static final Duration ANSWER_LIMIT = Duration.ofMinutes(10);
 
+  private static final int DOWNLOAD_BUFFER_BYTES = 256 << 10;
   private static final String DATA = "data: ";
   private static final int FIRST_FAULT = 500;
 
@@ -126,6 +128,29 @@ public final class ApiClient {
         }
       }
     } while (true);
+  }
+
+  /** Copies an answer of any size, from a node that has just answered a probe. */
+  public void download(String path, OutputStream out) {
+    var _ = call(false, node -> copy(node, path, out));
+  }
+
+  private boolean copy(URI node, String path, OutputStream out)
+      throws IOException, InterruptedException {
+    byte[] buffer = new byte[DOWNLOAD_BUFFER_BYTES];
+    try (InputStream body = watch(node, _ -> open(request(node, path)))) {
+      while (true) {
+        int read = watch(node, _ -> body.readNBytes(buffer, 0, buffer.length));
+        if (read == 0) {
+          return true;
+        }
+        try {
+          out.write(buffer, 0, read);
+        } catch (IOException e) {
+          throw new RefusedException("the file can't be written: " + RefusedException.reason(e), e);
+        }
+      }
+    }
   }
 
   private static String after(String path, String index) {

@@ -89,6 +89,7 @@ public final class DoctorCommand implements Callable<Integer> {
     checks.add(nodes());
     checks.add(readiness());
     checks.add(releases());
+    checks.add(checkpoints());
     List<Resource> items = checks.stream().map(Check::resource).toList();
     spec.commandLine().getOut().println(output.list(Json.MAPPER.valueToTree(items), COLUMNS));
     return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
@@ -244,6 +245,27 @@ public final class DoctorCommand implements Callable<Integer> {
             : waiting.entrySet().stream()
                 .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
                 .collect(Collectors.joining("; ")));
+  }
+
+  /** Whether a node has found that the event log does not extend what it signed. */
+  private Check checkpoints() {
+    try {
+      List<String> alarms =
+          fleet
+              .client()
+              .get("/v1/audit/checkpoints")
+              .path("items")
+              .valueStream()
+              .map(node -> node.at("/facts/alarm").asText())
+              .filter(alarm -> !alarm.isEmpty())
+              .toList();
+      return alarms.isEmpty()
+          ? new Check("checkpoints", true, "no node has raised an alarm")
+          : new Check("checkpoints", false, alarms.getFirst() + " -> 'mycelium audit verify'");
+    } catch (RefusedException | WardenException e) {
+      // What is the matter with the nodes has a check of its own.
+      return new Check("checkpoints", true, "not known: " + OperatorWords.of(e));
+    }
   }
 
   private static String withAdvice(String why) {

@@ -10,7 +10,9 @@ import picocli.CommandLine.Spec;
     name = "journal",
     description = "Manages the store of the fleet's event log.",
     mixinStandardHelpOptions = true,
-    subcommands = {})
+    subcommands = {
+      JournalArchiveCommand.class,
+    })
 public final class JournalCommand implements Runnable {
   @Spec
   @SuppressWarnings("NullAway.Init")

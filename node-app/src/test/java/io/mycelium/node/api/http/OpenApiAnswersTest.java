@@ -196,7 +196,8 @@ final class OpenApiAnswersTest {
         fleet,
         refusing(CacheControl.class, reason),
         refusing(MemoryControl.class, reason),
-        fleet.api().audit());
+        fleet.api().audit(),
+        fleet.api().proof());
   }
 
   private static <T> T refusing(Class<T> port, Outcome.Reason reason) {

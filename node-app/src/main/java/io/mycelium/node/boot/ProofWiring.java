@@ -1,0 +1,179 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.checkpoint.CheckpointEndpoint;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.cbor.CborException;
+import io.mycelium.node.api.AuditException;
+import io.mycelium.node.api.FleetAudit;
+import io.mycelium.node.api.FleetProof;
+import io.mycelium.node.api.Metric;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.audit.JournalAudit;
+import io.mycelium.node.proof.ArchivedJournal;
+import io.mycelium.node.proof.CheckpointSigner;
+import io.mycelium.node.proof.JournalProof;
+import io.mycelium.node.proof.NodeCheckpoints;
+import io.mycelium.node.proof.NodeKey;
+import io.mycelium.node.proof.Witnesses;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires this node's checkpoints, and the audits that read the log with its archives. */
+final class ProofWiring implements Witnesses, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ProofWiring.class);
+  private static final Duration SIGN_LIMIT = Duration.ofSeconds(20);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
+
+  private final NodeContext context;
+  private final JournalProof proof;
+  private final ArchivedJournal archived;
+  private final CheckpointSigner signer;
+  private final ScheduledExecutorService rounds =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("checkpoints").factory());
+
+  ProofWiring(NodeContext context, NodeSetup setup, JournalReader journal) {
+    NodeKey key = NodeKey.of(setup.identity());
+    InstantSource clock = InstantSource.system();
+    this.context = context;
+    this.signer = new CheckpointSigner(journal, context.folders().root(), key, clock);
+    this.archived = new ArchivedJournal(journal, setup.archives());
+    this.proof = new JournalProof(journal, setup.archives(), setup.trust(), key, this, clock);
+  }
+
+  /** Starts to sign, and to answer other nodes. */
+  void start() {
+    context.spawn("checkpoints", CheckpointEndpoint.create(() -> signer.checkpoints().encoded()));
+    long intervalMs = Math.max(1, context.settings().checkpointInterval().toMillis());
+    var _ = rounds.scheduleWithFixedDelay(this::round, 0, intervalMs, TimeUnit.MILLISECONDS);
+  }
+
+  FleetProof proof() {
+    return proof;
+  }
+
+  /** Replays the log with its archives; the notes of an answer name those that are missing. */
+  FleetAudit audit() {
+    FleetAudit audit = new JournalAudit(archived, context.registry()::verified);
+    return (query, progress) -> {
+      Map<String, Object> answer = new LinkedHashMap<>(audit.answer(query, progress));
+      Stream<String> missing =
+          archived.missing().stream()
+              .map(file -> "the archive %s is missing, and with it tasks".formatted(file));
+      if (answer.get("notes") instanceof List<?> notes) {
+        answer.put("notes", Stream.concat(notes.stream(), missing).toList());
+      }
+      return answer;
+    };
+  }
+
+  List<Metric> metrics() {
+    return List.of(
+        new Metric(
+            "mycelium_audit_alarm",
+            "1 if the event log does not extend what this node has signed",
+            Metric.Type.GAUGE,
+            Map.of(),
+            signer.checkpoints().alarm().isEmpty() ? 0 : 1),
+        new Metric(
+            "mycelium_audit_signed_events",
+            "Events that this node's latest checkpoint covers",
+            Metric.Type.GAUGE,
+            Map.of(),
+            (double) signer.signedEvents()));
+  }
+
+  @Override
+  public Collected collect() {
+    Map<NodeId, NodeCheckpoints> nodes = new LinkedHashMap<>();
+    nodes.put(context.node(), signer.checkpoints());
+    for (CheckpointEndpoint.Held answer : CheckpointEndpoint.ofOthers(context.system())) {
+      try {
+        NodeCheckpoints held = NodeCheckpoints.decode(answer.checkpoints());
+        nodes.putIfAbsent(held.verified(proof.trust()).node(), held);
+      } catch (CborException | IllegalArgumentException e) {
+        LOG.warn("a node answered with invalid checkpoints: {}", e.getMessage());
+      }
+    }
+    List<String> silent =
+        context.reach().get().members().stream()
+            .filter(member -> !nodes.containsKey(member))
+            .map(member -> "node %s did not send its checkpoints".formatted(member.shortForm()))
+            .toList();
+    return new Collected(List.copyOf(nodes.values()), List.of(context.folders().root()), silent);
+  }
+
+  @Override
+  public void signNow() {
+    try {
+      var _ = signWithin(SIGN_LIMIT);
+    } catch (ExecutionException e) {
+      throw new AuditException(
+          Outcome.Reason.UNAVAILABLE,
+          "no checkpoint can be signed: "
+              + Optional.ofNullable(e.getCause()).orElse(e).getMessage(),
+          e);
+    }
+  }
+
+  /** False if the node is still reading the log; its older checkpoints serve meanwhile. */
+  private boolean signWithin(Duration limit) throws ExecutionException {
+    try {
+      return rounds
+          .submit(
+              () -> {
+                signer.sign();
+                return true;
+              })
+          .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  @Override
+  public void doubt() {
+    signer.doubt();
+    rounds.execute(this::round);
+  }
+
+  private void round() {
+    try {
+      signer.sign();
+    } catch (JournalUnavailableException e) {
+      LOG.debug("no checkpoint while the journal is unreachable", e);
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("no checkpoint was signed", e);
+    }
+  }
+
+  /** Signs once more, so that a stopped fleet has next to no unproven events. */
+  @Override
+  public void close() {
+    try {
+      var _ = signWithin(STOP_LIMIT);
+    } catch (ExecutionException e) {
+      LOG.debug("no last checkpoint was signed", e);
+    }
+    rounds.shutdownNow();
+    archived.close();
+  }
+}

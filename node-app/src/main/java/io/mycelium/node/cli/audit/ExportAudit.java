@@ -1,0 +1,50 @@
+package io.mycelium.node.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.node.api.AuditException;
+import io.mycelium.node.api.AuditQuery;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.audit.JournalAudit;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.Ticker;
+import io.mycelium.node.proof.ExportReader;
+import io.mycelium.node.proof.Fault;
+import io.mycelium.node.proof.Verifier;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/** Answers audit queries from an export, without a fleet. */
+final class ExportAudit {
+  private ExportAudit() {}
+
+  /** The answer that a node would give; its notes say what the file omits, or that it is wrong. */
+  static JsonNode answer(Path file, AuditQuery query, PrintWriter progress) {
+    try {
+      return Ticker.during(
+          status -> answer(file, query, status), line -> progress.printf("%s%n", line).flush());
+    } catch (AuditException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static JsonNode answer(Path file, AuditQuery query, Consumer<String> status) {
+    status.accept("0 events verified");
+    Fault fault = Verifier.ofFile(file, read -> status.accept(read + " events verified")).fault();
+    try (ExportReader export = ExportReader.open(file)) {
+      ReleaseLog releases = ReleaseLog.rootedIn(export.header().trust().root());
+      JsonNode answer =
+          Json.MAPPER.valueToTree(
+              new JournalAudit(export, () -> releases)
+                  .answer(query, read -> status.accept(read + " events read")));
+      ArrayNode notes = answer.withArrayProperty("notes");
+      export.header().notes().forEach(notes::add);
+      if (fault != null) {
+        notes.add("this file is NOT INTACT, so the answer may be false: " + fault);
+      }
+      return answer;
+    }
+  }
+}

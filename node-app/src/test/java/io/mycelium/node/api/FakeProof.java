@@ -1,0 +1,23 @@
+package io.mycelium.node.api;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/** The proof of an empty log, for tests of the HTTP API. */
+final class FakeProof implements FleetProof {
+  @Override
+  public Report checkpoints(boolean sign) {
+    return new Report(Map.of(), List.of());
+  }
+
+  @Override
+  public Map<String, Object> verify(boolean skipArchives, LongConsumer progress) {
+    return Map.of("intact", true);
+  }
+
+  @Override
+  public Content export(ExportOrder order) {
+    return out -> out.write('\n');
+  }
+}
