@@ -30,6 +30,23 @@ public interface ComponentVersionRegistry {
         .max(Comparator.comparing(PublishedVersion::version));
   }
 
+  /**
+   * The range of a new task. {@code *} contains no pre-release, so for a component that has only
+   * ever had pre-releases it becomes the newest usable one.
+   */
+  default VersionRange rangeForTask(ComponentId component, VersionRange asked) {
+    List<PublishedVersion> all = asked.equals(VersionRange.ANY) ? versions(component) : List.of();
+    if (all.stream().anyMatch(published -> published.version().isRelease())) {
+      return asked;
+    }
+    return all.stream()
+        .filter(PublishedVersion::usable)
+        .map(PublishedVersion::version)
+        .max(Comparator.naturalOrder())
+        .map(newest -> VersionRange.parse(newest.toString()))
+        .orElse(asked);
+  }
+
   /** One version, yanked or not. */
   default Optional<PublishedVersion> exactly(ComponentId component, Version version) {
     return versions(component).stream()

@@ -13,6 +13,7 @@ import io.mycelium.distribution.bundle.Declaration;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import io.mycelium.actors.version.ComponentVersionRegistry;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ComponentRegistryTest {
@@ -36,6 +37,25 @@ final class ComponentRegistryTest {
     assertThat(registry.resolve(HELLO, VersionRange.ANY))
         .map(FleetView.ReleaseFacts::version)
         .contains(Version.parse("1.0.0"));
+  }
+
+  @Test
+  void rangeForTask_ofAnyVersion_isTheNewestPreReleaseUntilThereIsARelease() {
+    Published published = new Published(directory);
+    published.publish("1.0.0-SNAPSHOT");
+    published.publish("1.1.0-SNAPSHOT");
+    published.publish("1.2.0-SNAPSHOT");
+    published.yank("1.2.0-SNAPSHOT");
+    var early = ComponentVersionRegistry.of(published.log());
+    published.publish("0.9.0");
+    published.yank("0.9.0");
+    var released = ComponentVersionRegistry.of(published.log());
+
+    assertThat(early.rangeForTask(HELLO, VersionRange.ANY))
+        .isEqualTo(VersionRange.parse("1.1.0-SNAPSHOT"));
+    assertThat(early.rangeForTask(HELLO, VersionRange.parse("^1.0.0")))
+        .isEqualTo(VersionRange.parse("^1.0.0"));
+    assertThat(released.rangeForTask(HELLO, VersionRange.ANY)).isEqualTo(VersionRange.ANY);
   }
 
   @Test

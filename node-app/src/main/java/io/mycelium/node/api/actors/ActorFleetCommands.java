@@ -29,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import io.mycelium.actors.version.ComponentVersionRegistry;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Carries out what the API is told. */
@@ -80,6 +81,10 @@ final class ActorFleetCommands implements FleetCommands {
       body = TaskBodies.of(task);
     } catch (IllegalArgumentException e) {
       return refused(Outcome.Reason.INVALID, String.valueOf(e.getMessage()));
+    }
+    if (body instanceof NetworkTask.RunComponent(var component, var asked, var work)) {
+      var range = ComponentVersionRegistry.of(registry.log()).rangeForTask(component, asked);
+      body = new NetworkTask.RunComponent(component, range, work);
     }
     Cause cause = cause(who, "submit");
     CountDownLatch never = new CountDownLatch(1);
