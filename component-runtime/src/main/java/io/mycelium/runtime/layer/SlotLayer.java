@@ -73,10 +73,19 @@ record SlotLayer(SlotLoader loader, Constructor<? extends Component> main) imple
         () -> {
           ModuleLayer.Controller layer =
               ModuleLayer.defineModules(configuration, List.of(ModuleLayer.boot()), name -> loader);
+          enableNativeAccess(layer);
           Class<?> type = mainType(slot, loader, mainClass);
           layer.addOpens(type.getModule(), type.getPackageName(), SlotLayer.class.getModule());
           return constructor(slot, type);
         });
+  }
+
+  /** Gives modules what a class path has; the JDK warns otherwise, and plans to refuse. */
+  @SuppressWarnings("restricted")
+  private static void enableNativeAccess(ModuleLayer.Controller layer) {
+    if (SlotLayer.class.getModule().isNativeAccessEnabled()) {
+      layer.layer().modules().forEach(layer::enableNativeAccess);
+    }
   }
 
   /** Each package with its module; refuses a package that is in two. */
