@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
@@ -13,7 +14,6 @@ import io.mycelium.distribution.bundle.Declaration;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import io.mycelium.actors.version.ComponentVersionRegistry;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ComponentRegistryTest {

@@ -10,6 +10,7 @@ import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -29,7 +30,6 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import io.mycelium.actors.version.ComponentVersionRegistry;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Carries out what the API is told. */

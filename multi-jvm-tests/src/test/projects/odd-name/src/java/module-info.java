@@ -1,0 +1,5 @@
+module acme {
+  requires io.mycelium.api;
+
+  uses java.util.function.UnaryOperator;
+}
