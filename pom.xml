@@ -43,6 +43,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.2.3</caffeine.version>
+    <cassandra-driver.version>4.19.4</cassandra-driver.version>
     <chicory.version>1.7.5</chicory.version>
     <config.version>1.4.9</config.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -145,6 +146,16 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor-v3</artifactId><version>${aircompressor.version}</version></dependency>
+      <!-- JNR only gives the driver a finer clock. Pekko brings the reactive streams. -->
+      <dependency>
+        <groupId>org.apache.cassandra</groupId>
+        <artifactId>java-driver-core</artifactId>
+        <version>${cassandra-driver.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.github.jnr</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.reactivestreams</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency>
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.framework</artifactId>

@@ -59,6 +59,14 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.mycelium</groupId>
+      <artifactId>persistence</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>provided</scope></dependency>
     <!-- Nothing of these is used here but what their builds prepare: they must come first. -->
     <dependency>
       <groupId>io.mycelium</groupId>
