@@ -1,21 +1,37 @@
 package io.mycelium.persistence;
 
+import java.util.Objects;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.event.Payload;
 import io.mycelium.persistence.SnapshotStore.Snapshot;
 import io.mycelium.persistence.h2.JournalContract;
 import io.mycelium.persistence.h2.Ledgers;
+import io.mycelium.persistence.plugin.JournalStores;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What every store must do behind its ports. The tests share one store and use ids of their own.
@@ -33,6 +49,12 @@ public abstract class StoreContract extends JournalContract {
 
   /** The connection file, for further clients. */
   protected abstract Path connectionFile();
+
+  /** The loopback port of the server. */
+  protected abstract int port();
+
+  /** Writes a connection file for the same store at another port. */
+  protected abstract void redirect(int port, Path connectionFile);
 
   @Override
   protected Config journal() {
@@ -61,6 +83,191 @@ public abstract class StoreContract extends JournalContract {
 
   private Snapshot snapshot(long sequenceNr, byte[] bytes) {
     return new Snapshot(SnapshotMetadata.apply(id, sequenceNr, sequenceNr), 4, "m", bytes);
+  }
+
+  /** How an append ended: "stored", or the name of its exception. */
+  public static String outcome(CompletableFuture<Done> append) {
+    try {
+      append.join();
+      return "stored";
+    } catch (CompletionException e) {
+      return Objects.requireNonNull(e.getCause()).getClass().getSimpleName();
+    }
+  }
+
+  private JournalStore through(FaultyLink link, Path folder, Duration timeout) {
+    redirect(link.port(), folder.resolve("connection"));
+    JournalStore client =
+        JournalStores.open(new JournalSettings(folder.resolve("connection"), timeout, 1, 100, 100));
+    awaitAnswer(client);
+    return client;
+  }
+
+  private void awaitAnswer(JournalStore client) {
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptions()
+        .until(() -> client.events().highest(id) >= 0);
+  }
+
+  @Test
+  void feed_afterAnAcknowledgement_hasTheEventsInOrderAtAnyCursor() {
+    append(id, 1, 3, Openness.UNCHANGED);
+    append(prefix + "b", 1, 1, Openness.UNCHANGED);
+    append(id, 4, 4, Openness.UNCHANGED);
+
+    List<StoredRow> all = feed();
+    assertThat(all)
+        .extracting(row -> row.persistenceId().substring(prefix.length()) + row.sequenceNr())
+        .containsExactly("a1", "a2", "a3", "b1", "a4");
+    assertThat(all).extracting(StoredRow::ordering).isSorted().doesNotHaveDuplicates();
+    for (int i = 0; i < 3; i++) {
+      assertThat(store().reader().eventsAfter(all.get(i).ordering(), 2))
+          .isEqualTo(all.subList(i + 1, i + 3));
+    }
+    assertThat(store().reader().eventsAfter(0, id, 10)).isEqualTo(stored(id));
+    assertThat(store().reader().events(id, 2, 3, 10)).isEqualTo(all.subList(1, 3));
+    assertThat(store().reader().events(id, 2, 4, 1)).isEqualTo(all.subList(1, 2));
+    assertThat(store().reader().eventsAfter(all.getLast().ordering(), 10)).isEmpty();
+  }
+
+  @Test
+  void append_withOneTakenNumber_storesNothing() {
+    append(id, 1, 2, Openness.UNCHANGED);
+
+    assertThat(outcome(store().events().append(events(id, 2, 4, "second"), Openness.OPENED)))
+        .isEqualTo("SecondWriterException");
+
+    assertThat(store().events().highest(id)).isEqualTo(2);
+    assertThat(feed()).hasSize(2).isEqualTo(stored(id));
+    assertThat(store().reader().openIds(prefix, "", 10)).isEmpty();
+  }
+
+  @Test
+  void twoWriters_racingWhileTheFeedIsFollowed_haveOneWinnerEachTime() {
+    List<String> winners = new ArrayList<>();
+    List<StoredRow> followed = new ArrayList<>();
+    Runnable follow =
+        () ->
+            followed.addAll(
+                store()
+                    .reader()
+                    .eventsAfter(
+                        followed.isEmpty() ? 0 : followed.getLast().ordering(), prefix, 100));
+    try (JournalStore other = JournalStores.open(connectionFile())) {
+      awaitAnswer(other);
+      for (long n = 1; n < 60; n += 2) {
+        var here = store().events().append(events(id, n, n + 1, "here"), Openness.UNCHANGED);
+        var there = other.events().append(events(id, n, n + 1, "there"), Openness.UNCHANGED);
+        follow.run();
+        assertThat(List.of(outcome(here), outcome(there)))
+            .containsExactlyInAnyOrder("stored", "SecondWriterException");
+        winners.addAll(Collections.nCopies(2, outcome(here).equals("stored") ? "here" : "there"));
+      }
+    }
+    follow.run();
+
+    assertThat(stored(id))
+        .extracting(row -> new String(row.bytes(), StandardCharsets.UTF_8))
+        .isEqualTo(winners);
+    assertThat(followed).isEqualTo(stored(id));
+  }
+
+  @Test
+  void lists_arePagedInOrderAndFollowOpeningsAndClosings() {
+    List<String> ids = IntStream.range(10, 50).mapToObj(n -> prefix + n).toList();
+    ids.stream()
+        .map(each -> store().events().append(events(each, 1, 1, "first"), Openness.OPENED))
+        .toList()
+        .forEach(CompletableFuture::join);
+    append(ids.get(0), 2, 2, Openness.CLOSED);
+    append(ids.get(1), 2, 2, Openness.CLOSED);
+    append(ids.get(1), 3, 3, Openness.OPENED);
+    append(ids.get(2), 2, 2, Openness.OPENED);
+    append(ids.get(3), 2, 2, Openness.UNCHANGED);
+
+    List<String> all = new ArrayList<>();
+    JournalCopies.forEachId(after -> store().reader().persistenceIds(prefix, after, 7), all::add);
+    List<String> open = new ArrayList<>();
+    JournalCopies.forEachId(after -> store().reader().openIds(prefix, after, 2), open::add);
+    assertThat(all).isEqualTo(ids);
+    assertThat(open).isEqualTo(ids.subList(1, ids.size()));
+  }
+
+  @Test
+  void append_whoseReplyIsLost_isNeverASecondWriterAndIsSettledByRecovery(@TempDir Path folder)
+      throws IOException {
+    int cuts = 0;
+    try (FaultyLink link = new FaultyLink(port());
+        JournalStore client = through(link, folder, Duration.ofSeconds(20))) {
+      long next = 1;
+      for (int reply = 1; reply <= 4; reply++) {
+        // Prepares the statements, so that the lost reply is that of a read or a write.
+        client.events().append(events(id, next, next + 1, "first"), Openness.UNCHANGED).join();
+        next += 2;
+        link.cutAtReply(reply);
+        String outcome =
+            outcome(
+                client.events().append(events(id, next, next + 1, "first"), Openness.UNCHANGED));
+        cuts += link.wasCut() ? 1 : 0;
+        awaitAnswer(client);
+
+        long highest = client.events().highest(id);
+        assertThat(outcome).isIn("stored", "JournalUnavailableException");
+        assertThat(highest).isIn(next + 1, outcome.equals("stored") ? next + 1 : next - 1);
+        assertThat(feed()).hasSize((int) highest).isEqualTo(stored(id));
+        next = highest + 1;
+      }
+    }
+    assertThat(cuts).isPositive();
+  }
+
+  @Test
+  void store_slowThenAwayThenBack_failsByNameAndLosesNothing(@TempDir Path folder)
+      throws IOException {
+    append(id, 1, 1, Openness.UNCHANGED);
+    try (FaultyLink link = new FaultyLink(port());
+        JournalStore client = through(link, folder, Duration.ofSeconds(1))) {
+      Supplier<String> second =
+          () -> outcome(client.events().append(events(id, 2, 2, "first"), Openness.UNCHANGED));
+
+      link.stalled(() -> assertThat(second.get()).isEqualTo("JournalUnavailableException"));
+      link.away(
+          () -> {
+            assertThatThrownBy(client.reader()::check)
+                .isInstanceOf(JournalUnavailableException.class);
+            long stopped = client.reader().nanos();
+            assertThat(
+                    outcome(
+                        client
+                            .events()
+                            .append(events(prefix + "b", 1, 1, "first"), Openness.UNCHANGED)))
+                .isEqualTo("JournalUnavailableException");
+            assertThat(client.reader().nanos()).isEqualTo(stopped);
+          });
+
+      // The stalled write may have arrived after its time was up.
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> !second.get().equals("JournalUnavailableException"));
+    }
+    assertThat(store().reader().eventsAfter(0, id, 10)).hasSize(2).isEqualTo(stored(id));
+  }
+
+  @Test
+  void snapshots_ofTheLargestState_areSelectedAndDeleted() {
+    byte[] large = new byte[Payload.MAX_STATE_BYTES];
+    new SplittableRandom(1).nextBytes(large);
+    store().snapshots().save(snapshot(1, new byte[] {9}));
+    store().snapshots().save(snapshot(1, new byte[] {1}));
+    store().snapshots().save(snapshot(2, large));
+
+    Snapshot latest = store().snapshots().latest(id, ANY).orElseThrow();
+    assertThat(latest.metadata()).isEqualTo(SnapshotMetadata.apply(id, 2, 2));
+    assertThat(Arrays.mismatch(latest.bytes(), large)).isEqualTo(-1);
+    store().snapshots().delete(id, SnapshotSelectionCriteria.create(2, Long.MAX_VALUE, 2, 0));
+    assertThat(store().snapshots().latest(id, ANY).orElseThrow().bytes()).containsExactly(1);
   }
 
   @Test

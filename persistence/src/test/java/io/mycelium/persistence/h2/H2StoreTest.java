@@ -32,6 +32,17 @@ class H2StoreTest extends StoreContract {
   }
 
   @Override
+  protected int port() {
+    return server.endpoint().port();
+  }
+
+  @Override
+  protected void redirect(int port, Path connectionFile) {
+    new JournalEndpoint(port, server.endpoint().user(), server.endpoint().password())
+        .write(connectionFile);
+  }
+
+  @Override
   protected Path connectionFile() {
     return server.connectionFile();
   }

@@ -1,0 +1,205 @@
+package io.mycelium.persistence.cassandra;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import io.mycelium.actors.event.Openness;
+import io.mycelium.persistence.Deadline;
+import io.mycelium.persistence.Done;
+import io.mycelium.persistence.JournalSettings;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.SecondWriterException;
+import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.cassandra.EventTable.Outcome;
+import io.mycelium.persistence.cassandra.FeedPage.Reservation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends events. One thread reserves indexes for all appends that wait; their events are then
+ * written concurrently, while the next appends gather.
+ */
+final class Appender implements AutoCloseable {
+  private final JournalSettings settings;
+  private final FeedTable feed;
+  private final EventTable events;
+  private final EntityLists lists;
+  private final BlockingQueue<Write> waiting;
+  private final Thread thread;
+
+  private record Write(List<NewEvent> events, Openness change, Deadline<Done> deadline) {
+    StoredRow first() {
+      return events.getFirst().row();
+    }
+  }
+
+  Appender(Cql cql, JournalSettings settings) {
+    this.settings = settings;
+    this.feed = new FeedTable(cql);
+    this.events = new EventTable(cql);
+    this.lists = new EntityLists(cql);
+    this.waiting = new ArrayBlockingQueue<>(settings.maxWaiting());
+    this.thread =
+        Thread.ofPlatform().daemon().name("mycelium-journal-write").start(this::writeUntilClosed);
+  }
+
+  CompletableFuture<Done> append(List<NewEvent> added, Openness change) {
+    StoredRow first = added.getFirst().row();
+    Deadline<Done> deadline =
+        Deadline.of(
+            "store event %d of %s".formatted(first.sequenceNr(), first.persistenceId()), settings);
+    if (added.size() > EventTable.MAX_APPEND) {
+      deadline.fail(
+          new JournalUnavailableException(
+              "%s appends %d events at once, the limit is %d"
+                  .formatted(first.persistenceId(), added.size(), EventTable.MAX_APPEND)));
+    } else {
+      enqueue(new Write(List.copyOf(added), change, deadline));
+    }
+    return deadline.result();
+  }
+
+  private void enqueue(Write write) {
+    if (!waiting.offer(write)) {
+      write
+          .deadline()
+          .fail(
+              new JournalUnavailableException(
+                  "journal is overloaded: %d writes wait, max-waiting is %d"
+                      .formatted(waiting.size(), settings.maxWaiting())));
+    }
+  }
+
+  private void writeUntilClosed() {
+    connectEarly();
+    List<Write> batch = new ArrayList<>();
+    try {
+      while (!Thread.currentThread().isInterrupted()) {
+        if (batch.isEmpty()) {
+          batch.add(waiting.take());
+        }
+        try {
+          if (write(batch)) {
+            batch.clear();
+          }
+        } catch (RuntimeException e) {
+          batch.forEach(write -> write.deadline().fail(e));
+          batch.clear();
+        }
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The first connection is slow, and would use up the time limit of the first recovery. */
+  private void connectEarly() {
+    try {
+      var _ = feed.head();
+    } catch (JournalUnavailableException e) {
+      LoggerFactory.getLogger(Appender.class).debug("the first call will connect again", e);
+    }
+  }
+
+  /** Tops the batch up and starts its writes; false if it got no indexes and must try again. */
+  private boolean write(List<Write> batch) {
+    long first = feed.head() + 1;
+    int count = batch.stream().mapToInt(write -> write.events().size()).sum();
+    while (batch.size() < settings.maxBatch() && count < EventTable.MAX_APPEND) {
+      Write next = waiting.poll();
+      if (next == null) {
+        break;
+      }
+      batch.add(next);
+      count += next.events().size();
+    }
+    batch.removeIf(write -> write.deadline().isOver());
+    if (batch.isEmpty()) {
+      return true;
+    }
+    List<Reservation> reservations = new ArrayList<>();
+    long next = first;
+    for (Write write : batch) {
+      StoredRow row = write.first();
+      reservations.add(
+          new Reservation(next, row.persistenceId(), row.sequenceNr(), write.events().size()));
+      next += write.events().size();
+    }
+    if (next - 1 > FeedPage.bucketEnd(first)) {
+      var _ = feed.add(new FeedPage(first, FeedPage.bucketEnd(first), List.of()));
+      return false;
+    }
+    if (!feed.add(new FeedPage(first, next - 1, reservations))) {
+      return false;
+    }
+    for (int i = 0; i < batch.size(); i++) {
+      store(batch.get(i), reservations.get(i));
+    }
+    return true;
+  }
+
+  private void store(Write write, Reservation reserved) {
+    List<CompletableFuture<List<Row>>> listed = new ArrayList<>();
+    if (reserved.sequenceNr() == 1) {
+      listed.add(lists.add(EntityLists.LIVE, reserved.id()));
+    }
+    if (write.change() == Openness.OPENED) {
+      listed.add(lists.open(reserved.id(), reserved.index()));
+    }
+    var _ =
+        Cql.all(listed)
+            .thenCompose(_ -> events.insert(reserved, write.events(), write.change()))
+            // The outcome stands even if the lists can't be corrected: they may have an id too
+            // many.
+            .thenCompose(
+                outcome -> correctLists(write, reserved, outcome).handle((_, _) -> outcome))
+            .whenComplete(
+                (outcome, failure) -> {
+                  if (failure != null) {
+                    write.deadline().fail(Cql.unwrapped(failure));
+                  } else {
+                    answer(write, outcome);
+                  }
+                });
+  }
+
+  private CompletableFuture<List<List<Row>>> correctLists(
+      Write write, Reservation reserved, Outcome outcome) {
+    List<CompletableFuture<List<Row>>> changes = new ArrayList<>();
+    if (outcome == Outcome.STORED && write.change() == Openness.CLOSED) {
+      changes.add(lists.close(reserved.id(), reserved.lastIndex()));
+    }
+    if (outcome != Outcome.STORED && write.change() == Openness.OPENED) {
+      changes.add(lists.undoOpen(reserved.id(), reserved.index()));
+    }
+    if (outcome == Outcome.ARCHIVED) {
+      changes.add(lists.remove(EntityLists.LIVE, reserved.id()));
+    }
+    return Cql.all(changes);
+  }
+
+  private void answer(Write write, Outcome outcome) {
+    switch (outcome) {
+      case STORED -> write.deadline().succeed(Done.DONE);
+      case CANCELLED -> enqueue(write);
+      // Undecided after a refusal means that a later sequence number of the append is taken.
+      case TAKEN, ARCHIVED, UNDECIDED ->
+          write
+              .deadline()
+              .fail(
+                  new SecondWriterException(
+                      write.first().persistenceId(), write.first().sequenceNr(), null));
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+    for (Write write = waiting.poll(); write != null; write = waiting.poll()) {
+      write.deadline().fail(new JournalUnavailableException("journal client is closed"));
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.mycelium.persistence.cassandra;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Where a journal is: {@code cassandra://[USER@]HOST[:PORT][,HOST[:PORT]]/KEYSPACE}.
+ *
+ * @param user empty if the address names none
+ * @param contactPoints each as {@code HOST:PORT}
+ */
+public record CassandraAddress(String user, List<String> contactPoints, String keyspace) {
+  private static final String FORM = "cassandra://HOST:PORT/KEYSPACE";
+  private static final int DEFAULT_PORT = 9042;
+  private static final int MAX_PORT = 65_535;
+  private static final Pattern WHOLE =
+      Pattern.compile("(?i)cassandra://(?:([\\w.-]+)@)?([^/@]+)/([^/]+)/?");
+  private static final Pattern CONTACT_POINT =
+      Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+\\])(?::(\\d{1,5}))?");
+  private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
+
+  /** Checks the parts, and adds the default port where none is given. */
+  public CassandraAddress {
+    contactPoints = contactPoints.stream().map(CassandraAddress::withPort).distinct().toList();
+    keyspace = keyspace.toLowerCase(Locale.ROOT);
+    if (!KEYSPACE.matcher(keyspace).matches() || keyspace.matches("system(_.*)?")) {
+      throw new IllegalArgumentException(
+          ("'%s' can't be the keyspace: use up to 48 letters, digits and '_', begin with a letter,"
+                  + " and avoid 'system'")
+              .formatted(keyspace));
+    }
+  }
+
+  /** Parses an address. Errors never repeat a password. */
+  public static CassandraAddress parse(String text) {
+    if (text.replaceFirst("://", "").matches("(?is).*:.*@.*|.*[?&;]password.*")) {
+      throw new IllegalArgumentException(
+          "a journal address must not contain a password; put it into %s or the file named by %s"
+              .formatted(
+                  CassandraSettings.PASSWORD_VARIABLE, "mycelium.journal.cassandra.password-file"));
+    }
+    Matcher whole = WHOLE.matcher(text.strip());
+    if (!whole.matches()) {
+      throw new IllegalArgumentException(
+          "'%s' is not a journal address; write %s".formatted(text, FORM));
+    }
+    return new CassandraAddress(
+        Objects.requireNonNullElse(whole.group(1), ""),
+        List.of(whole.group(2).split(",", -1)),
+        whole.group(3));
+  }
+
+  private static String withPort(String contactPoint) {
+    Matcher parts = CONTACT_POINT.matcher(contactPoint.strip());
+    int port =
+        !parts.matches()
+            ? 0
+            : parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
+    if (port < 1 || port > MAX_PORT) {
+      throw new IllegalArgumentException(
+          "'%s' is not a contact point; write HOST or HOST:PORT, with a port from 1 to %d"
+              .formatted(contactPoint, MAX_PORT));
+    }
+    return parts.group(1) + ":" + port;
+  }
+
+  @Override
+  public String toString() {
+    return "cassandra://%s%s/%s"
+        .formatted(user.isEmpty() ? "" : user + "@", String.join(",", contactPoints), keyspace);
+  }
+}

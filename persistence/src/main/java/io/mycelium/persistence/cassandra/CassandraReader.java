@@ -1,0 +1,108 @@
+package io.mycelium.persistence.cassandra;
+
+import io.mycelium.persistence.AnsweringTime;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.Stub;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Reads a journal in Cassandra. Closing it closes its connection. */
+public final class CassandraReader implements JournalReader {
+  private final Cql cql;
+  private final EventTable events;
+  private final FeedReader feed;
+  private final EntityLists lists;
+  private final AnsweringTime time = new AnsweringTime(System::nanoTime);
+
+  CassandraReader(Cql cql) {
+    this.cql = cql;
+    this.events = new EventTable(cql);
+    this.feed = new FeedReader(cql);
+    this.lists = new EntityLists(cql);
+  }
+
+  /** A reader that connects on first use. */
+  public static JournalReader open(CassandraSettings settings, Duration timeout) {
+    return new CassandraReader(new Cql(settings, timeout));
+  }
+
+  @Override
+  public List<StoredRow> events(String persistenceId, long from, long to, int limit) {
+    return read(limit, () -> events.ofEntity(persistenceId, from, to, limit));
+  }
+
+  @Override
+  public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
+    return read(
+        limit,
+        () -> feed.after(ordering, idPrefix, limit).stream().map(EventTable.Event::row).toList());
+  }
+
+  @Override
+  public List<String> persistenceIds(String prefix, String after, int limit) {
+    return read(limit, () -> lists.ids(EntityLists.LIVE, prefix, after, limit));
+  }
+
+  @Override
+  public List<String> openIds(String prefix, String after, int limit) {
+    return read(limit, () -> lists.openIds(prefix, after, limit));
+  }
+
+  @Override
+  public Optional<Stub> stub(String persistenceId) {
+    return read(1, () -> Cql.await(events.stub(persistenceId)));
+  }
+
+  @Override
+  public List<Stub> stubs(String prefix, String after, int limit) {
+    return read(
+        limit,
+        () -> {
+          List<Stub> stubs = new ArrayList<>();
+          List<String> ids = lists.ids(EntityLists.ARCHIVED, prefix, after, limit);
+          while (!ids.isEmpty()) {
+            Cql.await(Cql.all(ids.stream().map(events::stub).toList()))
+                .forEach(stub -> stub.ifPresent(stubs::add));
+            int wanted = limit - stubs.size();
+            ids =
+                wanted == 0
+                    ? List.of()
+                    : lists.ids(EntityLists.ARCHIVED, prefix, ids.getLast(), wanted);
+          }
+          return stubs;
+        });
+  }
+
+  @Override
+  public void check() {
+    var _ = read(1, () -> Keyspace.requireVersion(cql));
+  }
+
+  @Override
+  public long nanos() {
+    return time.nanos();
+  }
+
+  private <T> T read(int limit, Supplier<T> work) {
+    if (limit < 1 || limit > MAX_LIMIT) {
+      throw new IllegalArgumentException("limit %d is not 1 to %d".formatted(limit, MAX_LIMIT));
+    }
+    boolean answered = false;
+    try {
+      T result = work.get();
+      answered = true;
+      return result;
+    } finally {
+      time.asked(answered);
+    }
+  }
+
+  @Override
+  public void close() {
+    cql.close();
+  }
+}

@@ -1,0 +1,140 @@
+package io.mycelium.persistence.cassandra;
+
+import com.typesafe.config.Config;
+import io.mycelium.distribution.DurableFile;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
+
+/**
+ * How to reach a journal in Cassandra. A fleet keeps these in its connection file.
+ *
+ * @param datacenter empty for that of the contact points
+ * @param replication the replicas of a new keyspace and the least of an existing one; 0 for no
+ *     demand
+ * @param user empty for no login
+ * @param authorities the PEM file of the authorities that TLS trusts; empty for those of the JVM
+ */
+public record CassandraSettings(
+    CassandraAddress address,
+    String datacenter,
+    int replication,
+    String user,
+    String password,
+    boolean tls,
+    String authorities) {
+  /** The environment variable with the password. */
+  public static final String PASSWORD_VARIABLE = "MYCELIUM_CASSANDRA_PASSWORD";
+
+  /** Where these are in the configuration. */
+  public static final String PATH = "mycelium.journal.cassandra";
+
+  private static final String DRIVER = "com/datastax/oss/driver/api/core/CqlSession.class";
+
+  /** Checks the limits. */
+  public CassandraSettings {
+    if (replication < 0) {
+      throw new IllegalArgumentException(
+          "%s.replication is %d, the least is 0".formatted(PATH, replication));
+    }
+    if (!tls && !authorities.isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s.tls.authorities is set, but tls.enabled is not; set both or neither".formatted(PATH));
+    }
+  }
+
+  /**
+   * Reads the section {@link #PATH}.
+   *
+   * @param base what relative paths start from
+   * @param password used if no password file is set
+   */
+  public static CassandraSettings from(
+      CassandraAddress address, Config config, Path base, String password) {
+    String file = config.getString("password-file");
+    String authorities = config.getString("tls.authorities");
+    return new CassandraSettings(
+        address,
+        config.getString("datacenter"),
+        config.getInt("replication"),
+        address.user().isEmpty() ? config.getString("user") : address.user(),
+        file.isEmpty() ? password : password(base.resolve(file)),
+        config.getBoolean("tls.enabled"),
+        authorities.isEmpty() ? "" : base.resolve(authorities).toAbsolutePath().toString());
+  }
+
+  private static String password(Path file) {
+    try {
+      return Files.readString(file).replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "%s.password-file can't be read: %s".formatted(PATH, e), e);
+    }
+  }
+
+  /** The settings in a connection file; nothing if it is missing or names an H2 server. */
+  public static Optional<CassandraSettings> read(Path connectionFile) {
+    Properties stored = new Properties();
+    try {
+      stored.load(new StringReader(Files.readString(connectionFile)));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw new JournalUnavailableException(
+          "connection file of the journal is not readable: " + connectionFile, e);
+    }
+    return Optional.ofNullable(stored.getProperty("cassandra"))
+        .map(
+            address ->
+                new CassandraSettings(
+                    CassandraAddress.parse(address),
+                    stored.getProperty("datacenter", ""),
+                    0,
+                    stored.getProperty("user", ""),
+                    stored.getProperty("password", ""),
+                    Boolean.parseBoolean(stored.getProperty("tls")),
+                    stored.getProperty("authorities", "")));
+  }
+
+  /** Replaces the connection file, readable by its owner only. */
+  public void write(Path connectionFile) {
+    Properties stored = new Properties();
+    stored.setProperty("cassandra", address.toString());
+    stored.setProperty("datacenter", datacenter);
+    stored.setProperty("user", user);
+    stored.setProperty("password", password);
+    stored.setProperty("tls", Boolean.toString(tls));
+    stored.setProperty("authorities", authorities);
+    try {
+      StringWriter text = new StringWriter();
+      stored.store(text, "The journal of this fleet is in Cassandra. Do not delete this file.");
+      DurableFile.replace(
+          connectionFile, text.toString().getBytes(StandardCharsets.UTF_8), DurableFile.OWNER_ONLY);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Fails if the optional driver is missing. Call it before other classes of this package. */
+  public void requireDriver() {
+    if (CassandraSettings.class.getClassLoader().getResource(DRIVER) == null) {
+      throw new JournalUnavailableException(
+          ("%s needs the Cassandra driver, which is not installed; unpack"
+                  + " cassandra-driver-VERSION.tar.gz where you unpacked Mycelium")
+              .formatted(address));
+    }
+  }
+
+  @Override
+  public String toString() {
+    return address.toString();
+  }
+}

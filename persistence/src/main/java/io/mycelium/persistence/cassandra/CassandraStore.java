@@ -1,0 +1,127 @@
+package io.mycelium.persistence.cassandra;
+
+import io.mycelium.actors.event.Openness;
+import io.mycelium.persistence.Done;
+import io.mycelium.persistence.EventStore;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.JournalSettings;
+import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.SnapshotStore;
+import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.Stub;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+
+/** The client of a journal in Cassandra. It connects on first use. */
+public final class CassandraStore implements JournalStore, EventStore {
+  private static final int EXPORT_PAGE = 500;
+
+  private final Cql cql;
+  private final CassandraReader reader;
+  private final Appender appender;
+  private final EventTable events;
+  private final EntityLists lists;
+  private final SnapshotTables snapshots;
+
+  /** A client with these limits. */
+  public CassandraStore(CassandraSettings where, JournalSettings limits) {
+    this.cql = new Cql(where, limits.timeout());
+    this.reader = new CassandraReader(cql);
+    this.appender = new Appender(cql, limits);
+    this.events = new EventTable(cql);
+    this.lists = new EntityLists(cql);
+    this.snapshots = new SnapshotTables(cql);
+  }
+
+  @Override
+  public JournalReader reader() {
+    return reader;
+  }
+
+  @Override
+  public EventStore events() {
+    return this;
+  }
+
+  @Override
+  public SnapshotStore snapshots() {
+    return snapshots;
+  }
+
+  @Override
+  public CompletableFuture<Done> append(List<NewEvent> added, Openness change) {
+    return appender.append(added, change);
+  }
+
+  @Override
+  public long highest(String persistenceId) {
+    return tail(persistenceId).sequenceNr();
+  }
+
+  private EventTable.Tail tail(String id) {
+    EventTable.Tail tail = events.tail(id);
+    if (tail.closedAt() > 0 && lists.isOpen(id)) {
+      // Its writer died between the closing event and the list.
+      Cql.await(lists.close(id, tail.closedAt()));
+    }
+    return tail;
+  }
+
+  @Override
+  public boolean archive(Stub stub) {
+    String id = stub.persistenceId();
+    EventTable.Tail tail = tail(id);
+    if (tail.sequenceNr() != stub.sequenceNr() || (!tail.archived() && lists.isOpen(id))) {
+      return false;
+    }
+    return replace(tail.archived() ? Cql.await(events.stub(id)).orElse(stub) : stub);
+  }
+
+  /** Stores the stub and deletes the entity's other rows, unless an event follows the stub's. */
+  boolean replace(Stub stub) {
+    String id = stub.persistenceId();
+    Cql.await(lists.add(EntityLists.ARCHIVED, id));
+    if (!events.archive(stub)) {
+      return false;
+    }
+    snapshots.delete(id, SnapshotSelectionCriteria.latest());
+    Cql.await(lists.remove(EntityLists.LIVE, id));
+    return true;
+  }
+
+  /**
+   * Hands out the feed as far as it reaches now, while others may write: each event with what it
+   * said of its entity.
+   *
+   * @return the last index that was reserved at the start
+   */
+  public long export(BiConsumer<StoredRow, Openness> action) {
+    FeedReader feed = new FeedReader(cql);
+    long head = feed.head();
+    long after = 0;
+    List<EventTable.Event> page;
+    do {
+      page = feed.after(after, "", EXPORT_PAGE);
+      for (EventTable.Event event : page) {
+        after = event.row().ordering();
+        if (after <= head) {
+          action.accept(event.row(), event.change());
+        }
+      }
+    } while (page.size() == EXPORT_PAGE && after < head);
+    return head;
+  }
+
+  Cql cql() {
+    return cql;
+  }
+
+  @Override
+  public void close() {
+    appender.close();
+    cql.close();
+  }
+}

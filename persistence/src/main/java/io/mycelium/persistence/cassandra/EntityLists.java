@@ -1,0 +1,134 @@
+package io.mycelium.persistence.cassandra;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import io.mycelium.persistence.cassandra.Cql.Query;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * The sorted lists of entity ids. An id is added before the write that makes it true and removed
+ * after the write that ends it, so a crash can leave an id too many, but never one too few.
+ */
+final class EntityLists {
+  /** Entities that have events. */
+  static final String LIVE = "live";
+
+  /** Entities that have a stub. */
+  static final String ARCHIVED = "archived";
+
+  private static final int SHARDS = 16;
+  private static final String HIGHEST_CHARACTER = Character.toString(Character.MAX_CODE_POINT);
+  private static final Comparator<String> AS_CASSANDRA_SORTS =
+      Comparator.comparing(id -> id.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
+  private final Cql cql;
+
+  EntityLists(Cql cql) {
+    this.cql = cql;
+  }
+
+  private static int shard(String id) {
+    return Math.floorMod(id.hashCode(), SHARDS);
+  }
+
+  CompletableFuture<List<Row>> add(String list, String id) {
+    return cql.run(
+        Query.of(
+            "INSERT INTO mycelium.entities (list, shard, id) VALUES (?, ?, ?)",
+            list,
+            shard(id),
+            id));
+  }
+
+  CompletableFuture<List<Row>> remove(String list, String id) {
+    return cql.run(
+        Query.of(
+            "DELETE FROM mycelium.entities WHERE list = ? AND shard = ? AND id = ?",
+            list,
+            shard(id),
+            id));
+  }
+
+  // The index is the timestamp, so openings and closings apply in log order whatever the clocks
+  // say.
+  CompletableFuture<List<Row>> open(String id, long index) {
+    return cql.run(
+        Query.of(
+            "INSERT INTO mycelium.open_entities (shard, id, ordering) VALUES (?, ?, ?) USING TIMESTAMP ?",
+            shard(id),
+            id,
+            index,
+            index));
+  }
+
+  /** Takes back an opening whose event was not stored. */
+  CompletableFuture<List<Row>> undoOpen(String id, long index) {
+    return cql.run(
+        Query.of(
+            "DELETE FROM mycelium.open_entities USING TIMESTAMP ? WHERE shard = ? AND id = ? AND ordering = ?",
+            index,
+            shard(id),
+            id,
+            index));
+  }
+
+  /** Ends all openings up to this index. */
+  CompletableFuture<List<Row>> close(String id, long index) {
+    return cql.run(
+        Query.of(
+            "DELETE FROM mycelium.open_entities USING TIMESTAMP ? WHERE shard = ? AND id = ?",
+            index,
+            shard(id),
+            id));
+  }
+
+  boolean isOpen(String id) {
+    return !cql.rows(
+            "SELECT id FROM mycelium.open_entities WHERE shard = ? AND id = ? LIMIT 1",
+            shard(id),
+            id)
+        .isEmpty();
+  }
+
+  List<String> ids(String list, String prefix, String after, int limit) {
+    return merged(
+        "SELECT id FROM mycelium.entities WHERE list = '%s' AND shard = ? AND %%s LIMIT ?"
+            .formatted(list),
+        prefix,
+        after,
+        limit);
+  }
+
+  List<String> openIds(String prefix, String after, int limit) {
+    return merged(
+        "SELECT id FROM mycelium.open_entities WHERE shard = ? AND %s GROUP BY shard, id LIMIT ?",
+        prefix, after, limit);
+  }
+
+  private List<String> merged(String select, String prefix, String after, int limit) {
+    boolean resumes = AS_CASSANDRA_SORTS.compare(after, prefix) >= 0;
+    String text = select.formatted(resumes ? "id > ? AND id < ?" : "id >= ? AND id < ?");
+    List<CompletableFuture<List<Row>>> shards =
+        IntStream.range(0, SHARDS)
+            .mapToObj(
+                shard ->
+                    cql.run(
+                        Query.of(
+                            text,
+                            shard,
+                            resumes ? after : prefix,
+                            prefix + HIGHEST_CHARACTER,
+                            limit)))
+            .toList();
+    return Cql.await(Cql.all(shards)).stream()
+        .flatMap(List::stream)
+        .map(row -> Cql.text(row, "id"))
+        .sorted(AS_CASSANDRA_SORTS)
+        .limit(limit)
+        .toList();
+  }
+}
