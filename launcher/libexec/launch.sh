@@ -2,6 +2,7 @@
 # Starts the JVM of the program, in the same way from a checkout and from an installation.
 
 trust_store=""
+cassandra_driver=""
 libexec="${BASH_SOURCE[0]%/*}"
 # shellcheck source=launcher/libexec/common.sh
 source "$libexec/common.sh"
@@ -135,6 +136,7 @@ make_cache() {
 # launch HOME RUNTIME LIB MORE_JARS ARGUMENT...: replaces this process with the program.
 # MORE_JARS is a folder of jars for the end of the class path, or empty.
 # The variable trust_store, if set, names the authorities for HTTPS in place of the runtime's.
+# The variable cassandra_driver names the folder of that optional driver, which may be missing.
 launch() {
   local runtime="$2" lib="$3" more_jars="$4" module_path="" class_path="" cache=""
   local mode="${MYCELIUM_STARTUP_CACHE:-background}"
@@ -160,6 +162,7 @@ launch() {
       java+=(-XX:AOTCache="$cache/startup.aot" -XX:AOTMode=auto)
     fi
   fi
+  if [[ -d "$cassandra_driver" ]]; then add_jars "$cassandra_driver"; fi
   if [[ -n "$more_jars" ]]; then add_jars "$more_jars"; fi
   local arguments=(io.mycelium.node.Mycelium)
   convert_arguments "$@"

@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,6 +18,10 @@ import java.util.stream.Stream;
 /** A fleet that runs: a warden and its nodes, each a process, in one directory. */
 public final class Fleet implements AutoCloseable {
   private static final Pattern READY = Pattern.compile("(?m)^READY (\\S+) (\\S+) process (\\d+) ");
+
+  /** HOST:PORT of a Cassandra in which each fleet gets a keyspace; empty for embedded journals. */
+  private static final String CASSANDRA =
+      System.getenv().getOrDefault("MYCELIUM_TESTBED_CASSANDRA", "");
 
   private final Path home;
   private final Path work;
@@ -43,7 +49,16 @@ public final class Fleet implements AutoCloseable {
   static Fleet start(FleetPlan plan, Path work, Path data) {
     Fleet fleet = new Fleet(work, data);
     try {
-      String output = fleet.verbs.done("up", "--nodes", Integer.toString(plan.nodes()), "--detach");
+      List<String> up =
+          new ArrayList<>(List.of("up", "--nodes", Integer.toString(plan.nodes()), "--detach"));
+      if (!fleet.hasEmbeddedJournal()) {
+        String address =
+            "cassandra://%s/fleet_%s"
+                .formatted(CASSANDRA, UUID.randomUUID().toString().replace("-", ""));
+        fleet.verbs.done("journal", "init", address);
+        up.addAll(List.of("--journal", address));
+      }
+      String output = fleet.verbs.done(up.toArray(String[]::new));
       fleet.nodes = fleet.readyNodes(output);
       if (fleet.nodes.size() != plan.nodes()) {
         throw new FleetException("%d nodes are not ready: %s".formatted(plan.nodes(), output));
@@ -55,6 +70,11 @@ public final class Fleet implements AutoCloseable {
       fleet.close();
       throw failed;
     }
+  }
+
+  /** Whether the warden serves the journal; otherwise it is in Cassandra. */
+  public boolean hasEmbeddedJournal() {
+    return CASSANDRA.isEmpty();
   }
 
   private List<FleetNode> readyNodes(String output) {

@@ -322,8 +322,12 @@ final class ThreeNodesEndToEnd {
     for (FleetNode node : fleet.nodes()) {
       assertThat(node.api().get("/health/live").status()).isEqualTo(200);
       NodeApi.Reply reply = tasks.offer(node, TaskOrder.coordination("monitor.sample"));
-      assertThat(reply.status()).as(node + ": " + reply).isEqualTo(503);
-      assertThat(reply.message()).contains("event log").contains("mycelium up");
+      if (fleet.hasEmbeddedJournal()) {
+        assertThat(reply.status()).as(node + ": " + reply).isEqualTo(503);
+        assertThat(reply.message()).contains("event log").contains("mycelium up");
+      } else {
+        assertThat(reply.isDone()).as(node + ": " + reply).isTrue();
+      }
     }
     fleet.up();
     assertThat(fleet.pids()).isEqualTo(pids);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.security.auth.module.UnixSystem;
 import io.mycelium.api.Component;
+import io.mycelium.persistence.cassandra.CassandraServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,6 +76,16 @@ final class PackageEndToEnd {
   void core_withoutComponents_saysWhatDemoAndBenchNeed() throws Exception {
     assertThat(shell.refused(command("demo"))).contains("tar -xzf " + COMPONENTS.getFileName());
     assertThat(shell.refused(command("bench", "start"))).contains("needs a checkout");
+  }
+
+  @Test
+  void core_reachesForCassandra_onlyWithTheDriversArchive() throws Exception {
+    String address = "cassandra://127.0.0.1:%d/fleet".formatted(CassandraServer.freePort());
+    assertThat(shell.refused(command("up", "--journal", address)))
+        .contains("unpack cassandra-driver-");
+
+    unpack(CORE.resolveSibling("cassandra-driver-" + Component.API_VERSION + ".tar.gz"));
+    assertThat(shell.refused(command("up", "--journal", address))).contains("no Cassandra answers");
   }
 
   @Test

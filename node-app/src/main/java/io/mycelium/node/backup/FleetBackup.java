@@ -4,8 +4,8 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.FleetLock;
+import io.mycelium.node.journal.ServedJournal;
 import io.mycelium.node.operator.WardenException;
-import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -58,7 +58,8 @@ public final class FleetBackup {
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
     try (FleetLock lock = FleetLock.take(root)) {
       assert lock != null;
-      return write(fleet, file -> JournalServer.backup(fleet.journal(), file), target, progress);
+      return write(
+          fleet, file -> ServedJournal.backupStopped(fleet, file, progress), target, progress);
     }
   }
 

@@ -116,7 +116,6 @@ public final class BootstrapAgent {
                 new Expulsion(new NodeId(identity.nodeId()), revoked, networking::expel, ended),
                 new NodeFolders(fleet.node(order.name())),
                 fleet.source(),
-                Path.of(order.journal()),
                 fleet.rootPublicKeyFor(order.name()),
                 FleetTrust.of(fleet, identity),
                 fleet.archives(),

@@ -29,7 +29,7 @@ import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.persistence.h2.H2Reader;
+import io.mycelium.persistence.plugin.SystemStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -60,7 +60,7 @@ final class LiveNode implements AutoCloseable {
             new SporeBoard(setup.expulsion().revoked()::has),
             new ComponentRegistry(ReleaseLog.rootedIn(setup.root())),
             Executors.newVirtualThreadPerTaskExecutor());
-    this.journal = H2Reader.open(setup.journal());
+    this.journal = SystemStore.of(setup.system()).reader();
     CardSigner signer = CardSigner.of(identity.certificate().getPublicKey(), identity.key());
     this.features = new NodeFeatures(context, setup, signer);
     ObservationSigner observations = observationSigner(setup, signer);
@@ -217,6 +217,5 @@ final class LiveNode implements AutoCloseable {
     http.close();
     features.close();
     proof.close();
-    journal.close();
   }
 }

@@ -42,6 +42,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     appender.start();
 
     TALKATIVE.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
+    // The journal reports each failure of the Cassandra driver once, in its own words.
+    context.getLogger("com.datastax.oss.driver").setLevel(Level.ERROR);
     var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.toLevel(System.getenv(LEVEL), Level.INFO));
     root.addAppender(appender);

@@ -23,7 +23,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param expulsion what it does about revoked nodes
  * @param folders where it keeps things
  * @param source the fleet's own folder of bundles
- * @param journal the connection file of the journal
  * @param root the fleet's root key
  * @param trust whose checkpoints count
  * @param archives the folder of archived tasks
@@ -39,7 +38,6 @@ record NodeSetup(
     Expulsion expulsion,
     NodeFolders folders,
     Path source,
-    Path journal,
     PublicKeySet root,
     FleetTrust trust,
     Path archives,

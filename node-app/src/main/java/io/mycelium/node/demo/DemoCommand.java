@@ -42,6 +42,13 @@ public final class DemoCommand implements Callable<Integer> {
           "Also writes the events of all components to a file, as one JSON object per line.")
   private @Nullable Path events;
 
+  @Option(
+      names = "--journal",
+      paramLabel = "ADDRESS",
+      description =
+          "Keeps the event log in a new Cassandra keyspace, cassandra://HOST:PORT/KEYSPACE.")
+  private String journal = "";
+
   @Option(names = "--keep", description = "Keeps the fleet directory for inspection afterwards.")
   private boolean keep;
 
@@ -80,7 +87,7 @@ public final class DemoCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(ending);
     Shell shell = new Shell(program, fleet, out, System::nanoTime);
     try {
-      new MainJob(shell, new MainJob.Places(home, work, fleet), report, out).run();
+      new MainJob(shell, new MainJob.Places(home, work, fleet, journal), report, out).run();
       if (events != null && report.ok()) {
         Files.write(events, shell.eventLines("Component|"));
       }

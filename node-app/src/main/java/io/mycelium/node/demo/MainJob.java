@@ -18,8 +18,9 @@ final class MainJob {
    * @param home the project, for the prepared components and the documentation
    * @param work a folder of the demo's own
    * @param fleet the fleet's directory, below it
+   * @param journal the address of a Cassandra keyspace; empty for the embedded journal
    */
-  record Places(Path home, Path work, Path fleet) {}
+  record Places(Path home, Path work, Path fleet, String journal) {}
 
   /** The nodes of the demo's fleet. */
   static final List<String> NODES = List.of("node-1", "node-2", "node-3");

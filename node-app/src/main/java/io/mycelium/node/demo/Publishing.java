@@ -1,10 +1,13 @@
 package io.mycelium.node.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.journal.CassandraSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** A fleet is founded, and its publisher signs and publishes two components. */
@@ -31,7 +34,14 @@ final class Publishing {
   Map<String, Object> found() throws IOException {
     Files.createDirectories(places.fleet());
     Files.writeString(places.fleet().resolve("mycelium.conf"), OPERATOR_FILE);
-    shell.run("up", "--nodes", "3", "--detach").lines().forEach(shell::say);
+    List<String> start = new ArrayList<>(List.of("up", "--nodes", "3", "--detach"));
+    if (!places.journal().isEmpty()) {
+      // The demo prints its commands, so an address with a password must not get that far.
+      String address = CassandraSetup.settings(places.fleet(), places.journal()).toString();
+      shell.run("journal", "init", address).lines().forEach(shell::say);
+      start.addAll(List.of("--journal", address));
+    }
+    shell.run(start.toArray(String[]::new)).lines().forEach(shell::say);
     JsonNode nodes = shell.json("get", "nodes");
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("nodes", nodes.size());

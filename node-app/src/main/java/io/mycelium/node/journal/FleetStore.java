@@ -30,9 +30,13 @@ public final class FleetStore implements JournalStore {
     FleetDirectory fleet =
         FleetDirectory.open(root)
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
-    JournalStore store = JournalStores.open(connectionFile(fleet));
+    boolean remote = CassandraSetup.current(root).isPresent();
+    JournalStore store = CassandraSetup.refusing(() -> JournalStores.open(connectionFile(fleet)));
     try {
-      if (answers(store)) {
+      if (remote) {
+        store.reader().check();
+      }
+      if (remote || answers(store)) {
         return new FleetStore(store, () -> {});
       }
       return new FleetStore(store, JournalServer.start(fleet.journal(), 0)::close);

@@ -1,6 +1,7 @@
 package io.mycelium.node.warden;
 
 import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +29,11 @@ public final class OwnProgram {
 
   /** What people give to verbs; a component in a node could read it, and the keys it opens. */
   private static final Set<String> SECRETS =
-      Set.of(KeyFiles.PASSPHRASE_VARIABLE, KeyFiles.TOKEN_VARIABLE, "MYCELIUM_TOKEN");
+      Set.of(
+          KeyFiles.PASSPHRASE_VARIABLE,
+          KeyFiles.TOKEN_VARIABLE,
+          "MYCELIUM_TOKEN",
+          CassandraSettings.PASSWORD_VARIABLE);
 
   private OwnProgram() {}
 

@@ -5,9 +5,9 @@ import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.FleetLock;
 import io.mycelium.node.identity.PrivateFiles;
 import io.mycelium.node.identity.WardenKey;
+import io.mycelium.node.journal.ServedJournal;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.proof.FleetTrust;
-import io.mycelium.persistence.h2.server.JournalServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ public final class WardenProgram {
         WardenState.read(fleet.root()).map(WardenState::nodes).orElse(List.of());
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
-    try (JournalServer journal = journal(fleet)) {
+    try (ServedJournal journal = journal(fleet)) {
       Warden.Plan plan =
           new Warden.Plan(
               fleet,
@@ -108,7 +108,8 @@ public final class WardenProgram {
               ports,
               journal.connectionFile(),
               HexFormat.of().formatHex(secret),
-              (file, progress) -> FleetBackup.write(fleet, journal::backup, file, progress),
+              (file, progress) ->
+                  FleetBackup.write(fleet, copy -> journal.backup(copy, progress), file, progress),
               name -> fleet.renew(name, CLOCK, random),
               name -> fleet.replace(name, CLOCK, random));
       WardenKey key = WardenKey.open(fleet.root());
@@ -139,9 +140,9 @@ public final class WardenProgram {
     }
   }
 
-  private static JournalServer journal(FleetDirectory fleet) {
+  private static ServedJournal journal(FleetDirectory fleet) {
     try {
-      return JournalServer.start(fleet.journal(), 0);
+      return ServedJournal.start(fleet);
     } catch (RuntimeException e) {
       throw new WardenException("the journal can't be served: " + e.getMessage(), e);
     }

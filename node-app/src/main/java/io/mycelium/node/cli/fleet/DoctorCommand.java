@@ -9,6 +9,7 @@ import io.mycelium.node.cli.client.FleetReleases;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.journal.CassandraHealth;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.WardenException;
@@ -83,6 +84,7 @@ public final class DoctorCommand implements Callable<Integer> {
     checks.add(java());
     checks.add(disk());
     checks.add(directory());
+    CassandraHealth.of(fleet.data()).map(DoctorCommand::journal).ifPresent(checks::add);
     checks.add(root());
     checks.add(keys());
     checks.add(certificates());
@@ -95,6 +97,11 @@ public final class DoctorCommand implements Callable<Integer> {
     return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
         ? ExitCodes.FAILED
         : ExitCodes.DONE;
+  }
+
+  private static Check journal(CassandraHealth health) {
+    Finding finding = health.durable() ? Finding.OK : health.usable() ? Finding.HINT : Finding.BAD;
+    return new Check("journal", finding, health.text());
   }
 
   private static Check java() {

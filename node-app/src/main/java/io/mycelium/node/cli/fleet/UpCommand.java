@@ -4,6 +4,7 @@ import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.PublicKeys;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.journal.CassandraSetup;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.warden.HttpPorts;
 import io.mycelium.node.warden.OrphanNodes;
@@ -61,6 +62,14 @@ public final class UpCommand implements Callable<Integer> {
   private @Nullable Path root;
 
   @Option(
+      names = "--journal",
+      paramLabel = "ADDRESS",
+      description =
+          "Keeps the event log in an existing Cassandra keyspace, cassandra://HOST:PORT/KEYSPACE"
+              + " (default: as before, or embedded for a new fleet).")
+  private @Nullable String journal;
+
+  @Option(
       names = "--detach",
       description = "Runs the fleet in the background and returns when all nodes are ready.")
   private boolean detach;
@@ -77,10 +86,7 @@ public final class UpCommand implements Callable<Integer> {
               throw new RefusedException(
                   "a fleet runs in %s already (process %d)".formatted(data, running.state().pid()));
             });
-    if (root != null) {
-      FleetDirectory.requireFoundedUnder(
-          PublicKeys.read(root), data, InstantSource.system(), new SecureRandom());
-    }
+    CassandraSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
     boolean adopting = !OrphanNodes.of(data).nodes().isEmpty();
     FleetReport report = new FleetReport(spec.commandLine().getOut(), spec.commandLine().getErr());
     if (detach) {
@@ -89,6 +95,13 @@ public final class UpCommand implements Callable<Integer> {
       runAttached(settings, adopting, report);
     }
     return ExitCodes.DONE;
+  }
+
+  private void foundUnderRoot(Path data) {
+    if (root != null) {
+      FleetDirectory.requireFoundedUnder(
+          PublicKeys.read(root), data, InstantSource.system(), new SecureRandom());
+    }
   }
 
   private int count(Path data) {

@@ -12,6 +12,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     subcommands = {
       JournalArchiveCommand.class,
+      JournalInitCommand.class,
+      JournalMigrateCommand.class,
     })
 public final class JournalCommand implements Runnable {
   @Spec

@@ -1,0 +1,190 @@
+package io.mycelium.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.actors.event.AuditSerializer;
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.HybridTime;
+import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.event.Payload;
+import io.mycelium.node.journal.FleetStore;
+import io.mycelium.node.journal.JournalMigration;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.StoredRow;
+import io.mycelium.persistence.Stub;
+import io.mycelium.persistence.cassandra.CassandraServer;
+import io.mycelium.persistence.cassandra.Cql;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fleets on Cassandra: wrong input, a migration, and backups. */
+@Tag("cassandra")
+final class CassandraEndToEnd {
+  private static final Path RELEASED_BACKUP =
+      Program.HOME.resolve("compatibility/0.1.0/fleet.backup");
+
+  private final CassandraServer cassandra = CassandraServer.shared();
+  private final Path temp;
+  private final Program fleet;
+
+  CassandraEndToEnd(@TempDir Path temp) {
+    this.temp = temp;
+    this.fleet = new Program(temp, "fleet");
+  }
+
+  @AfterEach
+  void stop() throws IOException, InterruptedException {
+    fleet.run("down");
+    fleet.assertNoOrphan();
+  }
+
+  /** All that a store holds, but its snapshots. */
+  private record Content(
+      List<StoredRow> feed, List<String> ids, List<String> open, List<Stub> stubs) {
+    static Content of(Program fleet) {
+      try (FleetStore store = FleetStore.open(fleet.data())) {
+        JournalReader reader = store.reader();
+        int all = JournalReader.MAX_LIMIT;
+        return new Content(
+            reader.eventsAfter(0, all),
+            reader.persistenceIds("", "", all),
+            reader.openIds("", "", all),
+            reader.stubs("", "", all));
+      }
+    }
+  }
+
+  @Test
+  void wrongInput_getsOneErrorAndChangesNothing() throws Exception {
+    String address = cassandra.newAddress();
+    assertThat(fleet.refused("up", "--journal", address))
+        .contains("does not exist", "mycelium journal init " + address)
+        .hasLineCount(1);
+    assertThat(
+            fleet.refused(
+                "up",
+                "--journal",
+                "cassandra://127.0.0.1:%d/fleet".formatted(CassandraServer.freePort())))
+        .contains("no Cassandra answers", "connection refused")
+        .hasLineCount(1);
+    assertThat(fleet.refused("restore", RELEASED_BACKUP.toString(), "--journal", address))
+        .contains("does not exist");
+    assertThat(fleet.data()).doesNotExist();
+
+    Path settings = Files.createDirectories(fleet.data()).resolve("mycelium.conf");
+    Map<String, String> wrong =
+        Map.of(
+            "replication = 3", "needs 3 replicas",
+            "datacenter = mars", "no data centre 'mars'",
+            "tls.enable = true", "there is no setting",
+            "password-file = none", "there is no file");
+    for (Map.Entry<String, String> each : wrong.entrySet()) {
+      Files.writeString(settings, "mycelium.journal.cassandra." + each.getKey());
+      assertThat(fleet.refused("journal", "init", address))
+          .contains(each.getValue())
+          .hasLineCount(1);
+    }
+    Files.delete(settings);
+
+    assertThat(fleet.done("journal", "init", address))
+        .contains("is initialized, replication factor 1");
+    assertThat(fleet.done("journal", "init", address)).contains("was initialized already");
+    try (Cql cql = CassandraServer.cql(address)) {
+      cql.rows("UPDATE mycelium.journal SET version = 2 WHERE id = 0 IF EXISTS");
+      assertThat(fleet.refused("journal", "init", address))
+          .contains("schema version 2, this program uses 1");
+      cql.rows("DELETE FROM mycelium.journal WHERE id = 0 IF EXISTS");
+      cql.rows("CREATE TABLE mycelium.orders (id int PRIMARY KEY)");
+      assertThat(fleet.refused("journal", "init", address)).contains("is not empty", "orders");
+    }
+    assertThat(fleet.data()).isEmptyDirectory();
+  }
+
+  @Test
+  void releasedFleet_migratesRunsAndIsRestoredToEitherStore() throws Exception {
+    fleet.done("restore", RELEASED_BACKUP.toString());
+    String address = cassandra.newJournal();
+    assertThatThrownBy(
+            () -> JournalMigration.run(fleet.data(), address, CassandraEndToEnd::interrupt))
+        .hasMessage("interrupted");
+    long archivedIndex = addEntities();
+    Content embedded = Content.of(fleet);
+    assertThat(fleet.refused("up", "--journal", address))
+        .contains("journal migrate --to " + address);
+
+    assertThat(fleet.done("journal", "migrate", "--to", address))
+        .contains(
+            "moved %d events of %d entities"
+                .formatted(embedded.feed().size(), embedded.ids().size()));
+
+    assertThat(Content.of(fleet)).isEqualTo(embedded);
+    assertThat(embedded.stubs()).hasSize(1);
+    assertThat(embedded.open()).contains("Test|open");
+    fleet.done("up", "--detach");
+    assertThat(fleet.refused("journal", "migrate", "--to", address)).contains("mycelium down");
+    assertThat(fleet.run("doctor").output())
+        .contains(address, "fewer than 3 replicas")
+        .doesNotContain("commitlog_sync");
+    Content running = Content.of(fleet);
+    assertThat(running.feed().get(embedded.feed().size()).ordering()).isGreaterThan(archivedIndex);
+    Path live = temp.resolve("live.backup");
+    fleet.done("backup", live.toString());
+    fleet.done("down");
+    Path stopped = temp.resolve("stopped.backup");
+    fleet.done("backup", stopped.toString());
+
+    Program onH2 = new Program(temp, "h2");
+    onH2.done("restore", live.toString());
+    assertThat(Content.of(onH2).feed()).startsWith(running.feed().toArray(StoredRow[]::new));
+    Program onCassandra = new Program(temp, "cassandra");
+    assertThat(onCassandra.refused("restore", stopped.toString(), "--journal", address))
+        .contains("choose an empty keyspace");
+    assertThat(onCassandra.refused("up", "--journal", address))
+        .contains("holds the journal of fleet");
+    String other = cassandra.newJournal();
+    assertThat(fleet.refused("up", "--journal", other))
+        .contains("does not hold this fleet's journal");
+    onCassandra.done("restore", stopped.toString(), "--journal", other);
+    assertThat(Content.of(onCassandra)).isEqualTo(Content.of(fleet));
+  }
+
+  private static void interrupt(String progress) {
+    if (progress.startsWith("copied")) {
+      throw new CancellationException("interrupted");
+    }
+  }
+
+  /** Adds an open entity, and after it one that is archived; returns the index of the latter. */
+  private long addEntities() {
+    try (FleetStore store = FleetStore.open(fleet.data())) {
+      store.events().append(firstEvent("Test|open"), Openness.OPENED).join();
+      store.events().append(firstEvent("Test|archived"), Openness.CLOSED).join();
+      long index = store.reader().events("Test|archived", 1, 1, 1).getFirst().ordering();
+      assertThat(store.events().archive(new Stub("Test|archived", 1, new byte[] {1}))).isTrue();
+      return index;
+    }
+  }
+
+  private static List<NewEvent> firstEvent(String id) {
+    Envelope envelope =
+        Audited.empty(id, "")
+            .seal(
+                new Payload("test.noted", 1, new byte[0]),
+                new HybridTime(1, 0),
+                1,
+                Cause.of("test", "note"));
+    return List.of(NewEvent.sealed(envelope, new AuditSerializer().manifest(envelope)));
+  }
+}
