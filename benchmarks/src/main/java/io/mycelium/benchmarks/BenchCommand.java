@@ -29,6 +29,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new TiersBench())
         .addSubcommand(new NeighbourBench())
         .addSubcommand(new DensityBench())
+        .addSubcommand(new LogBench())
         .addSubcommand(new VerifyBench())
         .addSubcommand(new ReleaseLogBench())
         .addSubcommand(new TaskBench(program))

@@ -1,7 +1,5 @@
 package io.mycelium.persistence.cassandra;
 
-import java.util.concurrent.Executor;
-
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -27,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -145,8 +144,11 @@ public final class Cql implements AutoCloseable {
             failure -> {
               Throwable cause = unwrapped(failure);
               if (attempt < MAX_ATTEMPTS && System.nanoTime() - endNanos < 0 && mayPass(cause)) {
-                Executor later = CompletableFuture.delayedExecutor(attempt * RETRY_STEP_MS, TimeUnit.MILLISECONDS, Runnable::run);
-                return CompletableFuture.runAsync(() -> {}, later).thenCompose(_ -> attempt(batch, attempt + 1, endNanos));
+                Executor later =
+                    CompletableFuture.delayedExecutor(
+                        attempt * RETRY_STEP_MS, TimeUnit.MILLISECONDS, Runnable::run);
+                return CompletableFuture.runAsync(() -> {}, later)
+                    .thenCompose(_ -> attempt(batch, attempt + 1, endNanos));
               }
               return CompletableFuture.failedFuture(unavailable(cause));
             });

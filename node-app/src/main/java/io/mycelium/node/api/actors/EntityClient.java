@@ -113,7 +113,9 @@ final class EntityClient {
   private static UnavailableException unreachable(JournalUnavailableException e) {
     String reason = String.valueOf(e.getMessage());
     String remedy =
-        reason.matches("(?is).*(no space|cassandra).*") ? "" : "; start the warden again with 'mycelium up'";
+        reason.matches("(?is).*(no space|cassandra).*")
+            ? ""
+            : "; start the warden again with 'mycelium up'";
     return new UnavailableException("the event log can't be reached: " + reason + remedy, e);
   }
 
