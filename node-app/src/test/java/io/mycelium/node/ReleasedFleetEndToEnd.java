@@ -55,6 +55,7 @@ final class ReleasedFleetEndToEnd {
     // Before any task, which would fetch a missing bundle again.
     assertThat(surface.command("cache list").getFirst().path("items")).hasSize(2);
     assertEventsAndToken(release);
+    assertAudit();
     assertThat(Files.readAllLines(release.resolve("routes.txt")))
         .isNotEmpty()
         .isSubsetOf(surface.routes());
@@ -69,6 +70,27 @@ final class ReleasedFleetEndToEnd {
 
     assertEventsAndToken(release);
     assertAnswers(release, Surface.WITH_VALUES);
+  }
+
+  /** The replay of the old events agrees with the running fleet, and says what they lack. */
+  private void assertAudit() throws IOException, InterruptedException {
+    for (String kind : List.of("tasks", "releases")) {
+      Awaitility.await()
+          .pollDelay(Duration.ZERO)
+          .atMost(CATCH_UP_LIMIT)
+          .untilAsserted(
+              () ->
+                  assertThat(surface.command("audit at now " + kind).getFirst())
+                      .isNotEmpty()
+                      .containsExactlyInAnyOrderElementsOf(
+                          surface.command("get " + kind).getFirst()));
+    }
+    assertThat(fleet.done("audit", "why", "task", "finished"))
+        .contains("published empty@0.1.0", "from the trusted source", "Task finished succeeded")
+        .contains("name no task, as in logs written by 0.1.0");
+    JsonNode unchanged = surface.command("audit what-if").getFirst().path("items");
+    assertThat(unchanged.findValues("what-if")).isEqualTo(unchanged.findValues("recorded"));
+    assertThat(unchanged.findValue("recorded").asInt()).as("downloads").isEqualTo(2);
   }
 
   private void assertEventsAndToken(Path release) throws IOException, InterruptedException {

@@ -10,6 +10,7 @@ import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.TrustView;
 import io.mycelium.distribution.trust.VerificationException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 
@@ -76,6 +77,23 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
             .map(why -> refused(Reason.LOG_FULL, why + "; " + ReleaseLog.REMEDY))
             .orElse(verdict)
         : verdict;
+  }
+
+  /** The state after the first statements of this one. */
+  LogState upTo(long index) {
+    LogState past = rootedIn(authority.firstKey());
+    for (LogEntry entry : history.entries().valuesFrom(1L, Math.toIntExact(index))) {
+      Told told = new Told(entry.signers(), entry.statement(), entry.signed());
+      if (entry.statement() instanceof ReleaseStatement.Publish publish) {
+        Release release =
+            Objects.requireNonNull(catalogue.find(publish.component(), publish.version()));
+        Release published = Release.published(entry.index(), release.verified());
+        past = new LogState(past.after(told), past.authority, past.catalogue.with(published));
+      } else {
+        past = ((Verdict.Added) past.judgeSaid(told)).next();
+      }
+    }
+    return past;
   }
 
   private Verdict judgeSaid(Told told) {

@@ -140,6 +140,14 @@ public final class ReleaseLog {
                 state.catalogue().withdrawnAs(longer.state.catalogue())));
   }
 
+  /**
+   * This log as it was with so many statements. No signature is verified again, and statements and
+   * manifests are shared with this log.
+   */
+  public ReleaseLog upTo(long index) {
+    return index >= head().lastIndex() ? this : new ReleaseLog(state.upTo(index));
+  }
+
   /** The name of the whole log. */
   public TreeHead head() {
     return state.history().head();

@@ -22,6 +22,7 @@ import io.mycelium.distribution.trust.TrustView;
 import io.mycelium.distribution.trust.VerificationException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,24 @@ class ReleaseLogTest {
     assertThat(yanked.log().components()).containsExactly(HELLO);
     assertThat(yanked.log().entriesFrom(2)).extracting(LogEntry::index).containsExactly(2L, 3L);
     assertThat(yanked.log().entriesFrom(4)).isEmpty();
+  }
+
+  @Test
+  void upTo_eachIndex_isTheLogAsItWasThen() throws IOException {
+    List<ReleaseLog> logs = new ArrayList<>(List.of(EMPTY, published()));
+    for (SignedStatement next :
+        List.of(
+            signed(yank("broken"), PUBLISHER),
+            signed(publish("2.0.0", "hello", PUBLISHER), PUBLISHER),
+            signed(new ReleaseStatement.RevokeKey(PUBLISHER.id(), "it was stolen"), ROOT))) {
+      logs.add(added(logs.getLast(), next).log());
+    }
+
+    for (ReleaseLog then : logs) {
+      ReleaseLog past = logs.getLast().upTo(then.head().lastIndex());
+      assertThat(past.head()).isEqualTo(then.head());
+      assertThat(past.releases(HELLO)).isEqualTo(then.releases(HELLO));
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.mycelium.node.api;
 
+import io.mycelium.node.operator.Durations;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +12,6 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Reads points in time and durations as people type them. */
@@ -21,8 +21,7 @@ public final class Times {
       "RFC 3339 (2026-03-01T14:00:00Z), a local time (2026-03-01 14:00, or 14:00 for today),"
           + " a duration before now (-2h, -1d12h) or now";
 
-  private static final Pattern AMOUNT = Pattern.compile("(\\d{1,9})(MS|S|M|H|D|W)");
-  private static final Pattern DURATION = Pattern.compile("(?:%s){1,6}".formatted(AMOUNT));
+  private static final Pattern DURATION = Pattern.compile("(\\d{1,9}(MS|S|MIN|M|H|D)){1,5}");
   private static final Pattern CLOCK = Pattern.compile("\\d{1,2}:.*");
   private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
   private static final Pattern WITH_OFFSET = Pattern.compile(".*T.*(Z|[+-]\\d\\d:\\d\\d)");
@@ -65,39 +64,13 @@ public final class Times {
 
   /** Reads a duration such as {@code 90s}, {@code 1h30m} or {@code PT10M}; refuses other text. */
   public static Duration duration(String text) {
-    String plain = text.strip().toUpperCase(Locale.ROOT);
-    String refusal =
-        "'%s' is not a duration from 0s to %dd, such as 90s, 10m or 1d12h"
-            .formatted(text, MAX_DURATION.toDays());
-    Duration duration;
-    try {
-      duration =
-          DURATION.matcher(plain).matches()
-              ? AMOUNT
-                  .matcher(plain)
-                  .results()
-                  .map(Times::amount)
-                  .reduce(Duration.ZERO, Duration::plus)
-              : plain.equals("0") ? Duration.ZERO : Duration.parse(plain);
-    } catch (DateTimeException e) {
-      throw new IllegalArgumentException(refusal, e);
-    }
+    String plain = text.strip().toLowerCase(Locale.ROOT);
+    Duration duration = plain.equals("0") ? Duration.ZERO : Durations.parse(plain);
     if (duration.isNegative() || duration.compareTo(MAX_DURATION) > 0) {
-      throw new IllegalArgumentException(refusal);
+      throw new IllegalArgumentException(
+          "'%s' is not a duration from 0s to %dd".formatted(text, MAX_DURATION.toDays()));
     }
     return duration;
-  }
-
-  private static Duration amount(MatchResult part) {
-    long count = Long.parseLong(part.group(1));
-    return switch (part.group(2)) {
-      case "MS" -> Duration.ofMillis(count);
-      case "S" -> Duration.ofSeconds(count);
-      case "M" -> Duration.ofMinutes(count);
-      case "H" -> Duration.ofHours(count);
-      case "D" -> Duration.ofDays(count);
-      default -> Duration.ofDays(7 * count);
-    };
   }
 
   private static Instant local(LocalDateTime time, ZoneId zone) {

@@ -13,6 +13,9 @@ import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.release.ReleaseActor;
+import io.mycelium.actors.release.ReleaseEvent;
+import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
@@ -50,6 +53,9 @@ final class History {
     static final Kind<TaskEvent, TaskState> TASK =
         new Kind<>(prefixOf(TaskActor.KEY), TaskActor.EVENTS, new TaskState.Absent());
 
+    static final Kind<ReleaseEvent, ReleaseState> RELEASE =
+        new Kind<>(prefixOf(ReleaseActor.KEY), ReleaseActor.EVENTS, ReleaseState.EMPTY);
+
     static String prefixOf(EntityTypeKey<?> key) {
       return key.name() + "|";
     }
@@ -67,8 +73,17 @@ final class History {
     this.progress = progress;
   }
 
-  /** The time of the first event. */
-  Instant start() {
+  /** Refuses a time before the first event. */
+  void requireBegun(Instant time) {
+    Instant start = start();
+    if (time.isBefore(start)) {
+      throw new AuditException(
+          Outcome.Reason.INVALID,
+          "%s is before the log began; give a time from %s on".formatted(time, start));
+    }
+  }
+
+  private Instant start() {
     return journal.eventsAfter(0, PAGE).stream()
         .filter(StoredRow::isSealed)
         .map(row -> row.envelope().time().wall())

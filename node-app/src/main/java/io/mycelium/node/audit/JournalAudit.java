@@ -2,15 +2,20 @@ package io.mycelium.node.audit;
 
 import io.mycelium.actors.event.BrokenChainException;
 import io.mycelium.actors.event.EventFormatException;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.node.api.AuditException;
 import io.mycelium.node.api.AuditQuery;
 import io.mycelium.node.api.FleetAudit;
 import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,6 +60,21 @@ public final class JournalAudit implements FleetAudit {
       Map<String, Object> answer =
           switch (query) {
             case AuditQuery.At at -> at(history, at, notes);
+            case AuditQuery.Diff diff -> diff(history, diff, notes);
+            case AuditQuery.WhyTask(TaskId task, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              String id = Lookup.task(history, task.value(), time);
+              yield why(id, time, chain.ofTask(id), chain);
+            }
+            case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              InstanceId id = Lookup.instance(history, node, component, time);
+              yield why(id.toString(), time, chain.ofInstance(id), chain);
+            }
+            case AuditQuery.WhatIf whatIf -> {
+              history.requireBegun(whatIf.time());
+              yield WhatIfReplay.answer(history, whatIf, notes);
+            }
           };
       answer.put("notes", List.copyOf(notes));
       return answer;
@@ -84,13 +104,41 @@ public final class JournalAudit implements FleetAudit {
     return answer;
   }
 
-  private PastFleet fleet(History history, Instant time, Set<String> notes) {
-    Instant start = history.start();
-    if (time.isBefore(start)) {
-      throw new AuditException(
-          Outcome.Reason.INVALID,
-          "%s is before the log began; give a time from %s on".formatted(time, start));
+  private Map<String, Object> diff(History history, AuditQuery.Diff query, Set<String> notes) {
+    PastFleet before = fleet(history, query.from(), notes);
+    PastFleet after = fleet(history, query.to(), notes);
+    List<String> tasks = after.taskIdsChangedSince(query.from());
+    List<Resource> changes = new ArrayList<>();
+    for (ResourceKind kind : AuditQuery.KINDS) {
+      changes.addAll(
+          kind == ResourceKind.TASKS
+              ? Changes.between(kind, before.tasks(tasks), after.tasks(tasks))
+              : Changes.between(kind, before.list(kind), after.list(kind)));
     }
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("from", query.from().toString());
+    answer.put("to", query.to().toString());
+    answer.put("items", changes);
+    return answer;
+  }
+
+  private CauseChain chain(History history, Instant time, Set<String> notes) {
+    history.requireBegun(time);
+    return new CauseChain(history, PastReleases.at(history, known.get(), time), time, notes);
+  }
+
+  private static Map<String, Object> why(
+      String subject, Instant time, String summary, CauseChain chain) {
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("subject", subject);
+    answer.put("time", time.toString());
+    answer.put("summary", summary);
+    answer.put("items", chain.steps());
+    return answer;
+  }
+
+  private PastFleet fleet(History history, Instant time, Set<String> notes) {
+    history.requireBegun(time);
     return new PastFleet(history, known.get(), time, notes);
   }
 }

@@ -1,8 +1,11 @@
 package io.mycelium.node.audit;
 
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.api.ComponentId;
 import io.mycelium.node.api.AuditException;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.ResourceKind;
+import io.mycelium.persistence.JournalReader;
 import java.time.Instant;
 import java.util.List;
 
@@ -26,6 +29,20 @@ final class Lookup {
               .formatted(typed, kind.path(), meant.get(0), meant.get(1)));
     }
     return meant.getFirst();
+  }
+
+  static String task(History history, String typed, Instant time) {
+    return one(ResourceKind.TASKS, history.ids(History.Kind.TASK, typed, 2), typed, time);
+  }
+
+  /** Also finds an instance that its node no longer lists. */
+  static InstanceId instance(History history, String node, ComponentId component, Instant time) {
+    List<String> ids =
+        history.ids(History.Kind.NODE, node, JournalReader.MAX_LIMIT).stream()
+            .map(id -> id + "/" + component)
+            .filter(id -> history.ids(History.Kind.INSTANCE, id, 1).contains(id))
+            .toList();
+    return InstanceId.parse(one(ResourceKind.INSTANCES, ids, node + "/" + component, time));
   }
 
   static AuditException missing(ResourceKind kind, String typed, Instant time) {

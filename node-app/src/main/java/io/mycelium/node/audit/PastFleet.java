@@ -1,5 +1,6 @@
 package io.mycelium.node.audit;
 
+import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.InstanceId;
@@ -12,18 +13,19 @@ import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.api.actors.RecordedViews;
 import io.mycelium.node.audit.History.Kind;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** The nodes, instances, tasks and releases at one time. */
 final class PastFleet {
@@ -49,7 +51,7 @@ final class PastFleet {
     return switch (kind) {
       case NODES -> nodes();
       case INSTANCES -> instanceIds().stream().map(this::instance).toList();
-      case TASKS -> taskIds().stream().flatMap(id -> taskLine(id).stream()).toList();
+      case TASKS -> tasks(taskIds());
       case RELEASES -> PastReleases.at(history, known, time).shown();
       default -> throw new IllegalArgumentException("the log has no past " + kind.path());
     };
@@ -58,7 +60,8 @@ final class PastFleet {
   /** The one resource that a name or a unique prefix means. */
   Resource one(ResourceKind kind, String name) {
     if (kind == ResourceKind.TASKS) {
-      return task(taskId(name)).orElseThrow(() -> Lookup.missing(kind, name, time));
+      return task(Lookup.task(history, name, time))
+          .orElseThrow(() -> Lookup.missing(kind, name, time));
     }
     if (kind == ResourceKind.INSTANCES) {
       List<String> ids = instanceIds().stream().map(InstanceId::toString).toList();
@@ -69,18 +72,14 @@ final class PastFleet {
     return all.get(names.indexOf(Lookup.one(kind, names, name, time)));
   }
 
-  /** The id of the task that a name or a unique prefix means. */
-  String taskId(String name) {
-    return Lookup.one(ResourceKind.TASKS, history.ids(Kind.TASK, name, 2), name, time);
-  }
-
   private List<Resource> nodes() {
     notes.add("A node counts as up until its loss is recorded. Addresses are not recorded.");
     List<Resource> nodes = new ArrayList<>();
     members()
         .forEach(
             (id, node) ->
-                nodes.add(RecordedViews.node(id, node, history.at(Kind.NODE, id.value(), time))));
+                nodes.add(
+                    shown(Kind.NODE, id.value(), state -> RecordedViews.node(id, node, state))));
     return nodes;
   }
 
@@ -88,7 +87,7 @@ final class PastFleet {
     return new TreeMap<>(history.at(Kind.FLEET, FleetSupervisor.ID, time).nodes());
   }
 
-  List<InstanceId> instanceIds() {
+  private List<InstanceId> instanceIds() {
     return members().keySet().stream()
         .flatMap(
             node ->
@@ -99,13 +98,28 @@ final class PastFleet {
   }
 
   private Resource instance(InstanceId id) {
-    return RecordedViews.instance(id, history.at(Kind.INSTANCE, id.toString(), time));
+    return shown(Kind.INSTANCE, id.toString(), state -> RecordedViews.instance(id, state));
+  }
+
+  /** The view of an entity, with the time of its first event. */
+  private <E, S extends Folding<E, S>> Resource shown(
+      Kind<E, S> kind, String id, Function<S, Resource> view) {
+    Map<String, Object> created = new HashMap<>();
+    S state =
+        history.replay(
+            kind,
+            id,
+            time,
+            each -> created.computeIfAbsent("created", _ -> each.time().toString()));
+    Map<String, Object> facts = new LinkedHashMap<>(view.apply(state).facts());
+    facts.putAll(created);
+    return new Resource(id, facts);
   }
 
   /** The tasks in the order of their submission; those that ended first make room. */
   private List<String> taskIds() {
     Set<String> listed = new LinkedHashSet<>();
-    Queue<String> ended = new ArrayDeque<>();
+    SequencedSet<String> ended = new LinkedHashSet<>();
     AtomicLong submitted = new AtomicLong();
     history.feed(
         Kind.TASK.prefix(),
@@ -119,9 +133,12 @@ final class PastFleet {
             listed.add(id);
           } else if (ENDS.contains(envelope.payload().type())) {
             ended.add(id);
+          } else if (envelope.payload().type().equals("task.retried")) {
+            ended.remove(id);
+            listed.add(id);
           }
           while (listed.size() > MAX_TASKS && !ended.isEmpty()) {
-            listed.remove(ended.remove());
+            listed.remove(ended.removeFirst());
           }
         });
     List<String> ids = listed.stream().limit(MAX_TASKS).toList();
@@ -133,8 +150,33 @@ final class PastFleet {
     return ids;
   }
 
+  /** The tasks with events after an earlier time; those whose last event is oldest make room. */
+  List<String> taskIdsChangedSince(Instant from) {
+    SequencedSet<String> ids = new LinkedHashSet<>();
+    history.feed(
+        Kind.TASK.prefix(),
+        envelope -> {
+          Instant at = envelope.time().wall();
+          if (at.isAfter(from) && !at.isAfter(time)) {
+            ids.addLast(envelope.persistenceId().substring(Kind.TASK.prefix().length()));
+          }
+          if (ids.size() > MAX_TASKS) {
+            ids.removeFirst();
+            notes.add(
+                "Only the %d tasks that changed last are compared; choose closer times for the rest."
+                    .formatted(MAX_TASKS));
+          }
+        });
+    return List.copyOf(ids);
+  }
+
+  /** Those of these tasks that existed. */
+  List<Resource> tasks(List<String> ids) {
+    return ids.stream().flatMap(id -> taskLine(id).stream()).toList();
+  }
+
   /** A task with the facts of a list, which leave out its input and result. */
-  Optional<Resource> taskLine(String id) {
+  private Optional<Resource> taskLine(String id) {
     return task(id)
         .map(
             task -> {
@@ -162,6 +204,9 @@ final class PastFleet {
               } else if (recorded.event() instanceof TaskEvent.AttemptLost lost) {
                 last.node = "";
                 last.lostBecause = lost.reason();
+              } else if (recorded.event() instanceof TaskEvent.Retried) {
+                last.node = "";
+                last.lostBecause = "";
               }
             });
     if (state instanceof TaskState.Open) {

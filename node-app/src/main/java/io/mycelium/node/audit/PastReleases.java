@@ -1,7 +1,8 @@
 package io.mycelium.node.audit;
 
+import io.mycelium.actors.event.BrokenChainException;
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogEvent;
@@ -10,6 +11,7 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.actors.RecordedViews;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,51 +27,44 @@ record PastReleases(ReleaseLog log, Map<Long, Append> appends) {
   static final String ENTITY = History.Kind.prefixOf(ReleaseLogActor.KEY) + ReleaseLogActor.ID;
 
   /** The event that appended a statement, without the statement. */
-  record Append(long feedIndex, long sequenceNr, HybridTime time, Cause cause) {}
+  record Append(long feedIndex, HybridTime time, Cause cause) {}
 
   /**
    * Replays the statements up to a time.
    *
-   * @param known a verified log of the same fleet, possibly empty. If it is a prefix of the wanted
-   *     log, its signatures are not verified again and its memory is shared
+   * @param known a verified log of the same fleet, possibly empty. Its statements are not verified
+   *     again, and their memory is shared
    */
   static PastReleases at(History history, ReleaseLog known, Instant time) {
     Map<Long, Append> appends = new HashMap<>();
-    long knownIndex = known.head().lastIndex();
-    AtomicReference<ReleaseLogState> state =
-        new AtomicReference<>(new ReleaseLogState(ReleaseLog.rootedIn(known.firstKey())));
+    AtomicReference<ReleaseLog> log = new AtomicReference<>(known);
     history.chain(
         ENTITY,
         time,
         (feedIndex, envelope) -> {
-          ReleaseLogEvent.Appended event = appended(envelope);
+          ReleaseLogEvent event = ReleaseLogActor.EVENTS.decode(envelope.payload());
+          log.set(after(Objects.requireNonNull(log.get()), event));
+          // Each event appends one statement.
           appends.put(
-              event.index(),
-              new Append(feedIndex, envelope.sequenceNr(), envelope.time(), envelope.cause()));
-          if (event.index() == knownIndex && event.treeRoot().equals(known.head().root())) {
-            state.set(new ReleaseLogState(known));
-          }
+              envelope.sequenceNr(), new Append(feedIndex, envelope.time(), envelope.cause()));
         });
-
-    long verified = Objects.requireNonNull(state.get()).log().head().lastIndex();
-    if (verified < appends.size()) {
-      history.chain(
-          ENTITY,
-          time,
-          (_, envelope) -> {
-            ReleaseLogEvent.Appended event = appended(envelope);
-            if (event.index() > verified && appends.containsKey(event.index())) {
-              state.set(Objects.requireNonNull(state.get()).after(event));
-            }
-          });
-    }
-    return new PastReleases(Objects.requireNonNull(state.get()).log(), appends);
+    return new PastReleases(Objects.requireNonNull(log.get()).upTo(appends.size()), appends);
   }
 
-  private static ReleaseLogEvent.Appended appended(Envelope envelope) {
-    return switch (ReleaseLogActor.EVENTS.decode(envelope.payload())) {
-      case ReleaseLogEvent.Appended appended -> appended;
-    };
+  private static ReleaseLog after(ReleaseLog log, ReleaseLogEvent event) {
+    if (event instanceof ReleaseLogEvent.Appended(long index, var _, byte[] statement)
+        && index <= log.head().lastIndex()) {
+      if (!Arrays.equals(log.entriesFrom(index, 1).getFirst().signed().cose(), statement)) {
+        throw new BrokenChainException(
+            "statement %d differs from the release log that this node verified".formatted(index));
+      }
+      return log;
+    }
+    try {
+      return new ReleaseLogState(log).after(event).log();
+    } catch (IllegalStateException e) {
+      throw new EventFormatException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** All releases as {@code get} shows them. */

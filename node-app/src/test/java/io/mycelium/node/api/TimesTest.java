@@ -19,7 +19,7 @@ final class TimesTest {
     "' NOW ', 2026-07-01T22:30:00Z",
     "-2h, 2026-07-01T20:30:00Z",
     "now-1d12h, 2026-06-30T10:30:00Z",
-    "-1w90s500ms, 2026-06-24T22:28:29.500Z",
+    "-7d1min30s500ms, 2026-06-24T22:28:29.500Z",
     "2026-03-01T14:00:00Z, 2026-03-01T14:00:00Z",
     "2026-03-01t14:00:00.25z, 2026-03-01T14:00:00.250Z",
     "2026-03-01 14:00:00-05:00, 2026-03-01T19:00:00Z",
@@ -49,7 +49,7 @@ final class TimesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"10", "-5m", "PT-1S", "999999999w", "soon"})
+  @ValueSource(strings = {"10", "-5m", "PT-1S", "999999999d", "soon"})
   void duration_outsideItsRange_isRefused(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Times.duration(text))

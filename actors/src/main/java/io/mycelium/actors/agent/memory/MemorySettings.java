@@ -65,7 +65,8 @@ public record MemorySettings(
         config.getDuration(PATH + ".wait-limit"));
   }
 
-  static MemoryLimits quota(long bytes, Duration minResidency) {
+  /** Limits with this hard limit, and the soft limit and target in their default ratios. */
+  public static MemoryLimits quota(long bytes, Duration minResidency) {
     return new MemoryLimits(
         bytes / 100 * TARGET_PERCENT, bytes / 100 * SOFT_PERCENT, bytes, minResidency);
   }

@@ -27,7 +27,7 @@ final class DownloadView {
     return facts;
   }
 
-  private static Map<String, Object> source(SourceBytes source) {
+  static Map<String, Object> source(SourceBytes source) {
     return Map.of("bytes", source.transferredBytes(), "link", link(source.kind()));
   }
 

@@ -5,6 +5,7 @@ import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.instance.ComponentDescription;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
@@ -69,6 +70,15 @@ public final class RecordedViews {
             0,
             ended == null ? null : ended.result()),
         node);
+  }
+
+  /** The sources that gave bytes to a download, by their ids. */
+  public static Map<String, Object> sources(List<SourceBytes> sources) {
+    Map<String, Object> shown = new LinkedHashMap<>();
+    sources.stream()
+        .filter(source -> source.transferredBytes() > 0)
+        .forEach(source -> shown.put(source.source(), DownloadView.source(source)));
+    return shown;
   }
 
   /** The releases of a log; {@code times} says when each statement was appended. */

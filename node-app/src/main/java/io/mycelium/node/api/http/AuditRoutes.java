@@ -1,5 +1,7 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
 import io.mycelium.node.api.AuditException;
 import io.mycelium.node.api.AuditQuery;
 import io.mycelium.node.api.FleetAudit;
@@ -26,7 +28,12 @@ final class AuditRoutes {
   private AuditRoutes() {}
 
   static List<Route> over(FleetAudit audit) {
-    return List.of(query("/v1/audit/at", audit, AuditRoutes::at));
+    return List.of(
+        query("/v1/audit/at", audit, AuditRoutes::at),
+        query("/v1/audit/diff", audit, AuditRoutes::diff),
+        query("/v1/audit/why/tasks/{task}", audit, AuditRoutes::whyTask),
+        query("/v1/audit/why/instances/{node}/{component}", audit, AuditRoutes::whyInstance),
+        query("/v1/audit/what-if", audit, AuditRoutes::whatIf));
   }
 
   private static AuditQuery at(ApiRequest request) {
@@ -34,6 +41,27 @@ final class AuditRoutes {
         time(request, "time"),
         AuditQuery.kinds(request.query("kind", "")),
         request.query("name", ""));
+  }
+
+  private static AuditQuery diff(ApiRequest request) {
+    return new AuditQuery.Diff(time(request, "from"), time(request, "to"));
+  }
+
+  private static AuditQuery whyTask(ApiRequest request) {
+    return new AuditQuery.WhyTask(new TaskId(request.path("task")), time(request, "at"));
+  }
+
+  private static AuditQuery whyInstance(ApiRequest request) {
+    return new AuditQuery.WhyInstance(
+        request.path("node"), new ComponentId(request.path("component")), time(request, "at"));
+  }
+
+  private static AuditQuery whatIf(ApiRequest request) {
+    return AuditQuery.WhatIf.parse(
+        request.query("retention", ""),
+        request.query("memory-limit", ""),
+        request.query("idle-grace", ""),
+        time(request, "at"));
   }
 
   /** A query parameter as a time, by default now; a local time is in the node's time zone. */

@@ -53,9 +53,7 @@ public final class NamedNodeRoutes {
   private ApiResponse handle(Route route, ApiRequest request) {
     Optional<ResourceKind> kind = ResourceKind.named(request.path().getOrDefault("kind", ""));
     Map<String, String> path = withIds(request.path());
-    kind.filter(each -> each != ResourceKind.TASKS)
-        .ifPresent(
-            each -> path.computeIfPresent("name", (_, name) -> names.get().inResource(each, name)));
+
     boolean json =
         route.template().equals("/v1/tasks") || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();
@@ -73,6 +71,11 @@ public final class NamedNodeRoutes {
   private Map<String, String> withIds(Map<String, String> parameters) {
     Map<String, String> resolved = new HashMap<>(parameters);
     resolved.computeIfPresent("node", (_, node) -> id(node));
+    ResourceKind.named(parameters.getOrDefault("kind", ""))
+        .filter(kind -> kind != ResourceKind.TASKS)
+        .ifPresent(
+            kind ->
+                resolved.computeIfPresent("name", (_, name) -> names.get().inResource(kind, name)));
     for (String key : List.of("id", "entity")) {
       resolved.computeIfPresent(
           key, (_, entity) -> entity.contains("|") ? names.get().inEntity(entity) : entity);

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -54,11 +53,14 @@ final class AuditAtCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<ResourceKind> kinds = kinds();
+    List<ResourceKind> kinds = source.checked(() -> AuditQuery.kinds(kind));
     ResourceKind first = kinds.getFirst();
-    boolean namesNode = first == ResourceKind.NODES || first == ResourceKind.INSTANCES;
-    JsonNode answer =
-        source.ask(new AuditQuery.At(time, kinds, namesNode ? source.withNodeId(name) : name));
+    String id = name.isEmpty() ? name : source.names().inResource(first, name);
+    JsonNode answer = source.ask(new AuditQuery.At(time, kinds, id));
+    for (JsonNode node : answer.path("nodes")) {
+      String known = source.names().nameOfId().getOrDefault(node.path("name").asText(), "");
+      node.withObjectProperty("facts").put("name", known);
+    }
     String shown;
     if (!name.isEmpty()) {
       shown = output.one(answer.path(first.path()).path(0));
@@ -72,19 +74,11 @@ final class AuditAtCommand implements Callable<Integer> {
     return ExitCodes.DONE;
   }
 
-  private List<ResourceKind> kinds() {
-    try {
-      return AuditQuery.kinds(kind);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
-    }
-  }
-
   private String list(JsonNode answer, ResourceKind of) {
     JsonNode items = answer.path(of.path());
     List<String> columns = new ArrayList<>(of.columns());
     if (of == ResourceKind.NODES) {
-      source.localNames().addTo(items);
+
       columns.remove("address");
       columns.addFirst("name");
     }

@@ -15,6 +15,9 @@ import picocli.CommandLine.Spec;
       AuditExportCommand.class,
       AuditCheckpointsCommand.class,
       AuditAtCommand.class,
+      AuditDiffCommand.class,
+      AuditWhyCommand.class,
+      AuditWhatIfCommand.class,
     })
 public final class AuditCommand implements Runnable {
   @Spec

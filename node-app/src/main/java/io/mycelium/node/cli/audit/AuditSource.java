@@ -1,12 +1,16 @@
 package io.mycelium.node.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
 import io.mycelium.node.api.AuditQuery;
+import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
-import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.output.NameSource;
+import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.operator.RefusedException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -17,10 +21,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import java.util.Objects;
+import java.util.function.Supplier;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that say which event log a query reads. */
-final class AuditSource {
+final class AuditSource implements NameSource {
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
@@ -41,16 +48,26 @@ final class AuditSource {
         : ExportAudit.answer(file, query, progress);
   }
 
-  /** The short names of the nodes on this machine. */
-  LocalNames localNames() {
-    return LocalNames.of(fleet.data());
+  /** Builds a value from arguments; an illegal one is reported as wrong usage. */
+  <T> T checked(Supplier<T> value) {
+    try {
+      return value.get();
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
   }
 
-  /** Replaces a node's short name, alone or in {@code NODE/COMPONENT}, with its id. */
-  String withNodeId(String name) {
-    String node = name.split("/", 2)[0];
-    return LocalNames.inTheFleet(fleet.data(), ResourceKind.NODES, node)
-        + name.substring(node.length());
+  @Override
+  public NodeNames names() {
+    return fleet.names();
+  }
+
+  /** Prints an answer whole for programs, or as text and notes for people. */
+  void print(OutputOptions output, JsonNode answer, Supplier<String> text) {
+    spec.commandLine().getOut().println(output.isForPrograms() ? output.one(answer) : text.get());
+    if (!output.isForPrograms()) {
+      printNotes(answer);
+    }
   }
 
   /** Prints to standard error what the log can't show. */
@@ -91,6 +108,20 @@ final class AuditSource {
           "/v1/audit/at?time=%s&kind=%s&name=%s"
               .formatted(
                   time, kinds.size() == 1 ? kinds.getFirst().path() : "", Names.encode(name));
+      case AuditQuery.Diff(Instant from, Instant to) ->
+          "/v1/audit/diff?from=%s&to=%s".formatted(from, to);
+      case AuditQuery.WhyTask(TaskId task, Instant time) ->
+          "/v1/audit/why/tasks/%s?at=%s".formatted(Names.part(task.value()), time);
+      case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) ->
+          "/v1/audit/why/instances/%s/%s?at=%s"
+              .formatted(Names.part(node), Names.part(component.value()), time);
+      case AuditQuery.WhatIf limits ->
+          "/v1/audit/what-if?retention=%s&memory-limit=%s&idle-grace=%s&at=%s"
+              .formatted(
+                  Objects.toString(limits.retention(), ""),
+                  Objects.toString(limits.memoryBytes(), ""),
+                  Objects.toString(limits.idleGrace(), ""),
+                  limits.time());
     };
   }
 }
