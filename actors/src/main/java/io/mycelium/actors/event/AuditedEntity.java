@@ -45,7 +45,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   private static final String NO_SNAPSHOTS = "pekko.persistence.no-snapshot-store";
 
   private final EventCodec<E> events;
-  private final InstantSource clock;
+  private final HybridClock clock;
 
   /** What this command is about to store, so that it is not read and folded once more. */
   private final Queue<Sealed<S>> sealed = new ArrayDeque<>();
@@ -63,7 +63,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   protected AuditedEntity(PersistenceId id, EventCodec<E> events, InstantSource clock) {
     super(id, SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, BACKOFF_JITTER));
     this.events = events;
-    this.clock = clock;
+    this.clock = HybridClock.over(clock);
   }
 
   /** The state before the first event. */
@@ -77,6 +77,11 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
 
   /** Why the events of this command happen. */
   protected abstract Cause causeOf(C command);
+
+  /** Why one event of this command happens; asked once for each, in order. */
+  protected Cause causeOf(C command, E event) {
+    return causeOf(command);
+  }
 
   /** How the state is stored in snapshots; empty for an entity that takes none. */
   protected Optional<EventCodec<S>> states() {
@@ -162,6 +167,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
             RecoveryCompleted.class,
             (audited, signal) -> {
               writer = audited.writer() + 1;
+              clock.merge(audited.time());
               timerStarts.forEach(Runnable::run);
               recovered(audited.state());
             })
@@ -206,7 +212,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
     EffectBuilder<Envelope, Audited<S>> effect =
         decision.events().isEmpty()
             ? Effect().none()
-            : Effect().persist(seal(audited, decision.events(), causeOf(command)));
+            : Effect().persist(seal(audited, decision.events(), command));
     for (Consumer<? super S> action : decision.actions()) {
       effect = effect.thenRun((Audited<S> after) -> action.accept(after.state()));
     }
@@ -217,12 +223,12 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
     };
   }
 
-  private List<Envelope> seal(Audited<S> audited, List<E> decided, Cause cause) {
+  private List<Envelope> seal(Audited<S> audited, List<E> decided, C command) {
     sealed.clear();
     Audited<S> before = audited;
     for (E event : decided) {
-      HybridTime time = HybridTime.next(clock.instant(), before.time());
-      Envelope envelope = before.seal(events.encode(event), time, writer, cause);
+      HybridTime time = clock.next(before.time());
+      Envelope envelope = before.seal(events.encode(event), time, writer, causeOf(command, event));
       Audited<S> after = before.after(envelope, events, this::after);
       sealed.add(new Sealed<>(before, envelope, after));
       before = after;

@@ -1,7 +1,10 @@
 package io.mycelium.actors.event;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
@@ -10,19 +13,25 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 
-/** Writes each {@link WireMessage} as CBOR, with its {@link WireNames name} as the manifest. */
+/**
+ * Writes each {@link WireMessage} as CBOR, with its {@link WireNames name} as the manifest. Once
+ * the sender's {@link HybridClock} has a reading, a second CBOR item follows: the array of its
+ * milliseconds and counter. Release 0.1.0 ignores that item.
+ */
 public final class WireSerializer extends SerializerWithStringManifest {
   /** Sent with every message, so it never changes. */
   private static final int ID = 47_002;
 
   private final ObjectMapper mapper;
   private final WireNames names;
+  private final HybridClock clock;
 
   /** Called by Pekko. */
   public WireSerializer(ExtendedActorSystem system) {
     this.mapper =
         JacksonObjectMapperProvider.get(system)
             .getOrCreate("jackson-cbor", Optional.of(new CBORFactory()));
+    this.clock = HybridClock.of(system);
     this.names = WireNames.from(system.settings().config());
   }
 
@@ -39,7 +48,13 @@ public final class WireSerializer extends SerializerWithStringManifest {
   @Override
   public byte[] toBinary(Object message) {
     try {
-      return mapper.writeValueAsBytes(message);
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      mapper.writeValue(bytes, message);
+      HybridTime time = clock.last();
+      if (!time.equals(HybridTime.ZERO)) {
+        mapper.writeValue(bytes, new long[] {time.wallMs(), time.counter()});
+      }
+      return bytes.toByteArray();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -52,8 +67,12 @@ public final class WireSerializer extends SerializerWithStringManifest {
         names
             .type(manifest)
             .orElseThrow(() -> new NotSerializableException("unknown message " + manifest));
-    try {
-      return mapper.readValue(bytes, type);
+    try (JsonParser items = mapper.createParser(bytes)) {
+      Object message = mapper.readValue(items, type);
+      if (items.nextToken() == JsonToken.START_ARRAY) {
+        clock.merge(new HybridTime(items.nextLongValue(0), items.nextLongValue(0)));
+      }
+      return message;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -53,6 +53,7 @@ public final class ComponentActor
   private final boolean atHome;
   private final ReportDecisions reporting;
   private final EarlyRequests early;
+  private final LoadCauses loadCauses = new LoadCauses();
   private boolean reconciled;
   private long busyAtNanos;
 
@@ -124,6 +125,11 @@ public final class ComponentActor
       case ComponentCommand.Request other -> byNode(other);
       case AgentReport report -> byNode(report);
     };
+  }
+
+  @Override
+  protected Cause causeOf(ComponentCommand command, ComponentEvent event) {
+    return loadCauses.of(command, event, causeOf(command));
   }
 
   private Cause byNode(ComponentCommand command) {
@@ -218,6 +224,9 @@ public final class ComponentActor
     LeaseRequest request =
         new LeaseRequest(acquire.range(), asked, acquire.incarnation(), acquire.suspicion());
     LeaseVerdict verdict = leasing.acquire(draft, request, ports.clock().millis());
+    if (verdict instanceof LeaseVerdict.Await(long generation)) {
+      loadCauses.awaited(generation, causeOf(acquire));
+    }
     List<ComponentEvent> events = draft.events();
     // The answer first: a task waits for it.
     return Decision.<ComponentEvent, ComponentState>persistAll(events)

@@ -86,6 +86,13 @@ final class LiveInstance {
     entity.runCommand(command);
   }
 
+  /** The type and the causing task of each event that a command stores. */
+  List<String> causes(ComponentCommand command) {
+    return entity.runCommand(command).events().stream()
+        .map(envelope -> envelope.payload().type() + " " + envelope.cause().task())
+        .toList();
+  }
+
   void acquire(String task, long attempt) {
     acquire(task, attempt, "");
   }

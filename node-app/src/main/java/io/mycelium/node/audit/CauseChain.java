@@ -268,9 +268,10 @@ final class CauseChain {
                   && losses.stream()
                       .filter(loss -> loss.node().equals(node) && loss.incarnation() == incarnation)
                       .anyMatch(loss -> recorded.time().isBefore(loss.by().plus(LOSS_DELAY)))) {
-                String text = "The fleet declared %s (incarnation %d) lost.";
-                add(recorded, text.formatted(Sentences.node(node), incarnation))
-                    .put("node", node.value());
+                String text =
+                    "The fleet declared node %s (incarnation %d) lost."
+                        .formatted(node, incarnation);
+                add(recorded, text).put("node", node.value());
               }
             });
   }

@@ -3,6 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.event.HybridClock;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetWaker;
 import io.mycelium.actors.instance.AgentPort;
@@ -25,7 +26,6 @@ import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.node.identity.FleetCertificates;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +74,7 @@ final class EntityWiring {
             observations,
             this::sclerotia,
             taskQueue(reach),
-            InstantSource.system(),
+            HybridClock.of(context.system()),
             withoutPauses(System::nanoTime),
             withoutPauses(journal::nanos)));
   }
