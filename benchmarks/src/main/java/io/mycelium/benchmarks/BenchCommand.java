@@ -33,6 +33,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new VerifyBench())
         .addSubcommand(new ReleaseLogBench())
         .addSubcommand(new TaskBench(program))
+        .addSubcommand(new ThroughputBench(program))
         .addSubcommand(new RevokeBench(program))
         .addSubcommand(new SwarmSimulationBench())
         .addSubcommand(new TraceCommand());

@@ -46,7 +46,7 @@ final class BenchNode {
   }
 
   /** Signs what was prepared with a new key, and publishes it. */
-  private static void publish(TemporaryFleet fleet, String component, Path prepared) {
+  static void publish(TemporaryFleet fleet, String component, Path prepared) {
     String key = fleet.file("publisher.key").toString();
     String bundle = fleet.file(component + ".bundle").toString();
     fleet.run("keys", "generate", fleet.file("publisher").toString());
