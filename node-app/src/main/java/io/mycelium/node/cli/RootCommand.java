@@ -75,7 +75,6 @@ public final class RootCommand implements Callable<Integer> {
           TokenCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
-          JournalCommand.class,
           DoctorCommand.class,
           AutoComplete.GenerateCompletion.class,
           WardenProcessCommand.class);
