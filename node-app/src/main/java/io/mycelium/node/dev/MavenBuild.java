@@ -12,11 +12,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Runs Maven on one module, without its tests, and shows the warnings and errors. */
 final class MavenBuild {
   private static final Duration PROGRESS = Duration.ofSeconds(10);
+
+  /** Blank lines, and the advice that Maven prints after every failure. */
+  private static final Pattern NO_INFORMATION =
+      Pattern.compile(
+          "(\\[ERROR])?\\s*((-> )?\\[Help \\d].*|To see the full stack trace .*"
+              + "|Re-run Maven using the -X switch .*|For more information about the errors .*)?");
 
   private final Path module;
   private final List<String> arguments;
@@ -95,7 +102,10 @@ final class MavenBuild {
     try (BufferedReader output = maven.inputReader()) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         // Maven ends its lines with color resets even in batch mode.
-        lines.accept(line.replaceAll("\u001b\\[[0-9;]*m", ""));
+        String plain = line.replaceAll("\u001b\\[[0-9;]*m", "");
+        if (!NO_INFORMATION.matcher(plain).matches()) {
+          lines.accept(plain);
+        }
       }
     } catch (IOException e) {
       cancel();
