@@ -32,6 +32,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new LogBench())
         .addSubcommand(new VerifyBench())
         .addSubcommand(new ReleaseLogBench())
+        .addSubcommand(new TaskListBench(program))
         .addSubcommand(new TaskBench(program))
         .addSubcommand(new ThroughputBench(program))
         .addSubcommand(new RevokeBench(program))

@@ -27,6 +27,11 @@ public interface JournalReader extends AutoCloseable {
   /** The same for entities whose id has this prefix. */
   List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit);
 
+  /** An index that the feed has reached: the newest, or 0 if the store can't tell cheaply. */
+  default long lastIndex() {
+    return 0;
+  }
+
   /** The ids with this prefix, sorted, those after {@code after}, at most {@code limit}. */
   List<String> persistenceIds(String prefix, String after, int limit);
 

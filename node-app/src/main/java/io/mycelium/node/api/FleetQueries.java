@@ -9,6 +9,11 @@ public interface FleetQueries {
   /** All of one kind, ordered by name. */
   List<Resource> list(ResourceKind kind);
 
+  /** A page of those that pass the query's filters. */
+  default ListPage page(ResourceKind kind, ListQuery query) {
+    return ListFilter.page(kind, list(kind), query);
+  }
+
   /** One of a kind with everything that is known of it, the reason for its state included. */
   Optional<Resource> describe(ResourceKind kind, String name);
 

@@ -11,10 +11,13 @@ import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.MemoryOrders;
+import io.mycelium.node.api.actors.TaskBoard;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.node.metrics.NodeMetrics;
+import io.mycelium.node.settings.ViewSettings;
 import io.mycelium.persistence.JournalReader;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -74,6 +77,11 @@ final class NodeFeatures implements AutoCloseable {
         context.system(),
         context.entities(),
         journal,
+        new TaskBoard(
+            journal,
+            ViewSettings.from(context.system().settings().config()),
+            context.folders().taskList(),
+            InstantSource.system()),
         context.spores(),
         peers.opinions(),
         context.registry(),

@@ -40,6 +40,11 @@ public record NodeFolders(Path root) {
     return root.resolve("releases.seen");
   }
 
+  /** A copy of the list of tasks, which can be rebuilt from the event log. */
+  public Path taskList() {
+    return root.resolve("tasks.cache");
+  }
+
   /** What the node thinks of its peers. */
   public Path reputation() {
     return root.resolve("reputation");

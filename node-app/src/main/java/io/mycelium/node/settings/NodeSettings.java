@@ -59,6 +59,7 @@ public record NodeSettings(
   public static NodeSettings from(Config config) {
     // The entity reads it when it starts, which is too late to stop the node.
     var _ = ReleaseLogLimit.from(config);
+    var _ = ViewSettings.from(config);
     return new NodeSettings(
         config.getString("mycelium.zone"),
         SourceList.of(config, "mycelium.sources"),

@@ -29,6 +29,7 @@ public final class FakeFleet
   private final Set<TaskId> cancelled = ConcurrentHashMap.newKeySet();
   private final Map<TaskId, TaskSubmission> tasks = new ConcurrentHashMap<>();
   private final BlockingQueue<Resource> events = new LinkedBlockingQueue<>();
+  private final List<EventQuery> eventQueries = new CopyOnWriteArrayList<>();
   private final List<byte[]> said = new CopyOnWriteArrayList<>();
   private volatile Function<byte[], Outcome> statements =
       statement -> Outcome.done("1", Map.of("index", 1));
@@ -73,6 +74,11 @@ public final class FakeFleet
 
   public void happens(String name, String type) {
     events.add(new Resource(name, Map.of("type", type)));
+  }
+
+  /** What the feed was asked for. */
+  public List<EventQuery> eventQueries() {
+    return List.copyOf(eventQueries);
   }
 
   /** The tasks that were submitted. */
@@ -271,6 +277,7 @@ public final class FakeFleet
 
   @Override
   public FeedPage events(EventQuery query, Duration wait) {
+    eventQueries.add(query);
     try {
       Resource next = events.poll(wait.toMillis(), TimeUnit.MILLISECONDS);
       return next == null

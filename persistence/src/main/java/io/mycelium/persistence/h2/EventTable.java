@@ -80,6 +80,13 @@ final class EventTable {
     }
   }
 
+  static long lastIndex(JournalSession session) throws SQLException {
+    try (ResultSet result =
+        session.prepared("SELECT MAX(ORDERING) FROM JOURNAL.EVENTS").executeQuery()) {
+      return result.next() ? result.getLong(1) : 0;
+    }
+  }
+
   static List<String> ids(JournalSession session, String prefix, String after, int limit)
       throws SQLException {
     return ids(session, IDS, prefix, after, limit);

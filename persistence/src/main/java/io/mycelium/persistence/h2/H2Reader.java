@@ -41,6 +41,11 @@ public final class H2Reader implements JournalReader {
   }
 
   @Override
+  public long lastIndex() {
+    return read("find the last event", EventTable::lastIndex);
+  }
+
+  @Override
   public List<String> persistenceIds(String prefix, String after, int limit) {
     requireLimit(limit);
     return read("list entities", session -> EventTable.ids(session, prefix, after, limit));

@@ -29,6 +29,9 @@ import io.mycelium.distribution.download.Swarms;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.node.api.FleetQueries;
+import io.mycelium.node.api.ListFilter;
+import io.mycelium.node.api.ListPage;
+import io.mycelium.node.api.ListQuery;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.Report;
@@ -102,11 +105,34 @@ final class ActorFleetQueries implements FleetQueries {
       case RELEASES -> releases();
       case STATEMENTS ->
           StatementView.statements(sources.registry().verified(), sources.times().current());
-      case TASKS -> tasks();
+      case TASKS -> tasks(ListQuery.ALL).items();
       case KEYS -> KeyView.keys(sources.registry().verified());
       case SWARMS -> sources.swarms().all().stream().map(SwarmView::of).toList();
       case UPDATES -> updates();
     };
+  }
+
+  @Override
+  public ListPage page(ResourceKind kind, ListQuery query) {
+    return switch (kind) {
+      case TASKS -> tasks(query);
+      case INSTANCES -> instances(query);
+      default -> FleetQueries.super.page(kind, query);
+    };
+  }
+
+  /** Asks only the instances that the filters by component and node leave. */
+  private ListPage instances(ListQuery query) {
+    List<CompletableFuture<ComponentDescription>> questions =
+        instanceIds().stream()
+            .filter(id -> query.node().isEmpty() || id.node().value().equals(query.node()))
+            .filter(
+                id ->
+                    query.component().isEmpty() || id.component().value().equals(query.component()))
+            .map(this::ask)
+            .toList();
+    List<Resource> shown = EntityClient.answered(questions).stream().map(InstanceView::of).toList();
+    return ListFilter.page(ResourceKind.INSTANCES, shown, query);
   }
 
   private List<Resource> releases() {
@@ -300,24 +326,26 @@ final class ActorFleetQueries implements FleetQueries {
         .toList();
   }
 
-  private List<Resource> tasks() {
-    List<TaskBoard.Line> lines = sources.tasks().current();
+  private ListPage tasks(ListQuery query) {
+    TaskIndex.Page page = sources.tasks().page(query);
+    List<TaskLine> lines = page.lines();
     Map<String, CompletableFuture<TaskReply>> open = new HashMap<>();
-    lines.reversed().stream()
-        .filter(line -> !line.hasEnded())
-        .limit(MAX_PROGRESS)
-        .forEach(line -> open.put(line.task(), ask(line.task())));
+    (query.newestFirst() ? lines : lines.reversed())
+        .stream()
+            .filter(line -> !line.hasEnded())
+            .limit(MAX_PROGRESS)
+            .forEach(line -> open.put(line.task(), ask(line.task())));
     List<Resource> tasks = new ArrayList<>();
-    for (TaskBoard.Line line : lines) {
+    for (TaskLine line : lines) {
       CompletableFuture<TaskReply> question = open.get(line.task());
       Optional<TaskReply> answer =
           question == null ? Optional.empty() : EntityClient.answer(question);
       tasks.add(
           answer.isPresent() && answer.get() instanceof TaskReply.Description task
-              ? TaskView.of(task, line.node())
+              ? TaskView.of(task, line)
               : TaskView.of(line));
     }
-    return tasks;
+    return new ListPage(tasks, page.next());
   }
 
   private CompletableFuture<TaskReply> ask(String task) {
@@ -341,15 +369,10 @@ final class ActorFleetQueries implements FleetQueries {
       return Optional.empty();
     }
     // An attempt that has ended is on no node any more; the journal knows where it was.
-    String lastNode =
-        task.node() != null
-            ? ""
-            : sources.tasks().current().stream()
-                .filter(line -> line.task().equals(id.value()))
-                .map(TaskBoard.Line::node)
-                .findFirst()
-                .orElse("");
-    return Optional.of(TaskView.of(task, lastNode));
+    Optional<TaskLine> line =
+        task.node() == null ? sources.tasks().read(id.value()) : Optional.empty();
+    return Optional.of(
+        line.map(known -> TaskView.of(task, known)).orElseGet(() -> TaskView.of(task, "")));
   }
 
   @Override

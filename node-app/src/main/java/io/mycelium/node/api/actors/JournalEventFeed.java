@@ -8,8 +8,8 @@ import io.mycelium.node.api.EventFeed;
 import io.mycelium.node.api.EventQuery;
 import io.mycelium.node.api.FeedPage;
 import io.mycelium.node.api.Resource;
+import io.mycelium.persistence.FeedScan;
 import io.mycelium.persistence.JournalReader;
-import io.mycelium.persistence.StoredRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,13 +39,14 @@ final class JournalEventFeed implements EventFeed {
   @Override
   public FeedPage events(EventQuery query, Duration wait) {
     long end = nanos.getAsLong() + wait.toNanos();
+    long position = query.after();
     while (true) {
-      List<StoredRow> rows =
-          EntityClient.reading(
-              () -> journal.eventsAfter(query.after(), query.idPrefix(), query.limit()));
-      if (!rows.isEmpty() || nanos.getAsLong() - end >= 0) {
-        long next = rows.isEmpty() ? query.after() : rows.getLast().ordering();
-        return new FeedPage(rows.stream().map(EventView::of).toList(), next, false);
+      long after = position;
+      FeedScan scan =
+          EntityClient.reading(() -> FeedScan.of(journal, after, query.idPrefix(), query.limit()));
+      position = scan.position();
+      if (!scan.rows().isEmpty() || nanos.getAsLong() - end >= 0) {
+        return new FeedPage(scan.rows().stream().map(EventView::of).toList(), position, false);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_AGAIN_MS));
     }

@@ -39,6 +39,7 @@ public final class LiveFleet {
    * @param system the actor system
    * @param entities the entities of the fleet
    * @param journal the event log
+   * @param tasks the list of tasks
    * @param spores what was heard by gossip
    * @param opinions what this node thinks of its peers as sources
    * @param registry the releases that were verified here
@@ -57,6 +58,7 @@ public final class LiveFleet {
       ActorSystem<?> system,
       Entities entities,
       JournalReader journal,
+      TaskBoard tasks,
       SporeBoard spores,
       Reputation opinions,
       ComponentRegistry registry,
@@ -84,7 +86,7 @@ public final class LiveFleet {
                 parts.opinions(),
                 parts.registry(),
                 reach,
-                new TaskBoard(parts.journal()),
+                parts.tasks(),
                 new StatementTimes(parts.journal()),
                 parts.readiness(),
                 parts.metrics(),

@@ -70,6 +70,7 @@ final class ReleaseView {
     facts.put("memory-bytes", manifest.memoryBytes());
     facts.put("isolation", manifest.isolation().text());
     facts.put("operations", manifest.operations());
+    facts.put("component", manifest.component().value());
     return new Resource(name, facts);
   }
 

@@ -1,108 +1,138 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.node.api.ListQuery;
+import io.mycelium.node.settings.ViewSettings;
+import io.mycelium.persistence.FeedScan;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All tasks, folded from the journal: it is read on from where it was read last. Beyond the limit
- * the oldest that have ended are left out; they are still in the journal.
+ * The projection behind the list of tasks. Each query first reads the events that are new since the
+ * one before, so a node that nobody asks does no work.
  */
-final class TaskBoard {
-  /** The most tasks that are listed. */
-  static final int MAX_TASKS = 10_000;
+public final class TaskBoard {
+  /** The cache is written again after this many events. */
+  static final int SAVE_EVERY = 50_000;
 
   private static final String PREFIX = TaskActor.KEY.name() + "|";
-  private static final int PAGE = 1_000;
+
+  /** An event has an input or a result of up to 64 KiB. */
+  private static final int PAGE = 500;
 
   private final JournalReader journal;
-  private final Map<String, Line> tasks = new LinkedHashMap<>();
+  private final ViewSettings settings;
+  private final TaskCache cache;
+  private final InstantSource clock;
+  private final TaskIndex index = new TaskIndex();
+  private boolean opened;
   private long readUpTo;
+  private long unsaved;
 
-  /** A task in a list. */
-  record Line(String task, String kind, String state, long attempt, String node, String reason) {
-    boolean hasEnded() {
-      return state.equals("succeeded") || state.equals("failed") || state.equals("cancelled");
-    }
-
-    private Line at(String next, String because) {
-      return new Line(task, kind, next, attempt, node, because);
-    }
-  }
-
-  TaskBoard(JournalReader journal) {
+  /** A projection of this journal, which may keep a copy of itself in {@code cacheFile}. */
+  public TaskBoard(
+      JournalReader journal, ViewSettings settings, Path cacheFile, InstantSource clock) {
     this.journal = journal;
+    this.settings = settings;
+    this.cache = new TaskCache(cacheFile);
+    this.clock = clock;
   }
 
-  /** All of them now, the oldest first. */
-  synchronized List<Line> current() {
-    List<StoredRow> page;
+  synchronized TaskIndex.Page page(ListQuery query) {
+    return EntityClient.reading(
+        () -> {
+          open();
+          catchUp();
+          return index.page(query);
+        });
+  }
+
+  /** One task from its own events, whether it is listed or not. */
+  Optional<TaskLine> read(String task) {
+    return EntityClient.reading(() -> replay(task, Long.MAX_VALUE));
+  }
+
+  private void open() {
+    if (!opened) {
+      cache
+          .read()
+          .filter(saved -> saved.settings().equals(settings.toString()) && isOfThisLog(saved))
+          .ifPresent(
+              saved -> {
+                saved.lines().forEach(index::put);
+                readUpTo = saved.index();
+              });
+      opened = true;
+    }
+  }
+
+  private boolean isOfThisLog(TaskCache.Saved saved) {
+    return journal.eventsAfter(saved.index() - 1, 1).stream()
+        .anyMatch(
+            row -> row.ordering() == saved.index() && Arrays.equals(row.digest(), saved.digest()));
+  }
+
+  private void catchUp() {
+    long endedSinceMs =
+        settings.keepFinished().isZero() ? 0 : clock.millis() - settings.keepFinished().toMillis();
+    StoredRow last = null;
+    FeedScan scan;
     do {
-      page = EntityClient.reading(() -> journal.eventsAfter(readUpTo, PREFIX, PAGE));
-      page.forEach(this::fold);
-    } while (page.size() == PAGE);
-    trim();
-    return new ArrayList<>(tasks.values());
+      scan = FeedScan.of(journal, readUpTo, PREFIX, PAGE);
+      for (StoredRow row : scan.rows()) {
+        fold(row);
+        last = row;
+        readUpTo = row.ordering();
+        unsaved++;
+      }
+      readUpTo = scan.position();
+      index.trim(settings.maxFinished(), endedSinceMs);
+    } while (scan.rows().size() == PAGE);
+    if (last != null && unsaved >= SAVE_EVERY) {
+      cache.write(
+          new TaskCache.Saved(settings.toString(), last.ordering(), last.digest(), index.all()));
+      unsaved = 0;
+    }
   }
 
   private void fold(StoredRow row) {
-    readUpTo = row.ordering();
     String task = row.persistenceId().substring(PREFIX.length());
-    TaskEvent event = TaskActor.EVENTS.decode(row.envelope().payload());
-    Optional.ofNullable(after(task, tasks.get(task), event))
-        .ifPresent(line -> tasks.put(task, line));
+    // A task that has left the list comes back when it is retried.
+    TaskLine before =
+        row.sequenceNr() == 1
+            ? null
+            : index.find(task).or(() -> replay(task, row.sequenceNr() - 1)).orElse(null);
+    after(before, row).ifPresent(index::put);
   }
 
-  private static @Nullable Line after(String task, @Nullable Line before, TaskEvent event) {
-    if (event instanceof TaskEvent.Submitted submitted) {
-      return new Line(task, kindOf(submitted.body()), "submitted", 0, "", "");
-    }
-    if (before == null) {
-      return null;
-    }
-    return switch (event) {
-      case TaskEvent.Submitted submitted -> before;
-      case TaskEvent.Placed(long attempt, var node, long incarnation, var besides) ->
-          new Line(task, before.kind(), "placed", attempt, node.value(), "");
-      case TaskEvent.Running running -> before.at("running", "");
-      case TaskEvent.Rebound rebound -> before;
-      case TaskEvent.Retried retried ->
-          new Line(task, before.kind(), "submitted", retried.attempt(), "", "");
-      case TaskEvent.AttemptLost(long attempt, String reason, boolean orderly) ->
-          new Line(task, before.kind(), "submitted", attempt, "", reason);
-      case TaskEvent.IsolationRaised raised -> before;
-      case TaskEvent.CancelRequested requested -> before.at("cancelling", "");
-      case TaskEvent.Succeeded succeeded -> before.at("succeeded", "");
-      case TaskEvent.Failed(long attempt, String reason) -> before.at("failed", reason);
-      case TaskEvent.Cancelled(long attempt, String reason) -> before.at("cancelled", reason);
-      case TaskEvent.StaleRefused refused -> before;
-    };
-  }
-
-  static String kindOf(NetworkTask body) {
-    return switch (body) {
-      case NetworkTask.HostVirtualMachine task -> "host-virtual-machine";
-      case NetworkTask.ManageStorage task -> "manage-storage";
-      case NetworkTask.NetworkCoordination task -> "network-coordination";
-      case NetworkTask.RunComponent task -> "run-component";
-    };
-  }
-
-  private void trim() {
-    Iterator<Line> oldest = tasks.values().iterator();
-    while (tasks.size() > MAX_TASKS && oldest.hasNext()) {
-      if (oldest.next().hasEnded()) {
-        oldest.remove();
+  private Optional<TaskLine> replay(String task, long upTo) {
+    Optional<TaskLine> line = Optional.empty();
+    long from = 1;
+    List<StoredRow> rows;
+    do {
+      rows = journal.events(PREFIX + task, from, upTo, PAGE);
+      for (StoredRow row : rows) {
+        line = after(line.orElse(null), row);
+        from = row.sequenceNr() + 1;
       }
-    }
+    } while (rows.size() == PAGE);
+    return line;
+  }
+
+  private static Optional<TaskLine> after(@Nullable TaskLine before, StoredRow row) {
+    Envelope envelope = row.envelope();
+    TaskEvent event = TaskActor.EVENTS.decode(envelope.payload());
+    long timeMs = envelope.time().wallMs();
+    return event instanceof TaskEvent.Submitted submitted
+        ? Optional.of(TaskLine.of(submitted, row.ordering(), timeMs))
+        : Optional.ofNullable(before).map(line -> line.after(event, timeMs));
   }
 }

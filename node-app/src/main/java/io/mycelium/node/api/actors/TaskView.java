@@ -3,6 +3,7 @@ package io.mycelium.node.api.actors;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.Work;
 import io.mycelium.node.api.Resource;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -11,23 +12,35 @@ import java.util.Map;
 final class TaskView {
   private TaskView() {}
 
-  static Resource of(TaskBoard.Line line) {
+  static Resource of(TaskLine line) {
     Map<String, Object> facts = new LinkedHashMap<>();
     facts.put("task", line.task());
-    facts.put("kind", line.kind());
+    facts.put("kind", line.submission().kind());
     facts.put("state", line.state());
     facts.put("attempt", line.attempt());
     facts.put("node", line.node());
     facts.put("progress", line.state().equals("succeeded") ? 1.0 : 0.0);
     facts.put("reason", line.reason());
-    return new Resource(line.task(), facts);
+    return submitted(new Resource(line.task(), facts), line);
+  }
+
+  /** A task as its entity describes it, with what only the log knows. */
+  static Resource of(TaskReply.Description task, TaskLine line) {
+    return submitted(of(task, line.node()), line);
+  }
+
+  private static Resource submitted(Resource task, TaskLine line) {
+    Map<String, Object> facts = new LinkedHashMap<>(task.facts());
+    facts.put("component", line.submission().components().getFirst());
+    facts.put("submitted", Instant.ofEpochMilli(line.submission().timeMs()).toString());
+    return new Resource(task.name(), facts);
   }
 
   static Resource of(TaskReply.Description task, String lastNode) {
     Work work = task.body().work();
     Map<String, Object> facts = new LinkedHashMap<>();
     facts.put("task", task.task().value());
-    facts.put("kind", TaskBoard.kindOf(task.body()));
+    facts.put("kind", TaskLine.kindOf(task.body()));
     facts.put("state", task.phase().name().toLowerCase(Locale.ROOT));
     facts.put("attempt", task.attempt());
     facts.put("node", task.node() == null ? lastNode : task.node().value());

@@ -203,6 +203,16 @@ final class Gatekeeper extends Handler.Abstract {
     for (Fields.Field field : Request.extractQueryParameters(request)) {
       values.put(field.getName(), field.getValue());
     }
+    // A client that reconnects repeats its URL, and says in this header where it stopped.
+    String resumed = request.getHeaders().get("Last-Event-ID");
+    if (resumed != null && !resumed.isEmpty() && streaming(request)) {
+      if (!resumed.matches("[0-9]{1,18}")) {
+        throw new ApiException(
+            ApiError.INVALID,
+            "Last-Event-ID is '%s'; send the id of the last event received".formatted(resumed));
+      }
+      values.put("after", resumed);
+    }
     return values;
   }
 

@@ -10,14 +10,15 @@ import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.ListPage;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.Readiness;
-import io.mycelium.node.api.Report;
 import io.mycelium.node.api.ResourceKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -126,7 +127,7 @@ public final class Routes {
   }
 
   private static ApiResponse list(FleetApi fleet, ApiRequest request) {
-    return ApiResponse.ok(Map.of("items", fleet.queries().list(kind(request))));
+    return ApiResponse.ok(fleet.queries().page(kind(request), ListParameters.of(request)));
   }
 
   private static ApiResponse describe(FleetApi fleet, ApiRequest request) {
@@ -159,7 +160,13 @@ public final class Routes {
   /** For people all of them in words; as they were signed, for whoever says after which one. */
   private static ApiResponse statements(FleetApi fleet, ApiRequest request) {
     if (request.query("after", "").isEmpty()) {
-      return ApiResponse.ok(new Report(Map.of(), fleet.queries().list(ResourceKind.STATEMENTS)));
+      ListPage page = fleet.queries().page(ResourceKind.STATEMENTS, ListParameters.of(request));
+      Map<String, Object> answer = new LinkedHashMap<>(Map.of("facts", Map.of()));
+      answer.put("items", page.items());
+      if (!page.next().isEmpty()) {
+        answer.put("next", page.next());
+      }
+      return ApiResponse.ok(answer);
     }
     long after = request.number("after", 0);
     if (after < 0) {

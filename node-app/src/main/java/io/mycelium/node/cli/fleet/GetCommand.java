@@ -8,7 +8,6 @@ import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.LocalNames;
-import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.operator.UndecidedException;
@@ -43,6 +42,7 @@ public final class GetCommand implements Callable<Integer> {
   @Mixin private final OutputOptions output = new OutputOptions();
 
   @Mixin private final KindParameter what = new KindParameter();
+  @Mixin private final ListOptions filters = new ListOptions();
 
   @Option(
       names = "--watch",
@@ -94,7 +94,7 @@ public final class GetCommand implements Callable<Integer> {
 
   private JsonNode list(String node, ApiClient client, boolean oneOfSeveral) {
     try {
-      return client.get(Names.path(what.kind())).path("items");
+      return filters.items(client, what.kind(), spec.commandLine().getErr()::println);
     } catch (UndecidedException e) {
       if (!oneOfSeveral) {
         throw e;

@@ -1,0 +1,41 @@
+package io.mycelium.benchmarks;
+
+import io.mycelium.node.startup.TemporaryFleet;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Runs {@link TaskListCosts} on a fleet of one node. */
+@Command(
+    name = "task-list",
+    description = "Measures the first page of the list of tasks, with few and with many.",
+    mixinStandardHelpOptions = true)
+final class TaskListBench implements Callable<Integer> {
+  private final Supplier<CommandLine> program;
+
+  @Mixin private final BenchOptions options = new BenchOptions();
+
+  @Option(names = "--tasks", paramLabel = "N", description = "The larger number (default: 100000).")
+  private int tasks = 100_000;
+
+  TaskListBench(Supplier<CommandLine> program) {
+    this.program = program;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (tasks <= 1_000) {
+      throw new IllegalArgumentException("--tasks is %d; use more than 1000".formatted(tasks));
+    }
+    return options.run(
+        (rounds, progress) -> {
+          try (TemporaryFleet fleet = new TemporaryFleet(program)) {
+            return TaskListCosts.rows("task-list", fleet, tasks, progress);
+          }
+        });
+  }
+}

@@ -1,0 +1,84 @@
+package io.mycelium.node.api;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Filters and pages a list by the facts of its items. */
+public final class ListFilter {
+  private static final String STATE = "state";
+  private static final String COMPONENT = "component";
+  private static final String NODE = "node";
+  private static final String TIME = "time";
+
+  private ListFilter() {}
+
+  /** The filters of a kind, each with the fact that it reads. */
+  private static Map<String, String> facts(ResourceKind kind) {
+    return switch (kind) {
+      case NODES -> Map.of(STATE, STATE, NODE, NODE, COMPONENT, "components");
+      case COMPONENTS -> Map.of(COMPONENT, COMPONENT, NODE, "nodes");
+      case INSTANCES -> Map.of(STATE, "slot", COMPONENT, COMPONENT, NODE, NODE);
+      case RELEASES -> Map.of(STATE, STATE, COMPONENT, COMPONENT, TIME, TIME);
+      case STATEMENTS -> Map.of(TIME, TIME);
+      case TASKS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, NODE, NODE, TIME, "submitted");
+      case SWARMS -> Map.of(STATE, STATE);
+      case KEYS, UPDATES -> Map.of();
+    };
+  }
+
+  /** The page of a whole list. Its cursor is the name of its last item. */
+  public static ListPage page(ResourceKind kind, List<Resource> all, ListQuery query) {
+    require(kind, STATE, !query.state().isEmpty());
+    require(kind, COMPONENT, !query.component().isEmpty());
+    require(kind, NODE, !query.node().isEmpty());
+    require(kind, TIME, isTimed(query));
+    List<Resource> ordered = query.newestFirst() ? all.reversed() : all;
+    int start = 0;
+    if (!query.cursor().isEmpty()) {
+      start = ordered.stream().map(Resource::name).toList().indexOf(query.cursor()) + 1;
+      if (start == 0) {
+        throw new IllegalArgumentException(
+            "cursor '%s' is not in the list of %s; start again without a cursor"
+                .formatted(query.cursor(), kind.path()));
+      }
+    }
+    Map<String, String> facts = facts(kind);
+    List<Resource> rest =
+        ordered.stream().skip(start).filter(item -> passes(item, facts, query)).toList();
+    if (query.limit() == 0 || rest.size() <= query.limit()) {
+      return new ListPage(rest, "");
+    }
+    return new ListPage(rest.subList(0, query.limit()), rest.get(query.limit() - 1).name());
+  }
+
+  private static boolean isTimed(ListQuery query) {
+    return query.since() != null || query.until() != null;
+  }
+
+  private static void require(ResourceKind kind, String filter, boolean given) {
+    Set<String> known = new TreeSet<>(facts(kind).keySet());
+    if (given && !known.contains(filter)) {
+      throw new IllegalArgumentException(
+          "%s can't be filtered by %s; their filters: %s"
+              .formatted(kind.path(), filter, known.isEmpty() ? "none" : String.join(", ", known)));
+    }
+  }
+
+  private static boolean passes(Resource item, Map<String, String> facts, ListQuery query) {
+    String time = item.text(facts.getOrDefault(TIME, TIME));
+    return has(item, facts.getOrDefault(STATE, STATE), query.state())
+        && has(item, facts.getOrDefault(COMPONENT, COMPONENT), query.component())
+        && has(item, facts.getOrDefault(NODE, NODE), query.node())
+        && (!isTimed(query) || (!time.isEmpty() && query.covers(Instant.parse(time))));
+  }
+
+  private static boolean has(Resource item, String fact, String wanted) {
+    return wanted.isEmpty()
+        || (item.facts().get(fact) instanceof List<?> values
+            ? values.contains(wanted)
+            : item.text(fact).equals(wanted));
+  }
+}

@@ -1,0 +1,126 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.node.api.ListQuery;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The listed tasks, by id and in the order of their submission. Not thread-safe. */
+final class TaskIndex {
+  /** A list without pages leaves out the oldest finished tasks beyond this size. */
+  static final int MAX_UNPAGED = 10_000;
+
+  /** The most characters of all reasons; a reason can be a stack trace. */
+  static final long MAX_REASON_CHARS = 32L << 20;
+
+  private static final List<String> STATES =
+      List.of("submitted", "placed", "running", "cancelling", "succeeded", "failed", "cancelled");
+
+  private final Map<String, TaskLine> byId = new HashMap<>();
+  private final NavigableMap<Long, TaskLine> byIndex = new TreeMap<>();
+  private final NavigableSet<TaskLine> finished =
+      new TreeSet<>(
+          Comparator.comparingLong(TaskLine::changedMs)
+              .thenComparingLong(line -> line.submission().index()));
+  private long reasonChars;
+
+  /** Some tasks, and the cursor of the following page or empty text. */
+  record Page(List<TaskLine> lines, String next) {}
+
+  Optional<TaskLine> find(String task) {
+    return Optional.ofNullable(byId.get(task));
+  }
+
+  Collection<TaskLine> all() {
+    return byIndex.values();
+  }
+
+  void put(TaskLine line) {
+    find(line.task()).ifPresent(this::remove);
+    byId.put(line.task(), line);
+    byIndex.put(line.submission().index(), line);
+    reasonChars += line.reason().length();
+    if (line.hasEnded()) {
+      finished.add(line);
+    }
+  }
+
+  /** Drops the tasks that finished first, down to the limits, and those that ended too early. */
+  void trim(int maxFinished, long endedSinceMs) {
+    while (!finished.isEmpty()
+        && (finished.size() > maxFinished
+            || reasonChars > MAX_REASON_CHARS
+            || finished.first().changedMs() < endedSinceMs)) {
+      remove(finished.first());
+    }
+  }
+
+  private void remove(TaskLine line) {
+    byId.remove(line.task());
+    byIndex.remove(line.submission().index());
+    finished.remove(line);
+    reasonChars -= line.reason().length();
+  }
+
+  /** A page. Its cursor is the index of a submission, so it stays valid when tasks leave. */
+  Page page(ListQuery query) {
+    // The log does not tell these two apart.
+    String state = query.state().equals("preparing") ? "placed" : query.state();
+    if (!state.isEmpty() && !STATES.contains(state)) {
+      throw new IllegalArgumentException(
+          "'%s' is no state of a task; use one of %s".formatted(state, String.join(", ", STATES)));
+    }
+    List<TaskLine> lines = new ArrayList<>();
+    for (TaskLine line : rest(query)) {
+      if (passes(line, state, query)) {
+        if (lines.size() == query.limit() && query.limit() > 0) {
+          return new Page(lines, Long.toString(lines.getLast().submission().index()));
+        }
+        lines.add(line);
+      }
+    }
+    return new Page(query.newestFirst() ? cut(lines.reversed()).reversed() : cut(lines), "");
+  }
+
+  private Collection<TaskLine> rest(ListQuery query) {
+    NavigableMap<Long, TaskLine> ordered = query.newestFirst() ? byIndex.descendingMap() : byIndex;
+    if (query.cursor().isEmpty()) {
+      return ordered.values();
+    }
+    if (!query.cursor().matches("[0-9]{1,18}")) {
+      throw new IllegalArgumentException(
+          "'%s' is no cursor of tasks; use 'next' of the page before".formatted(query.cursor()));
+    }
+    return ordered.tailMap(Long.parseLong(query.cursor()), false).values();
+  }
+
+  private static boolean passes(TaskLine line, String state, ListQuery query) {
+    return (state.isEmpty() || state.equals(line.state()))
+        && (query.node().isEmpty() || query.node().equals(line.node()))
+        && (query.component().isEmpty()
+            || line.submission().components().contains(query.component()))
+        && query.covers(Instant.ofEpochMilli(line.submission().timeMs()));
+  }
+
+  private static List<TaskLine> cut(List<TaskLine> oldestFirst) {
+    int excess = oldestFirst.size() - MAX_UNPAGED;
+    List<TaskLine> kept = new ArrayList<>();
+    for (TaskLine line : oldestFirst) {
+      if (excess > 0 && line.hasEnded()) {
+        excess--;
+      } else {
+        kept.add(line);
+      }
+    }
+    return kept;
+  }
+}
