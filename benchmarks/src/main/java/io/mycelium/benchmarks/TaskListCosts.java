@@ -41,7 +41,12 @@ final class TaskListCosts {
       new NetworkTask.RunComponent(
           new ComponentId("empty"),
           VersionRange.ANY,
-          new Work("nothing", new byte[0], Work.Requirements.NONE, new Work.OnCutOff.Stop(), Duration.ofHours(1)));
+          new Work(
+              "nothing",
+              new byte[0],
+              Work.Requirements.NONE,
+              new Work.OnCutOff.Stop(),
+              Duration.ofHours(1)));
 
   private TaskListCosts() {}
 
@@ -65,7 +70,10 @@ final class TaskListCosts {
               2),
           Row.information(bench, "the same, first request after the events", "ms", reading),
           Row.information(
-              bench, "the same, first request after a restart", "ms", requestMs(client(fleet), many)));
+              bench,
+              "the same, first request after a restart",
+              "ms",
+              requestMs(client(fleet), many)));
     }
   }
 
@@ -110,9 +118,11 @@ final class TaskListCosts {
   private static List<NewEvent> cancelledTask(String task) {
     String id = TaskActor.KEY.name() + "|" + task;
     long nowMs = InstantSource.system().millis();
-    TaskEvent submission = new TaskEvent.Submitted(new TaskId(task), BODY, Digest.of(new byte[0]), CAUSE);
+    TaskEvent submission =
+        new TaskEvent.Submitted(new TaskId(task), BODY, Digest.of(new byte[0]), CAUSE);
     Envelope first =
-        Audited.empty(id, "").seal(TaskActor.EVENTS.encode(submission), new HybridTime(nowMs, 0), 1, CAUSE);
+        Audited.empty(id, "")
+            .seal(TaskActor.EVENTS.encode(submission), new HybridTime(nowMs, 0), 1, CAUSE);
     Envelope last =
         Envelope.seal(
             new Envelope.Content(

@@ -1,10 +1,14 @@
 package io.mycelium.distribution.trust;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mycelium.distribution.cbor.CborReader;
 import io.mycelium.distribution.cbor.CborWriter;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -48,7 +52,16 @@ final class EncryptedKey {
     Parameters parameters = Parameters.decode(reader.bytes(MAX_BYTES));
     byte[] encrypted = reader.bytes(MAX_BYTES);
     reader.end();
-    return crypt(Cipher.DECRYPT_MODE, parameters, passphrase, encrypted);
+    try {
+      return crypt(Cipher.DECRYPT_MODE, parameters, passphrase, encrypted);
+    } catch (IOException wrong) {
+      // Under the C locale, release 0.1.0 read each non-ASCII byte of a passphrase as U+FFFD.
+      char[] garbled = new String(new String(passphrase).getBytes(UTF_8), US_ASCII).toCharArray();
+      if (Arrays.equals(garbled, passphrase)) {
+        throw wrong;
+      }
+      return crypt(Cipher.DECRYPT_MODE, parameters, garbled, encrypted);
+    }
   }
 
   private static byte[] crypt(int mode, Parameters parameters, char[] passphrase, byte[] input)

@@ -190,6 +190,7 @@ final class PastFleet {
     class Attempt {
       String node = "";
       String lostBecause = "";
+      Instant submitted = Instant.EPOCH;
     }
     Attempt last = new Attempt();
     TaskState state =
@@ -198,7 +199,9 @@ final class PastFleet {
             id,
             time,
             recorded -> {
-              if (recorded.event() instanceof TaskEvent.Placed placed) {
+              if (recorded.event() instanceof TaskEvent.Submitted) {
+                last.submitted = recorded.time();
+              } else if (recorded.event() instanceof TaskEvent.Placed placed) {
                 last.node = placed.node().value();
                 last.lostBecause = "";
               } else if (recorded.event() instanceof TaskEvent.AttemptLost lost) {
@@ -213,7 +216,7 @@ final class PastFleet {
       notes.add("The progress of a task is not recorded, and shows as 0 until it succeeds.");
     }
     return state instanceof TaskState.Known task
-        ? Optional.of(RecordedViews.task(task, last.node, last.lostBecause))
+        ? Optional.of(RecordedViews.task(task, last.node, last.lostBecause, last.submitted))
         : Optional.empty();
   }
 }

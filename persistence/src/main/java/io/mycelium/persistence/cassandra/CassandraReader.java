@@ -43,6 +43,11 @@ public final class CassandraReader implements JournalReader {
   }
 
   @Override
+  public long lastIndex() {
+    return read(1, feed::lastIndex);
+  }
+
+  @Override
   public List<String> persistenceIds(String prefix, String after, int limit) {
     return read(limit, () -> lists.ids(EntityLists.LIVE, prefix, after, limit));
   }

@@ -72,6 +72,13 @@ public final class RecordedViews {
         node);
   }
 
+  /** The same with its component and the time of its submission. */
+  public static Resource task(
+      TaskState.Known state, String node, String lostBecause, Instant submitted) {
+    String component = state.order().body().loads().getFirst().component().value();
+    return TaskView.submitted(task(state, node, lostBecause), component, submitted);
+  }
+
   /** The sources that gave bytes to a download, by their ids. */
   public static Map<String, Object> sources(List<SourceBytes> sources) {
     Map<String, Object> shown = new LinkedHashMap<>();

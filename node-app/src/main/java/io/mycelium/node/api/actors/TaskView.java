@@ -30,9 +30,15 @@ final class TaskView {
   }
 
   private static Resource submitted(Resource task, TaskLine line) {
+    TaskLine.Submission submission = line.submission();
+    return submitted(
+        task, submission.components().getFirst(), Instant.ofEpochMilli(submission.timeMs()));
+  }
+
+  static Resource submitted(Resource task, String component, Instant time) {
     Map<String, Object> facts = new LinkedHashMap<>(task.facts());
-    facts.put("component", line.submission().components().getFirst());
-    facts.put("submitted", Instant.ofEpochMilli(line.submission().timeMs()).toString());
+    facts.put("component", component);
+    facts.put("submitted", time.toString());
     return new Resource(task.name(), facts);
   }
 

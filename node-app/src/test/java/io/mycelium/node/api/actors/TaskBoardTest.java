@@ -132,10 +132,12 @@ final class TaskBoardTest {
     StoredRow third = store.reader().eventsAfter(0, 3).getLast();
     // A line that the log does not have shows that the cache was used.
     TaskLine cached =
-        new TaskLine(new TaskLine.Submission("x", 1, 1, "k", List.of("red")), "failed", 1, "", "", 1);
+        new TaskLine(
+            new TaskLine.Submission("x", 1, 1, "k", List.of("red")), "failed", 1, "", "", 1);
     TaskCache cache = new TaskCache(directory.resolve("tasks.cache"));
 
-    cache.write(new TaskCache.Saved(ALL.toString(), third.ordering(), third.digest(), List.of(cached)));
+    cache.write(
+        new TaskCache.Saved(ALL.toString(), third.ordering(), third.digest(), List.of(cached)));
     assertThat(names(board(ALL), ListQuery.ALL)).containsExactly("x", "b", "c");
     assertThat(names(board(new ViewSettings(99, Duration.ZERO)), ListQuery.ALL)).startsWith("a");
     byte[] whole = Files.readAllBytes(cache.file());
@@ -143,7 +145,8 @@ final class TaskBoardTest {
     whole[whole.length - 6] ^= 1;
     Files.write(cache.file(), whole);
     assertThat(names(board(ALL), ListQuery.ALL)).containsExactly("a", "b", "c");
-    cache.write(new TaskCache.Saved(ALL.toString(), third.ordering(), new byte[32], List.of(cached)));
+    cache.write(
+        new TaskCache.Saved(ALL.toString(), third.ordering(), new byte[32], List.of(cached)));
     assertThat(names(board(ALL), ListQuery.ALL)).containsExactly("a", "b", "c");
   }
 
@@ -179,8 +182,14 @@ final class TaskBoardTest {
 
   private void place(String task, String component, NodeId node) {
     Work work =
-        new Work("run", new byte[0], Work.Requirements.NONE, new Work.OnCutOff.Stop(), Duration.ofHours(1));
-    NetworkTask body = new NetworkTask.RunComponent(new ComponentId(component), VersionRange.ANY, work);
+        new Work(
+            "run",
+            new byte[0],
+            Work.Requirements.NONE,
+            new Work.OnCutOff.Stop(),
+            Duration.ofHours(1));
+    NetworkTask body =
+        new NetworkTask.RunComponent(new ComponentId(component), VersionRange.ANY, work);
     write(task, new TaskEvent.Submitted(new TaskId(task), body, Digest.of(new byte[0]), CAUSE));
     write(task, new TaskEvent.Placed(1, node, 1, List.of()));
   }
@@ -198,6 +207,10 @@ final class TaskBoardTest {
                 1,
                 CAUSE,
                 Digest.of(new byte[0])));
-    var _ = store.events().append(List.of(NewEvent.sealed(envelope, "E")), Openness.of(List.of())).join();
+    var _ =
+        store
+            .events()
+            .append(List.of(NewEvent.sealed(envelope, "E")), Openness.of(List.of()))
+            .join();
   }
 }

@@ -29,7 +29,10 @@ final class ListRoutesTest {
   @BeforeEach
   void start() {
     List<Resource> releases =
-        List.of(release("a", "red", "yanked", 1), release("b", "blue", "yanked", 2), release("c", "red", "live", 3));
+        List.of(
+            release("a", "red", "yanked", 1),
+            release("b", "blue", "yanked", 2),
+            release("c", "red", "live", 3));
     fleet.has(ResourceKind.RELEASES, () -> releases);
     fleet.has(ResourceKind.STATEMENTS, () -> releases);
     Tokens.Token token = new Tokens.Token(new Principal("viewer", Role.VIEWER), Tokens.hash("s"));
