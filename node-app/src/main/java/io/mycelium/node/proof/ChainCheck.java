@@ -15,15 +15,15 @@ import java.util.SequencedMap;
 
 /** Checks the hash chains of all entities in one pass over the feed, in bounded memory. */
 final class ChainCheck {
-  /** The head of a task beyond these is read again if its chain continues. */
-  private static final int MAX_TASKS = 20_000;
-
   private final JournalReader journal;
+  private final int maxTasks;
   private final SequencedMap<String, Audited<String>> tasks = new LinkedHashMap<>();
   private final Map<String, Audited<String>> others = new HashMap<>();
   private long lastIndex;
 
-  ChainCheck(JournalReader journal) {
+  /** Keeps the heads of {@code maxTasks} tasks, and reads an older one again when it is needed. */
+  ChainCheck(JournalReader journal, int maxTasks) {
+    this.maxTasks = maxTasks;
     this.journal = journal;
   }
 
@@ -50,7 +50,7 @@ final class ChainCheck {
     } catch (BrokenChainException | EventFormatException e) {
       return fault(row, String.valueOf(e.getMessage()));
     }
-    if (tasks.size() > MAX_TASKS) {
+    if (tasks.size() > maxTasks) {
       tasks.pollFirstEntry();
     }
     return Optional.empty();

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks a store or an export: every hash chain, and the tree against every checkpoint. */
 public final class Verifier {
   private static final int PROGRESS_EVERY = 1_024;
+  private static final int MAX_TASK_HEADS = 20_000;
 
   private final FleetTrust trust;
   private final LongConsumer progress;
@@ -30,7 +31,7 @@ public final class Verifier {
       JournalReader journal, FleetTrust trust, List<NodeCheckpoints> nodes, LongConsumer progress) {
     this.trust = trust;
     this.progress = progress;
-    this.chains = new ChainCheck(journal);
+    this.chains = new ChainCheck(journal, MAX_TASK_HEADS);
     List<Checkpoint> checkpoints = new ArrayList<>();
     for (NodeCheckpoints each : nodes) {
       try {

@@ -102,6 +102,22 @@ final class ArchiveTest {
   }
 
   @Test
+  void archive_ofMoreLeavesThanOneRecordHolds_keepsTheTree() throws IOException {
+    log.runMany(ArchiveLog.MAX_LEAVES / 2 + 50);
+    log.begin("last");
+    log.signer().sign();
+    long signed = log.signer().signedEvents();
+
+    var _ = archiveAll();
+    CheckpointSigner restarted = log.restartedSigner();
+    restarted.sign();
+
+    assertThat(log.feed()).filteredOn(row -> row.persistenceId().equals(ArchiveLog.ID)).hasSize(2);
+    assertThat(restarted.signedEvents()).isEqualTo(signed + 2);
+    assertThat(log.verify()).returns(null, Verdict::fault).returns(signed + 2, Verdict::events);
+  }
+
+  @Test
   void event_droppedFromAnArchive_isNamed() throws IOException {
     StoredRow dropped = log.rows("a").getLast();
     EditedExport file = new EditedExport(archiveAll());

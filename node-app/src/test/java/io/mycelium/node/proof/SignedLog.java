@@ -7,7 +7,6 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
-import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
@@ -33,7 +32,9 @@ import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** A store with real tasks, and one node that signs it. Each event takes a second of its clock. */
 final class SignedLog {
@@ -125,12 +126,41 @@ final class SignedLog {
     end(task);
   }
 
-  void begin(String task) {
+  /** Many tasks that are cancelled at once, written together. */
+  void runMany(int count) {
+    List<CompletableFuture<?>> writes = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Audited<String> head = Audited.empty(TaskRows.PREFIX + "many-" + i, "");
+      List<NewEvent> events = new ArrayList<>();
+      for (TaskEvent event : List.of(submitted("many-" + i), new TaskEvent.Cancelled(0, "no"))) {
+        Envelope next = sealed(head, event);
+        events.add(NewEvent.sealed(next, "envelope"));
+        head = Audited.at(next, "");
+      }
+      writes.add(store.events().append(events, Openness.CLOSED));
+      if (writes.size() == 100) {
+        writes.forEach(CompletableFuture::join);
+        writes.clear();
+      }
+    }
+    writes.forEach(CompletableFuture::join);
+    now = now.plusSeconds(1);
+  }
+
+  private static TaskEvent submitted(String task) {
     byte[] input = ("input of " + task).getBytes(UTF_8);
     Work work =
         new Work("o", input, Work.Requirements.NONE, new Work.OnCutOff.Stop(), Duration.ofHours(1));
     var body = new NetworkTask.RunComponent(new ComponentId("c"), VersionRange.ANY, work);
-    append(task, new TaskEvent.Submitted(new TaskId(task), body, Digest.of(input), CAUSE));
+    return new TaskEvent.Submitted(new TaskId(task), body, Digest.of(input), CAUSE);
+  }
+
+  private Envelope sealed(Audited<String> head, TaskEvent event) {
+    return head.seal(TaskActor.EVENTS.encode(event), HybridTime.next(now, head.time()), 1, CAUSE);
+  }
+
+  void begin(String task) {
+    append(task, submitted(task));
     append(task, new TaskEvent.Placed(1, new NodeId("a".repeat(64)), 1, List.of()));
   }
 
@@ -144,9 +174,8 @@ final class SignedLog {
         rows.isEmpty()
             ? Audited.empty(TaskRows.PREFIX + task, "")
             : Audited.at(rows.getLast().envelope(), "");
-    Payload payload = TaskActor.EVENTS.encode(event);
-    Envelope next = head.seal(payload, HybridTime.next(now, head.time()), 1, CAUSE);
-    Openness change = TaskActor.EVENTS.openness(payload);
+    Envelope next = sealed(head, event);
+    Openness change = TaskActor.EVENTS.openness(next.payload());
     store.events().append(List.of(NewEvent.sealed(next, "envelope")), change).join();
     now = now.plusSeconds(1);
   }
