@@ -343,21 +343,21 @@ public final class DynamicComponentManager {
 
   private void onNotLoaded(NotLoaded message) {
     SlotKey key = message.key();
-    SlotException failure = message.failure();
-    String reason = FetchReports.text(failure);
-    if (failure.stalled()) {
-      report(key, new AgentReport.Stalled(key.generation(), reason));
+    SlotException error = message.failure();
+    String why = FetchReports.text(error);
+    if (error.stalled()) {
+      report(key, new AgentReport.Stalled(key.generation(), why));
     }
-    var report = new AgentReport.LoadFailed(key.generation(), failure.stage(), reason, false);
+    var report = new AgentReport.LoadFailed(key.generation(), error.stage(), why, error.passes());
     HeldSlot slot = slots.get(key);
-    Slots.Left left = failure.left();
+    Slots.Left left = error.left();
     if (slot == null || left == null) {
       onFailed(key, report);
       return;
     }
     slots.remove(key);
     slot.replyTo.tell(report);
-    if (failure.stalled()) {
+    if (error.stalled()) {
       // That is held against it already.
       slot.replyTo = context.getSystem().ignoreRef();
     }

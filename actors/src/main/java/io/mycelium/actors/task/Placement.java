@@ -117,7 +117,13 @@ public sealed interface Placement {
     if (!elsewhere && !missing.isEmpty()) {
       return new NoRelease(missing.getFirst());
     }
-    return best(task, fit, view, lostOn).orElseGet(() -> new Nowhere(refused));
+    Nowhere nowhere = new Nowhere(refused);
+    // A node that fails every attempt always has room, and would use up the attempts of a burst.
+    if (fit.stream().allMatch(is -> lostOn.contains(is.node().node()))
+        && !lostOn.containsAll(nowhere.full())) {
+      return nowhere;
+    }
+    return best(task, fit, view, lostOn).orElse(nowhere);
   }
 
   private static String noRelease(Need need, FleetView.ReleaseView releases) {

@@ -30,6 +30,18 @@ class PlacementTest {
   }
 
   @Test
+  void of_whenOnlyANodeThatLostTheTaskHasRoom_waitsForAnUntriedOne() {
+    FleetView view =
+        fleet(List.of(facts(node(1)), facts(node(2))), SEARCH)
+            .with((node, _) -> new FleetView.Usage(0, false, node.equals(node(1))));
+
+    assertThat(Placement.of(TASK, search(), view, Set.of(node(1))))
+        .isEqualTo(new Placement.Nowhere(List.of(new Placement.NotHere(node(2), Placement.FULL))));
+    assertThat(Placement.of(TASK, search(), view, Set.of(node(1), node(2))))
+        .isEqualTo(new Placement.Here(node(1), 1, List.of()));
+  }
+
+  @Test
   void of_whenAComponentHasNoRelease_namesItAndTheLogIndex() {
     FleetView view = fleet(List.of(facts(node(1))), new ComponentId("vm-manager"));
 

@@ -2,11 +2,17 @@ package io.mycelium.actors.agent.slot;
 
 import io.mycelium.actors.instance.AgentReport.Stage;
 import java.io.Serial;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A slot did not load or start; the message is text that names why. */
 public final class SlotException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
+
+  private static final Pattern PASSING =
+      Pattern.compile(
+          "No space left on device|Disk quota exceeded|Too many open files|Cannot allocate memory"
+              + "|Resource temporarily unavailable|^the load was interrupted");
 
   private final Stage stage;
   private final boolean stalled;
@@ -47,6 +53,11 @@ public final class SlotException extends RuntimeException {
   /** Whether the component did not end its start in time. */
   public boolean stalled() {
     return stalled;
+  }
+
+  /** Whether the same load may succeed soon. The tiers report a cause only as text. */
+  public boolean passes() {
+    return PASSING.matcher(String.valueOf(getMessage())).find();
   }
 
   /** What is to be unloaded; null for nothing. */

@@ -14,6 +14,8 @@ import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.PinOrder;
@@ -104,13 +106,33 @@ final class ActorFleetCommands implements FleetCommands {
         }
         reply = submit(task.id(), body, cause);
       }
-      return outcome(task.id(), reply);
+      return outcome(task.id(), repeated(task, reply, cause));
     } catch (UnavailableException e) {
       return unavailable(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return refused(Outcome.Reason.UNAVAILABLE, "interrupted");
     }
+  }
+
+  /** A repeated request for any version is the task that was stored with a pre-release. */
+  private TaskReply repeated(TaskSubmission task, TaskReply reply, Cause cause) {
+    if (reply instanceof TaskReply.Refused refused
+        && refused.reason() == TaskReply.Reason.OTHER_BODY
+        && TaskBodies.of(task) instanceof NetworkTask.RunComponent asked
+        && asked.range().equals(VersionRange.ANY)
+        && asking.untilAnswered(TaskActor.KEY, task.id().value(), TaskCommand.Describe::new)
+            instanceof TaskReply.Description known
+        && known.body() instanceof NetworkTask.RunComponent stored
+        && stored.range().lower() instanceof Version version
+        && !version.isRelease()
+        && version.equals(stored.range().upper())) {
+      return submit(
+          task.id(),
+          new NetworkTask.RunComponent(asked.component(), stored.range(), asked.work()),
+          cause);
+    }
+    return reply;
   }
 
   private TaskReply submit(TaskId task, NetworkTask body, Cause cause) {
