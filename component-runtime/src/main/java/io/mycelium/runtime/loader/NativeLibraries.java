@@ -3,17 +3,19 @@ package io.mycelium.runtime.loader;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +32,16 @@ final class NativeLibraries {
   /** The files that any slot has loaded. The JDK does not report when it releases one. */
   private static final SequencedSet<Path> TAKEN = new LinkedHashSet<>();
 
+  /** A library loads what it has unpacked at once; an older file is somebody else's. */
+  private static final Duration UNPACKED_WITHIN = Duration.ofSeconds(10);
+
+  private final InstantSource clock;
   private final Instant opened;
+  private final Set<Path> temporaryFiles = new LinkedHashSet<>();
   private final Map<Path, Path> loadedByRequested = new HashMap<>();
 
   NativeLibraries(InstantSource clock) {
+    this.clock = clock;
     opened = clock.instant().minusMillis(FILE_CLOCK_LAG_MS);
   }
 
@@ -60,9 +68,19 @@ final class NativeLibraries {
     } catch (IOException | InvalidPathException missing) {
       return path;
     }
-    return loadedByRequested
-        .computeIfAbsent(file, requested -> take(requested) ? requested : copy(requested))
-        .toString();
+    return loadedByRequested.computeIfAbsent(file, this::toLoad).toString();
+  }
+
+  private Path toLoad(Path requested) {
+    if (isCreatedAfter(requested, clock.instant().minus(UNPACKED_WITHIN))) {
+      temporaryFiles.add(requested);
+    }
+    if (take(requested)) {
+      return requested;
+    }
+    Path copy = copy(requested);
+    temporaryFiles.add(copy);
+    return copy;
   }
 
   private static boolean take(Path file) {
@@ -91,14 +109,14 @@ final class NativeLibraries {
   /** Deletes the copies, and the libraries that were unpacked while this slot was loaded. */
   synchronized void deleteTemporaryFiles() {
     try {
-      for (Map.Entry<Path, Path> each : loadedByRequested.entrySet()) {
-        deleteIfTemporary(each.getKey());
-        deleteIfTemporary(each.getValue());
+      for (Path file : temporaryFiles) {
+        deleteIfTemporary(file);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     loadedByRequested.clear();
+    temporaryFiles.clear();
   }
 
   private void deleteIfTemporary(Path library) throws IOException {
@@ -108,14 +126,10 @@ final class NativeLibraries {
     if (!ownFolder && !folder.equals(temporary)) {
       return;
     }
-    // A lock file has the library's name with a suffix.
-    String name = library.getFileName().toString();
-    try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(folder, file -> file.getFileName().toString().startsWith(name))) {
-      for (Path file : files) {
-        if (Files.isRegularFile(file) && isNew(file)) {
-          Files.deleteIfExists(file);
-        }
+    for (String suffix : List.of("", ".lck", ".lock")) {
+      Path file = Path.of(library + suffix);
+      if (Files.isRegularFile(file) && isNew(file)) {
+        Files.deleteIfExists(file);
       }
     }
     if (ownFolder) {
@@ -125,11 +139,15 @@ final class NativeLibraries {
   }
 
   private boolean isNew(Path file) {
+    return isCreatedAfter(file, opened);
+  }
+
+  private static boolean isCreatedAfter(Path file, Instant time) {
     try {
       return Files.readAttributes(file, BasicFileAttributes.class)
           .creationTime()
           .toInstant()
-          .isAfter(opened);
+          .isAfter(time);
     } catch (IOException deleted) {
       return false;
     }
