@@ -19,7 +19,7 @@ final class InputFile {
   private InputFile() {}
 
   /**
-   * The input. A file with a byte order mark or the extension {@code .json} is text, and becomes
+   * The input. Text with a byte order mark, or a file with the extension {@code .json}, becomes
    * UTF-8 without the mark. Other files, and all files if {@code raw} is set, stay as they are.
    */
   static byte[] read(Path file, boolean raw) {
@@ -30,7 +30,8 @@ final class InputFile {
       throw new RefusedException("%s can't be read: %s".formatted(file, e), e);
     }
     boolean text =
-        TextFile.hasMark(bytes) || file.toString().toLowerCase(Locale.ROOT).endsWith(".json");
+        file.toString().toLowerCase(Locale.ROOT).endsWith(".json")
+            || (TextFile.hasMark(bytes) && isText(bytes, file));
     boolean whole = bytes.length <= MAX_FILE_BYTES;
     byte[] input = text && whole && !raw ? asUtf8(bytes, file) : bytes;
     if (input.length > TaskContext.MAX_INPUT_BYTES) {
@@ -42,6 +43,17 @@ final class InputFile {
                   TaskContext.MAX_INPUT_BYTES));
     }
     return input;
+  }
+
+  /** Binary data may begin with the bytes of a mark. */
+  private static boolean isText(byte[] bytes, Path file) {
+    try {
+      return TextFile.decode(bytes, file)
+          .codePoints()
+          .allMatch(c -> Character.isWhitespace(c) || (Character.isDefined(c) && !Character.isISOControl(c)));
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private static byte[] asUtf8(byte[] bytes, Path file) {

@@ -25,6 +25,9 @@ final class InputFileTest {
     assertThat(InputFile.read(text, false)).asString(UTF_8).isEqualTo("{\"a\":\"ë\"}\r\n");
     assertThat(InputFile.read(text, true)).isEqualTo(Files.readAllBytes(text));
     assertThat(InputFile.read(binary, false)).isEqualTo(bytes);
+    for (byte[] marked : new byte[][] {{-1, -2, 1, 0, 2, 0}, {-2, -1, 7}}) {
+      assertThat(InputFile.read(Files.write(binary, marked), false)).isEqualTo(marked);
+    }
     assertThatThrownBy(() -> InputFile.read(latin, false))
         .hasMessageContainingAll("UTF-8", "--raw");
   }
