@@ -61,6 +61,9 @@ public interface JournalReader extends AutoCloseable {
     return events(persistenceId, from, to, limit).stream().map(StoredRow::envelope).toList();
   }
 
+  /** Returns when what was read is durable. A store may show events just before they are. */
+  default void awaitDurable() {}
+
   /** Returns when the store has answered. */
   void check();
 

@@ -85,6 +85,7 @@ public final class ArchivedJournal implements JournalReader {
           if (span.last() > after && (page.size() < limit || span.first() < page.lastKey())) {
             reader(file).stream()
                 .flatMap(archive -> archive.eventsAfter(after, idPrefix, limit).stream())
+                .filter(row -> row.persistenceId().startsWith(TaskRows.PREFIX))
                 .forEach(row -> page.putIfAbsent(row.ordering(), row));
             while (page.size() > limit) {
               page.pollLastEntry();

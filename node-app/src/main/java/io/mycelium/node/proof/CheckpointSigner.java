@@ -92,7 +92,11 @@ public final class CheckpointSigner {
               .orElseThrow();
       raise("the event log does not extend the checkpoint of %s: %s".formatted(unmet.get(), fault));
     } else if (current.last != null && current.roots.size() > file.size()) {
-      keep(current, current.last);
+      // INVARIANT: a crash must not be able to take back an event that was signed.
+      journal.awaitDurable();
+      if (current.isAnchored()) {
+        keep(current, current.last);
+      }
     }
   }
 

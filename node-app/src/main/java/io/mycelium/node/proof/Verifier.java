@@ -39,6 +39,9 @@ public final class Verifier {
         checkpoints.addAll(node.checkpoints());
         if (!node.alarm().isEmpty()) {
           notes.add("alarm of node %s: %s".formatted(node.node().shortForm(), node.alarm()));
+          if (node.checkpoints().isEmpty()) {
+            fault = new Fault(null, "the checkpoints of a node can't be read: " + node.alarm());
+          }
         }
       } catch (IllegalArgumentException e) {
         fault = new Fault(null, "a checkpoint is not genuine: " + e.getMessage());

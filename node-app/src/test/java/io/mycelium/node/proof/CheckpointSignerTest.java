@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -60,14 +61,19 @@ final class CheckpointSignerTest {
   @Test
   void round_readsOnlyNewEvents_andSignsNothingWhenIdle() throws IOException {
     AtomicInteger rows = new AtomicInteger();
+    List<Long> signedAtForce = new ArrayList<>();
     JournalReader counting =
         (JournalReader)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {JournalReader.class},
                 (_, method, arguments) -> {
-                  List<?> read = (List<?>) method.invoke(h2.store().reader(), arguments);
-                  rows.addAndGet(read.size());
+                  Object read = method.invoke(h2.store().reader(), arguments);
+                  if (method.getName().equals("awaitDurable")) {
+                    signedAtForce.add(CheckpointFile.read(node).size());
+                  } else {
+                    rows.addAndGet(((List<?>) read).size());
+                  }
                   return read;
                 });
     CheckpointSigner signer = new CheckpointSigner(counting, node, SignedLog.KEY, log::now);
@@ -78,8 +84,9 @@ final class CheckpointSignerTest {
     signer.sign();
     signer.sign();
 
-    // The two new events, and in each round the last known one.
-    assertThat(rows).hasValue(4);
+    // The two new events, the last known one in each round, and again after the force.
+    assertThat(rows).hasValue(5);
+    assertThat(signedAtForce).containsExactly(0L, 6L);
     assertThat(CheckpointFile.read(node).checkpoints())
         .extracting(Checkpoint::size)
         .containsExactly(6L, 8L);
@@ -105,6 +112,7 @@ final class CheckpointSignerTest {
 
     assertThat(signer.checkpoints().alarm()).contains("checkpoints is damaged");
     assertThat(node.resolve("checkpoints")).hasContent("junk");
+    assertThat(String.valueOf(log.verify().fault())).contains("checkpoints is damaged");
   }
 
   @Test

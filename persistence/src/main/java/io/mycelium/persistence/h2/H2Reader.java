@@ -69,6 +69,17 @@ public final class H2Reader implements JournalReader {
   }
 
   @Override
+  public void awaitDurable() {
+    var _ =
+        read(
+            "force its file to disk",
+            session -> {
+              EventTable.force(session);
+              return Done.DONE;
+            });
+  }
+
+  @Override
   public void check() {
     var _ =
         read(
