@@ -67,7 +67,8 @@ final class MemberSettingsTest {
   void setting_thatThereIsNot_isRefusedWithThoseThatThereAre() throws IOException {
     assertThatThrownBy(() -> with("mycelium.zone = a\nmycelium.memroy.hard = 5"))
         .hasMessageStartingWith(folder.resolve("mycelium.conf") + ": 2: ")
-        .hasMessageContaining("no setting 'mycelium.memroy'; possible here: audit, cache, configuration")
+        .hasMessageContaining(
+            "no setting 'mycelium.memroy'; possible here: audit, cache, configuration")
         .hasMessageContaining(", memory, nodes, ");
     assertThatThrownBy(() -> with("mycelium.cache.retain.min-version = 5"))
         .hasMessageContaining("no setting 'mycelium.cache.retain.min-version'")

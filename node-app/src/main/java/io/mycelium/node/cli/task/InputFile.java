@@ -50,7 +50,10 @@ final class InputFile {
     try {
       return TextFile.decode(bytes, file)
           .codePoints()
-          .allMatch(c -> Character.isWhitespace(c) || (Character.isDefined(c) && !Character.isISOControl(c)));
+          .allMatch(
+              c ->
+                  Character.isWhitespace(c)
+                      || (Character.isDefined(c) && !Character.isISOControl(c)));
     } catch (IOException e) {
       return false;
     }
