@@ -3,6 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.http.TlsListener;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.warden.KeptPort;
 import java.util.List;
@@ -14,6 +15,13 @@ final class ApiWiring {
   private static final Logger LOG = LoggerFactory.getLogger(ApiWiring.class);
 
   private ApiWiring() {}
+
+  /** The loopback listener, and the TLS listener that {@code mycelium.api} asks for. */
+  static HttpSettings settings(NodeSetup setup) {
+    return TlsListener.from(setup.system().settings().config(), setup.tls().context())
+        .map(setup.http()::withTls)
+        .orElse(setup.http());
+  }
 
   static HttpApi start(HttpSettings settings, KeptPort kept, Tokens tokens, List<Route> routes) {
     int before = kept.read();

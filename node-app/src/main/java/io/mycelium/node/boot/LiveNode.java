@@ -72,7 +72,8 @@ final class LiveNode implements AutoCloseable {
     FleetApi api = LiveFleet.api(parts, agent, proof.audit(), proof.proof());
     List<Route> routes =
         NamedNodeRoutes.over(Routes.over(api), setup.names(), new JournalCreationTimes(journal));
-    this.http = ApiWiring.start(setup.http(), setup.keptPort(), setup.tokens(), routes);
+    this.http =
+        ApiWiring.start(ApiWiring.settings(setup), setup.keptPort(), setup.tokens(), routes);
     long incarnation = join(agent, observations);
     OrderlyStop.install(context, incarnation, agent);
     entities.startWakers();

@@ -29,6 +29,7 @@ final class Gatekeeper extends Handler.Abstract {
   private static final Principal ANONYMOUS = new Principal("anonymous", Role.VIEWER);
 
   private final HostAllowList hosts;
+  private final HostAllowList tlsHosts;
   private final Tokens tokens;
   private final List<Route> routes;
   private final HttpSettings settings;
@@ -39,7 +40,9 @@ final class Gatekeeper extends Handler.Abstract {
     this.settings = settings;
     this.tokens = tokens;
     this.routes = List.copyOf(routes);
+    TlsListener tls = settings.tls();
     hosts = new HostAllowList(settings.allowedHosts());
+    tlsHosts = tls == null ? hosts : new HostAllowList(tls.allowedHosts());
     requests = new Semaphore(settings.maxRequests());
     streams = new Semaphore(settings.maxStreams());
   }
@@ -117,9 +120,12 @@ final class Gatekeeper extends Handler.Abstract {
 
   private ApiResponse passGates(Request request) throws IOException {
     String host = Optional.ofNullable(request.getHeaders().get(HttpHeader.HOST)).orElse("");
-    if (!hosts.allows(host)) {
+    boolean secure = request.getConnectionMetaData().isSecure();
+    if (!(secure ? tlsHosts : hosts).allows(host, secure)) {
       throw new ApiException(
-          ApiError.FORBIDDEN, "host '%s' is not on the list of allowed hosts".formatted(host));
+          ApiError.FORBIDDEN,
+          "host '%s' is not on the list of allowed hosts%s"
+              .formatted(host, secure ? "; add it to mycelium.api.allowed-hosts" : ""));
     }
     Matched matched = matched(request.getMethod(), request.getHttpURI().getPath());
     Principal who = authorised(matched.route(), request);

@@ -3,12 +3,15 @@ package io.mycelium.node.api.http;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The host names that a request may name. A page in a browser that had its own name point to
  * loopback would otherwise speak to the API.
  */
 final class HostAllowList {
+  private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-fA-F:.]+]");
+
   private final Set<String> allowed;
 
   HostAllowList(Set<String> configured) {
@@ -17,9 +20,11 @@ final class HostAllowList {
     allowed = Set.copyOf(all);
   }
 
-  boolean allows(String hostHeader) {
+  /** Over TLS any IP address is allowed too: probes and scrapers use it. */
+  boolean allows(String hostHeader, boolean secure) {
     int port = hostHeader.lastIndexOf(':');
     String host = port > hostHeader.lastIndexOf(']') ? hostHeader.substring(0, port) : hostHeader;
-    return allowed.contains(host.toLowerCase(Locale.ROOT));
+    return allowed.contains(host.toLowerCase(Locale.ROOT))
+        || (secure && (allowed.contains("*") || IP_ADDRESS.matcher(host).matches()));
   }
 }

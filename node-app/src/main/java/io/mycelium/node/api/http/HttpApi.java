@@ -8,8 +8,11 @@ import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +30,10 @@ public final class HttpApi implements AutoCloseable {
   private final Server server;
   private final ServerConnector connector;
 
-  private HttpApi(Server server, ServerConnector connector) {
+  private final HttpSettings settings;
+
+  private HttpApi(Server server, ServerConnector connector, HttpSettings settings) {
+    this.settings = settings;
     this.server = server;
     this.connector = connector;
   }
@@ -49,28 +55,60 @@ public final class HttpApi implements AutoCloseable {
         UriCompliance.RFC3986.with(
             "names with slashes", UriCompliance.Violation.AMBIGUOUS_PATH_SEPARATOR));
     ServerConnector connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
-    connector.setHost(settings.host());
-    connector.setPort(settings.port());
-    connector.setIdleTimeout(IDLE_MS);
-    connector.setAcceptQueueSize(ACCEPT_QUEUE);
-    server.addConnector(connector);
+    listen(connector, settings.host(), settings.port());
+    TlsListener tls = settings.tls();
+    if (tls != null) {
+      listen(secure(server, http, tls), tls.bind(), tls.port());
+    }
     server.setErrorHandler(new JsonErrors(MAX_HEADER_BYTES));
     server.setHandler(new Gatekeeper(settings, tokens, routes));
-    HttpApi api = new HttpApi(server, connector);
-    api.open(settings);
+    HttpApi api = new HttpApi(server, connector, settings);
+    api.open();
     return api;
   }
 
-  private void open(HttpSettings settings) {
+  private static ServerConnector secure(Server server, HttpConfiguration http, TlsListener tls) {
+    SslContextFactory.Server factory = new SslContextFactory.Server();
+    factory.setSslContext(tls.context());
+    factory.setIncludeProtocols("TLSv1.3");
+    HttpConfiguration https = new HttpConfiguration(http);
+    // The allow list checks the host; the certificate need not name a load balancer.
+    https.addCustomizer(new SecureRequestCustomizer(false));
+    return new ServerConnector(
+        server,
+        1,
+        1,
+        new SslConnectionFactory(factory, "http/1.1"),
+        new HttpConnectionFactory(https));
+  }
+
+  private static void listen(ServerConnector connector, String host, int port) {
+    connector.setHost(host);
+    connector.setPort(port);
+    connector.setIdleTimeout(IDLE_MS);
+    connector.setAcceptQueueSize(ACCEPT_QUEUE);
+    connector.getServer().addConnector(connector);
+  }
+
+  private ServerConnector lastConnector() {
+    return (ServerConnector) List.of(server.getConnectors()).getLast();
+  }
+
+  private void open() {
+    ServerConnector opening = connector;
     try {
+      opening.open();
+      opening = lastConnector();
+      opening.open();
       server.start();
     } catch (Exception e) {
+      connector.close();
       close();
       Throwable cause = e.getCause() instanceof BindException bind ? bind : e;
       throw new IllegalStateException(
           ("HTTP address %s:%d can't be bound (%s); choose another port or stop the process"
                   + " that uses it")
-              .formatted(settings.host(), settings.port(), cause.getMessage()),
+              .formatted(opening.getHost(), opening.getPort(), cause.getMessage()),
           e);
     }
   }
@@ -80,8 +118,12 @@ public final class HttpApi implements AutoCloseable {
     return connector.getLocalPort();
   }
 
-  /** The base address for clients. */
+  /** The base address for clients: that of the TLS listener, if there is one. */
   public URI address() {
+    TlsListener tls = settings.tls();
+    if (tls != null) {
+      return TlsListener.url(tls.host(), lastConnector().getLocalPort());
+    }
     return URI.create("http://" + connector.getHost() + ":" + port());
   }
 

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.http;
 
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How the HTTP API is served.
@@ -10,9 +11,15 @@ import java.util.Set;
  * @param allowedHosts the host names that a request may name besides the loopback ones
  * @param maxRequests the most requests at once, streams apart
  * @param maxStreams the most streams at once
+ * @param tls the listener for other machines, if there is one
  */
 public record HttpSettings(
-    String host, int port, Set<String> allowedHosts, int maxRequests, int maxStreams) {
+    String host,
+    int port,
+    Set<String> allowedHosts,
+    int maxRequests,
+    int maxStreams,
+    @Nullable TlsListener tls) {
   /** The default of {@code maxRequests}. */
   public static final int MAX_REQUESTS = 64;
 
@@ -32,9 +39,20 @@ public record HttpSettings(
     allowedHosts = Set.copyOf(allowedHosts);
   }
 
+  /** Without TLS. */
+  public HttpSettings(
+      String host, int port, Set<String> allowedHosts, int maxRequests, int maxStreams) {
+    this(host, port, allowedHosts, maxRequests, maxStreams, null);
+  }
+
+  /** The same with a TLS listener too. */
+  public HttpSettings withTls(TlsListener listener) {
+    return new HttpSettings(host, port, allowedHosts, maxRequests, maxStreams, listener);
+  }
+
   /** The same on another port. */
   public HttpSettings withPort(int other) {
-    return new HttpSettings(host, other, allowedHosts, maxRequests, maxStreams);
+    return new HttpSettings(host, other, allowedHosts, maxRequests, maxStreams, tls);
   }
 
   /** Loopback only, with the default limits. */

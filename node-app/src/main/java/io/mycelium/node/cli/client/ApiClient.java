@@ -3,6 +3,7 @@ package io.mycelium.node.cli.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.http.Json;
+import io.mycelium.node.identity.AuthorityPin;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.UndecidedException;
 import java.io.BufferedInputStream;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * A client of the HTTP API. Given several nodes, it moves to another when one is frozen or dead.
@@ -56,7 +58,7 @@ public final class ApiClient {
   /** How long the client waits for a probe when it has no other node to go to. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_LIMIT).build();
+  private final HttpClient http;
   private final Endpoints nodes;
   private final String token;
   private final Duration answerLimit;
@@ -69,10 +71,15 @@ public final class ApiClient {
    * @param answerLimit how long an answer may take, from its headers to its end
    */
   public ApiClient(URI base, String token, Duration answerLimit) {
-    this(List.of(base), token, answerLimit, PATIENCE);
+    this(List.of(base), token, answerLimit, PATIENCE, "");
   }
 
-  private ApiClient(List<URI> bases, String token, Duration answerLimit, Duration patience) {
+  private ApiClient(
+      List<URI> bases, String token, Duration answerLimit, Duration patience, String authority) {
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT_LIMIT);
+    this.http =
+        (authority.isEmpty() ? builder : builder.sslContext(AuthorityPin.context(authority)))
+            .build();
     this.nodes = new Endpoints(http, bases, patience);
     this.token = token;
     this.answerLimit = answerLimit;
@@ -80,12 +87,21 @@ public final class ApiClient {
 
   /** A client that asks the first of these nodes that is alive. */
   public static ApiClient ofAny(List<URI> bases, String token) {
-    return new ApiClient(bases, token, ANSWER_LIMIT, PATIENCE);
+    return ofAny(bases, token, "");
+  }
+
+  /**
+   * The same over TLS.
+   *
+   * @param authority the digest of the fleet's certificate authority; empty for the JDK's own list
+   */
+  public static ApiClient ofAny(List<URI> bases, String token, String authority) {
+    return new ApiClient(bases, token, ANSWER_LIMIT, PATIENCE, authority);
   }
 
   /** A client of one node that gives up early if the node is frozen. */
   static ApiClient impatient(URI base, String token, Duration patience) {
-    return new ApiClient(List.of(base), token, ANSWER_LIMIT, patience);
+    return new ApiClient(List.of(base), token, ANSWER_LIMIT, patience, "");
   }
 
   public JsonNode get(String path) {
@@ -178,7 +194,10 @@ public final class ApiClient {
         try {
           return attempt.on(node);
         } catch (IOException e) {
-          sent |= !(e instanceof ConnectException || e instanceof HttpConnectTimeoutException);
+          sent |=
+              !(e instanceof ConnectException
+                  || e instanceof SSLHandshakeException
+                  || e instanceof HttpConnectTimeoutException);
           if ((sent && !idempotent) || !nodes.giveUp(node)) {
             String message = "%s does not answer: %s".formatted(node, RefusedException.reason(e));
             throw sent ? new UndecidedException(message, e) : new RefusedException(message, e);
