@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param bodyDigest the digest of the whole body
  * @param file the name of the archive with its events
  */
-@EventType(name = ArchivedTask.TYPE, version = 1)
+@EventType(name = ArchivedTask.TYPE, version = 2)
 public record ArchivedTask(
     TaskId task,
     NetworkTask body,
@@ -28,7 +28,8 @@ public record ArchivedTask(
   static final String TYPE = "task.archived";
 
   /** How it is stored. */
-  public static final EventCodec<ArchivedTask> CODEC = EventCodec.of(ArchivedTask.class);
+  public static final EventCodec<ArchivedTask> CODEC =
+      EventCodec.of(ArchivedTask.class).withUpcast(TYPE, 1, Work.Requirements::withEmptyLists);
 
   /** What is kept of a task that has ended. */
   public static ArchivedTask of(TaskState.Ended ended, String file) {

@@ -36,6 +36,9 @@ final class BodyDigest {
               case Work.OnCutOff.Continue(var ttl) -> "continue " + ttl;
             })
         .text(work.timeLimit().toString());
+    // Left out when empty, so that bodies stored without these lists keep their digest.
+    wanted.notOn().forEach(node -> digest.text("not-on " + node.value()));
+    wanted.capabilities().forEach(name -> digest.text("requires " + name));
     return Digest.of(digest.form.toByteArray());
   }
 

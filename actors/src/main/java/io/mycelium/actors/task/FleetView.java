@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -13,20 +14,21 @@ import java.util.Optional;
  * What one member believes of the fleet at one moment: hints, good enough to place by. The instance
  * on the chosen node has the last word.
  */
-public record FleetView(List<NodeFacts> nodes, ReleaseView releases, Load load) {
+public record FleetView(
+    List<NodeFacts> nodes, ReleaseView releases, Load load, CapabilityBoard capabilities) {
   /** Copies the list. */
   public FleetView {
     nodes = List.copyOf(nodes);
   }
 
-  /** A view in which no node runs anything. */
+  /** A view in which no node runs anything or has reported capabilities. */
   public FleetView(List<NodeFacts> nodes, ReleaseView releases) {
-    this(nodes, releases, Load.NONE);
+    this(nodes, releases, Load.NONE, new CapabilityBoard());
   }
 
   /** The same view under another load. */
   FleetView with(Load other) {
-    return new FleetView(nodes, releases, other);
+    return new FleetView(nodes, releases, other, capabilities);
   }
 
   /** The tasks that are placed on the nodes. */
@@ -50,7 +52,8 @@ public record FleetView(List<NodeFacts> nodes, ReleaseView releases, Load load) 
 
   /** The same view, in which a start of a node that is known to have ended is unreachable. */
   FleetView without(TaskState.NodeStart ended) {
-    return new FleetView(nodes.stream().map(node -> node.unless(ended)).toList(), releases, load);
+    return new FleetView(
+        nodes.stream().map(node -> node.unless(ended)).toList(), releases, load, capabilities);
   }
 
   /** One node as others see it. */

@@ -28,7 +28,7 @@ public sealed interface NetworkTask {
   }
 
   /** Runs a virtual machine, with memory that other nodes may share. */
-  @EventType(name = "network-task.host-virtual-machine", version = 1)
+  @EventType(name = "network-task.host-virtual-machine", version = 2)
   record HostVirtualMachine(VersionRange vmManager, VersionRange distributedRam, Work work)
       implements NetworkTask {
     @Override
@@ -40,7 +40,7 @@ public sealed interface NetworkTask {
   }
 
   /** Manages storage of the fleet. */
-  @EventType(name = "network-task.manage-storage", version = 1)
+  @EventType(name = "network-task.manage-storage", version = 2)
   record ManageStorage(VersionRange storageManagement, Work work) implements NetworkTask {
     @Override
     public List<Need> loads() {
@@ -49,7 +49,7 @@ public sealed interface NetworkTask {
   }
 
   /** Coordinates networks of the fleet. */
-  @EventType(name = "network-task.network-coordination", version = 1)
+  @EventType(name = "network-task.network-coordination", version = 2)
   record NetworkCoordination(VersionRange networkServices, Work work) implements NetworkTask {
     @Override
     public List<Need> loads() {
@@ -58,7 +58,7 @@ public sealed interface NetworkTask {
   }
 
   /** Runs an operation of any component. */
-  @EventType(name = "network-task.run-component", version = 1)
+  @EventType(name = "network-task.run-component", version = 2)
   record RunComponent(ComponentId component, VersionRange range, Work work) implements NetworkTask {
     @Override
     public List<Need> loads() {

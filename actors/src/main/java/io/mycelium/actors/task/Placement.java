@@ -90,7 +90,7 @@ public sealed interface Placement {
     List<String> missing = new ArrayList<>();
     boolean elsewhere = false;
     for (NodeFacts node : view.nodes()) {
-      String reason = whyNot(node, body.work().requirements());
+      String reason = whyNot(node, body.work().requirements(), view);
       if (reason == null) {
         switch (Loads.on(node.node(), body, releases, view.releases())) {
           case Loads.Not(String text, boolean awaited) -> {
@@ -152,9 +152,12 @@ public sealed interface Placement {
         .map(is -> new Here(is.node().node(), is.node().incarnation(), is.loads().besides()));
   }
 
-  private static @Nullable String whyNot(NodeFacts node, Work.Requirements wanted) {
+  private static @Nullable String whyNot(NodeFacts node, Work.Requirements wanted, FleetView view) {
     if (wanted.node() != null && !wanted.node().equals(node.node())) {
       return "the task is bound to node " + wanted.node().shortForm();
+    }
+    if (wanted.notOn().contains(node.node())) {
+      return "the task excludes this node";
     }
     if (node.kind() == NodeKind.HYPHA) {
       return "a node of the kind HYPHA runs no tasks";
@@ -167,7 +170,7 @@ public sealed interface Placement {
     }
     return wanted.zone() != null && !wanted.zone().equals(node.zone())
         ? "zone is %s, wanted is %s".formatted(node.zone(), wanted.zone())
-        : null;
+        : view.capabilities().lack(node.node(), wanted.capabilities()).orElse(null);
   }
 
   private static @Nullable String noRoom(

@@ -43,6 +43,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   /** How events are stored. */
   public static final EventCodec<TaskEvent> EVENTS =
       EventCodec.of(TaskEvent.class)
+          .withUpcast("task.submitted", 1, Work.Requirements::withEmptyLists)
           .withUpcast("task.placed", 1, placed -> placed.set("besides", placed.arrayNode()))
           .withUpcast("task.attempt-lost", 1, lost -> lost.put("orderly", false));
 

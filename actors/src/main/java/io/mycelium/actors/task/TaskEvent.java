@@ -18,7 +18,7 @@ public sealed interface TaskEvent {
    * @param bodyDigest of the canonical form of the body; tells the same task from another
    * @param cause of everything that follows
    */
-  @EventType(name = "task.submitted", version = 1, openness = Openness.OPENED)
+  @EventType(name = "task.submitted", version = 2, openness = Openness.OPENED)
   record Submitted(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause)
       implements TaskEvent {}
 

@@ -1,10 +1,15 @@
 package io.mycelium.actors.task;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +60,18 @@ public record Work(
    * @param memoryBytes free memory beside that of the components
    * @param zone the only zone; null for any
    * @param node the only node; null for any
+   * @param notOn nodes that must not run the task; sorted, each once
+   * @param capabilities names of {@link Capability capabilities}; sorted, each once
    */
-  public record Requirements(long memoryBytes, @Nullable String zone, @Nullable NodeId node) {
+  public record Requirements(
+      long memoryBytes,
+      @Nullable String zone,
+      @Nullable NodeId node,
+      List<NodeId> notOn,
+      List<String> capabilities) {
+    /** The most nodes that a task may exclude. */
+    public static final int MAX_NOT_ON = 100;
+
     /** No demands. */
     public static final Requirements NONE = new Requirements(0, null, null);
 
@@ -70,6 +85,31 @@ public record Work(
             "zone '%s' has %d characters, allowed are 1 to %d"
                 .formatted(zone, zone.length(), MAX_ZONE_LENGTH));
       }
+      // A node of an earlier build sends neither list.
+      notOn = List.copyOf(new TreeSet<>(Objects.requireNonNullElse(notOn, List.of())));
+      capabilities = Capability.names(Objects.requireNonNullElse(capabilities, List.of()));
+      if (notOn.size() > MAX_NOT_ON) {
+        throw new IllegalArgumentException(
+            "the task excludes %d nodes, the limit is %d".formatted(notOn.size(), MAX_NOT_ON));
+      }
+      if (node != null && notOn.contains(node)) {
+        throw new IllegalArgumentException(
+            "the task is bound to node %s and also excludes it; give only one of the two"
+                .formatted(node.shortForm()));
+      }
+    }
+
+    /** Requirements that exclude no node and need no capability. */
+    public Requirements(long memoryBytes, @Nullable String zone, @Nullable NodeId node) {
+      this(memoryBytes, zone, node, List.of(), List.of());
+    }
+
+    /** Upcasts a stored record whose {@code body} was written before the two lists existed. */
+    static ObjectNode withEmptyLists(ObjectNode stored) {
+      ObjectNode requirements = stored.withObject("/body/work/requirements");
+      requirements.putArray("notOn");
+      requirements.putArray("capabilities");
+      return stored;
     }
   }
 

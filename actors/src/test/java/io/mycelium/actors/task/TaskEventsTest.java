@@ -45,6 +45,15 @@ class TaskEventsTest {
   }
 
   @Test
+  void submission_storedBeforeCapabilities_requiresNone() throws IOException {
+    byte[] stored = Files.readAllBytes(Path.of("src/test/resources/events/task.submitted.v1.cbor"));
+
+    assertThat(TaskActor.EVENTS.decode(new Payload("task.submitted", 1, stored)))
+        .isEqualTo(
+            new TaskEvent.Submitted(TASK, search(), BodyDigest.of(search()), CAUSE.withTask(TASK)));
+  }
+
+  @Test
   void placement_storedBeforeServices_hasNothingBesides() throws IOException {
     byte[] stored = Files.readAllBytes(Path.of("src/test/resources/events/task.placed.v1.cbor"));
 
@@ -71,7 +80,8 @@ class TaskEventsTest {
             new NetworkTask.ManageStorage(VersionRange.ANY, work("put")),
             new NetworkTask.NetworkCoordination(
                 VersionRange.parse("[1.0.0,2.0.0)"),
-                Tasks.demanding(new Work.Requirements(5, "north", node(1)))),
+                Tasks.demanding(
+                    new Work.Requirements(5, "north", node(1), List.of(node(2)), List.of("qemu")))),
             search()));
   }
 

@@ -2,7 +2,9 @@ package io.mycelium.node.api;
 
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A task as it is submitted.
@@ -14,7 +16,8 @@ import java.util.Map;
  * @param versions the range of versions that will do, {@code *} for any
  * @param operation the operation of the component
  * @param input the input, by convention JSON
- * @param options what else the kind takes: {@code node} and {@code zone} restrict the placement
+ * @param options what else the kind takes: {@code node}, {@code zone}, {@code not-on} and {@code
+ *     requires} restrict the placement
  */
 public record TaskSubmission(
     TaskId id,
@@ -39,5 +42,13 @@ public record TaskSubmission(
           "task %s has %d options, the limit is %d".formatted(id, options.size(), MAX_OPTIONS));
     }
     options = Map.copyOf(options);
+  }
+
+  /** The items of an option whose value is a list separated by commas; none if it is absent. */
+  public static List<String> items(Map<String, String> options, String name) {
+    return Stream.of(options.getOrDefault(name, "").split(",", -1))
+        .map(String::strip)
+        .filter(item -> !item.isEmpty())
+        .toList();
   }
 }

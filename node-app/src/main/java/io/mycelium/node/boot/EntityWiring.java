@@ -54,19 +54,22 @@ final class EntityWiring {
     ComponentRegistry registry = context.registry();
     ClusterReach reach = context.reach();
     PolicyCache policies = new PolicyCache(context.entities(), System::nanoTime);
+    SporeFleetViews views =
+        new SporeFleetViews(
+            context.spores(),
+            registry,
+            new PolicedReleaseView(registry, policies),
+            reach,
+            Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().daemon().name("fleet-views").factory()));
+    CapabilityWiring.start(context, views.capabilities());
     FleetEntities.start(
         context.system(),
         new FleetEntities.Ports(
             agent,
             registry,
             policies,
-            new SporeFleetViews(
-                context.spores(),
-                registry,
-                new PolicedReleaseView(registry, policies),
-                reach,
-                Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("fleet-views").factory())),
+            views,
             root,
             new FleetCertificates(
                 new NodeCertificates(identity.fleet(), identity.authority()),

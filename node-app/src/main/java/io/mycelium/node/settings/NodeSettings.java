@@ -60,6 +60,7 @@ public record NodeSettings(
     // The entity reads it when it starts, which is too late to stop the node.
     var _ = ReleaseLogLimit.from(config);
     var _ = ViewSettings.from(config);
+    var _ = DeclaredCapabilities.from(config);
     return new NodeSettings(
         config.getString("mycelium.zone"),
         SourceList.of(config, "mycelium.sources"),

@@ -68,7 +68,7 @@ final class MemberSettingsTest {
     assertThatThrownBy(() -> with("mycelium.zone = a\nmycelium.memroy.hard = 5"))
         .hasMessageStartingWith(folder.resolve("mycelium.conf") + ": 2: ")
         .hasMessageContaining(
-            "no setting 'mycelium.memroy'; possible here: api, audit, cache, configuration")
+            "no setting 'mycelium.memroy'; possible here: api, audit, cache, capabilities")
         .hasMessageContaining(", memory, nodes, ");
     assertThatThrownBy(() -> with("mycelium.cache.retain.min-version = 5"))
         .hasMessageContaining("no setting 'mycelium.cache.retain.min-version'")

@@ -19,11 +19,13 @@ final class TaskBodies {
 
   private static final String NODE = "node";
   private static final String ZONE = "zone";
+  private static final String NOT_ON = "not-on";
+  private static final String REQUIRES = "requires";
   private static final String MEMORY = "memory-bytes";
   private static final String TIME_LIMIT = "time-limit";
   private static final String ON_CUT_OFF = "on-cut-off";
   private static final Set<String> OPTIONS =
-      new TreeSet<>(Set.of(NODE, ZONE, MEMORY, TIME_LIMIT, ON_CUT_OFF));
+      new TreeSet<>(Set.of(NODE, ZONE, NOT_ON, REQUIRES, MEMORY, TIME_LIMIT, ON_CUT_OFF));
 
   private TaskBodies() {}
 
@@ -63,7 +65,9 @@ final class TaskBodies {
         new Work.Requirements(
             number(options.getOrDefault(MEMORY, "0")),
             options.get(ZONE),
-            node == null ? null : new NodeId(node)),
+            node == null ? null : new NodeId(node),
+            TaskSubmission.items(options, NOT_ON).stream().map(NodeId::new).toList(),
+            TaskSubmission.items(options, REQUIRES)),
         cutOff(options.getOrDefault(ON_CUT_OFF, "stop")),
         options.containsKey(TIME_LIMIT)
             ? duration(TIME_LIMIT, options.get(TIME_LIMIT))

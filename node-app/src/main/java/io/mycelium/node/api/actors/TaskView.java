@@ -2,6 +2,7 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.Work;
+import io.mycelium.api.NodeId;
 import io.mycelium.node.api.Resource;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -56,6 +57,12 @@ final class TaskView {
     facts.put("operation", work.operation());
     facts.put("input", EventView.ofBytes(work.input()));
     facts.put("time-limit", work.timeLimit().toString());
+    if (!work.requirements().capabilities().isEmpty()) {
+      facts.put("requires", work.requirements().capabilities());
+    }
+    if (!work.requirements().notOn().isEmpty()) {
+      facts.put("not-on", work.requirements().notOn().stream().map(NodeId::value).toList());
+    }
     if (!task.nodes().isEmpty()) {
       Map<String, Object> why = new LinkedHashMap<>();
       task.nodes().forEach(node -> why.put(node.node().value(), node.reason()));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.ResourceKind;
+import io.mycelium.node.api.TaskSubmission;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -95,6 +96,11 @@ public final class NamedNodeRoutes {
       if (holder instanceof ObjectNode object && object.path("node").isTextual()) {
         object.put("node", id(object.path("node").asText()));
       }
+    }
+    if (fields.path("options") instanceof ObjectNode options && options.hasNonNull("not-on")) {
+      Map<String, String> typed = Map.of("not-on", TaskJson.option(options.get("not-on")));
+      List<String> ids = TaskSubmission.items(typed, "not-on").stream().map(this::id).toList();
+      options.put("not-on", String.join(",", ids));
     }
     if (fields.path("canaries") instanceof ArrayNode canaries) {
       for (int i = 0; i < canaries.size(); i++) {

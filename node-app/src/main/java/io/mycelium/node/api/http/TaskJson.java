@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A task in JSON; the input is any bytes in base64 or a plain JSON value. */
 public final class TaskJson {
@@ -103,12 +104,19 @@ public final class TaskJson {
   private static Map<String, String> options(JsonNode node) {
     JsonNode value = node.path("options");
     Map<String, String> options = new HashMap<>();
-    value.properties().forEach(option -> options.put(option.getKey(), option.getValue().asText()));
+    value.properties().forEach(option -> options.put(option.getKey(), option(option.getValue())));
     String on = text(node, "node", "");
     if (!on.isEmpty() && !options.computeIfAbsent("node", _ -> on).equals(on)) {
       throw invalid("the field 'node' and the option 'node' name different nodes; give one");
     }
     return options;
+  }
+
+  /** An array is a list option, which the command line writes with commas. */
+  static String option(JsonNode value) {
+    return value.isArray()
+        ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
+        : value.asText();
   }
 
   private static ApiException invalid(String message) {

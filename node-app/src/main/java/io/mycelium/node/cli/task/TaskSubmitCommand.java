@@ -11,10 +11,14 @@ import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,6 +74,20 @@ final class TaskSubmitCommand implements Callable<Integer> {
   private @Nullable String on;
 
   @Option(
+      names = "--not-on",
+      paramLabel = "NODE",
+      split = ",",
+      description = "Nodes that must not run the task.")
+  private List<String> notOn = new ArrayList<>();
+
+  @Option(
+      names = "--requires",
+      paramLabel = "CAPABILITY",
+      split = ",",
+      description = "Capabilities that the node must have; 'describe node' lists them.")
+  private List<String> requires = new ArrayList<>();
+
+  @Option(
       names = "--raw",
       description = "Sends the bytes of @FILE without converting text to UTF-8.")
   private boolean raw;
@@ -118,7 +136,17 @@ final class TaskSubmitCommand implements Callable<Integer> {
         throw new IllegalArgumentException("--on and --option node= name different nodes");
       }
     }
+    addItems(named, "not-on", notOn, fleet::nodeId);
+    addItems(named, "requires", requires, name -> name);
     return named;
+  }
+
+  private static void addItems(
+      Map<String, String> options, String name, List<String> more, UnaryOperator<String> resolve) {
+    Stream.concat(TaskSubmission.items(options, name).stream(), more.stream())
+        .map(resolve)
+        .reduce((first, next) -> first + "," + next)
+        .ifPresent(items -> options.put(name, items));
   }
 
   private byte[] inputBytes() {

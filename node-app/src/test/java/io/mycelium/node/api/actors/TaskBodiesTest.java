@@ -11,6 +11,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.node.api.TaskSubmission;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,15 @@ final class TaskBodiesTest {
         .isEqualTo(new Work.Requirements(7, "north", new NodeId(NODE)));
     assertThat(body.work().timeLimit()).isEqualTo(Duration.ofSeconds(30));
     assertThat(body.work().onCutOff()).isEqualTo(new Work.OnCutOff.Stop());
+  }
+
+  @Test
+  void of_listOptions_areSplitAtCommas() {
+    Map<String, String> options = Map.of("not-on", NODE + ",", "requires", "XFS, qemu");
+
+    assertThat(TaskBodies.of(task("run-component", "c", options)).work().requirements())
+        .returns(List.of(new NodeId(NODE)), Work.Requirements::notOn)
+        .returns(List.of("qemu", "xfs"), Work.Requirements::capabilities);
   }
 
   @Test

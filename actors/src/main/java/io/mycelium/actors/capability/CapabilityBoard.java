@@ -1,0 +1,45 @@
+package io.mycelium.actors.capability;
+
+import io.mycelium.api.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The capabilities that each node has last reported. Thread-safe. */
+public final class CapabilityBoard {
+  private final Map<NodeId, List<Capability>> reported = new ConcurrentHashMap<>();
+
+  /** Replaces the capabilities of a node. */
+  public void put(NodeId node, List<Capability> capabilities) {
+    reported.put(node, List.copyOf(capabilities));
+  }
+
+  /** The present and the missing capabilities of a node; empty before its first report. */
+  public Optional<List<Capability>> of(NodeId node) {
+    return Optional.ofNullable(reported.get(node));
+  }
+
+  /** Which of the required capabilities the node lacks, with remedies; empty if it has them all. */
+  public Optional<String> lack(NodeId node, List<String> required) {
+    if (required.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Capability> known = reported.get(node);
+    if (known == null) {
+      return Optional.of("has not reported its capabilities yet");
+    }
+    return required.stream()
+        .map(name -> find(known, name))
+        .filter(capability -> !capability.isPresent())
+        .map(missing -> "lacks capability %s (%s)".formatted(missing.name(), missing.remedy()))
+        .reduce((first, next) -> first + "; " + next);
+  }
+
+  private static Capability find(List<Capability> known, String name) {
+    return known.stream()
+        .filter(capability -> capability.name().equals(name))
+        .findFirst()
+        .orElse(new Capability(name, "not a probed one: declare it in mycelium.capabilities"));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.actors.capability;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.node.capability;
+
+import org.jspecify.annotations.NullMarked;
