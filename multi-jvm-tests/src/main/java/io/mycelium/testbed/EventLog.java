@@ -68,9 +68,23 @@ public final class EventLog implements AutoCloseable {
     return events("Component|" + node.id() + "/" + component);
   }
 
+  /** The events of one instance on a host. */
+  public List<LoggedEvent> ofInstance(HostNode node, String component) {
+    return events("Component|" + node.id() + "/" + component);
+  }
+
   /** How the bundle of a release came to a node, as its instance has written it down. */
   public JsonNode evidence(FleetNode node, String component, String version) {
-    return ofInstance(node, component).stream()
+    return evidence(ofInstance(node, component), version);
+  }
+
+  /** How the bundle of a release came to the node of a host. */
+  public JsonNode evidence(HostNode node, String component, String version) {
+    return evidence(ofInstance(node, component), version);
+  }
+
+  private static JsonNode evidence(List<LoggedEvent> ofInstance, String version) {
+    return ofInstance.stream()
         .filter(event -> event.type().equals("component.bundle-cached"))
         .filter(event -> event.text("version").equals(version))
         .findFirst()

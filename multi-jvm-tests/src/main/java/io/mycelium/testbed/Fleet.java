@@ -149,7 +149,7 @@ public final class Fleet implements AutoCloseable {
 
   /** Its tasks. */
   public Tasks tasks() {
-    return new Tasks(this);
+    return new Tasks(() -> anyReady().api());
   }
 
   /** Its event log, read without asking any node; to be closed. */

@@ -14,8 +14,12 @@ final class FleetLogs {
   private FleetLogs() {}
 
   static String tails(Path data) {
+    return tails(data, 3);
+  }
+
+  static String tails(Path data, int depth) {
     StringBuilder text = new StringBuilder("the fleet in " + data + " wrote last:\n");
-    try (Stream<Path> files = Files.walk(data, 3)) {
+    try (Stream<Path> files = Files.walk(data, depth)) {
       for (Path log : files.filter(file -> file.toString().endsWith(".log")).sorted().toList()) {
         text.append("--- ").append(data.relativize(log)).append('\n').append(tail(log));
       }
@@ -25,7 +29,7 @@ final class FleetLogs {
     return text.toString();
   }
 
-  private static String tail(Path log) {
+  static String tail(Path log) {
     try {
       List<String> lines =
           new String(Files.readAllBytes(log), StandardCharsets.UTF_8).lines().toList();

@@ -56,18 +56,33 @@ public record FleetPlan(int nodes, Map<String, String> settings, Map<String, Str
 
   /** Starts it in a new directory; returns when all of its nodes are ready. */
   public Fleet start() {
+    Path work = newFolder("fleet-");
+    Path data = work.resolve("fleet");
+    writeSettings(data);
+    return Fleet.start(this, work, data);
+  }
+
+  /** A folder that this process owns, below {@code mycelium.testbed.folder}. */
+  static Path newFolder(String prefix) {
     String folder =
         System.getProperty("mycelium.testbed.folder", System.getProperty("java.io.tmpdir"));
     try {
       Path base = Files.createDirectories(Path.of(folder).toAbsolutePath().normalize());
       Orphans.end(base);
-      Path work = Files.createTempDirectory(base, "fleet-");
+      Path work = Files.createTempDirectory(base, prefix);
       Orphans.own(work);
-      Path data = Files.createDirectories(work.resolve("fleet"));
-      List<String> lines = new ArrayList<>();
-      settings.forEach((key, value) -> lines.add(key + " = " + value));
-      Files.write(data.resolve("mycelium.conf"), lines);
-      return Fleet.start(this, work, data);
+      return work;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Creates a fleet directory that holds only the operator's file. */
+  void writeSettings(Path data) {
+    List<String> lines = new ArrayList<>();
+    settings.forEach((key, value) -> lines.add(key + " = " + value));
+    try {
+      Files.write(Files.createDirectories(data).resolve("mycelium.conf"), lines);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -15,12 +15,9 @@ public final class NodeApi {
   /** How long a node may take for an answer; it gives up before that by itself. */
   public static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
 
-  private static final HttpClient CLIENT =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(5))
-          .build();
+  private static final HttpClient LOOPBACK = clientBuilder().build();
 
+  private final HttpClient client;
   private final URI base;
   private final String token;
 
@@ -48,8 +45,23 @@ public final class NodeApi {
   }
 
   NodeApi(URI base, String token) {
+    this(LOOPBACK, base, token);
+  }
+
+  NodeApi(HttpClient client, URI base, String token) {
+    this.client = client;
     this.base = base;
     this.token = token;
+  }
+
+  static HttpClient.Builder clientBuilder() {
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(Duration.ofSeconds(5));
+  }
+
+  boolean isReady(Duration limit) {
+    return send(request("/health/ready").timeout(limit).build()).isDone();
   }
 
   /** Reads. */
@@ -65,7 +77,7 @@ public final class NodeApi {
   public String text(String path) {
     try {
       HttpResponse<String> response =
-          CLIENT.send(
+          client.send(
               request(path).build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
       if (response.statusCode() != 200) {
         throw new FleetException("%s: %s".formatted(path, response.body()));
@@ -101,7 +113,7 @@ public final class NodeApi {
   private Reply send(HttpRequest request) {
     try {
       HttpResponse<String> response =
-          CLIENT.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+          client.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
       return new Reply(response.statusCode(), Json.parse(response.body()));
     } catch (IOException e) {
       return new Reply(

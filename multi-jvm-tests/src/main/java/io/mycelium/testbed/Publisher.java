@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Somebody to whom the fleet delegates names: signs bundles and publishes them. */
@@ -12,8 +13,15 @@ public final class Publisher {
   private final Verbs verbs;
   private final Path home;
   private final Path work;
+  private final List<String> rootOptions;
 
   Publisher(Verbs verbs, Path home, Path work) {
+    this(verbs, home, work, List.of());
+  }
+
+  /** The root options tell {@code release delegate} where the root key is. */
+  Publisher(Verbs verbs, Path home, Path work, List<String> rootOptions) {
+    this.rootOptions = rootOptions;
     this.verbs = verbs;
     this.home = home;
     this.work = work;
@@ -36,7 +44,9 @@ public final class Publisher {
   /** Gets the name of a prepared component, signs it, and publishes it. */
   public Path publish(String component, String retention) {
     Path bundle = sign(prepared(component), retention, component + ".bundle");
-    verbs.done("release", "delegate", component, work.resolve("publisher.pub").toString());
+    Stream<String> delegate =
+        Stream.of("release", "delegate", component, work.resolve("publisher.pub").toString());
+    verbs.done(Stream.concat(delegate, rootOptions.stream()).toArray(String[]::new));
     release(bundle);
     return bundle;
   }

@@ -65,10 +65,20 @@ public record TaskOrder(
     return new TaskOrder(id, kind, component, versions, operation, fields, options);
   }
 
+  /** The same, to run on the node of this host only. */
+  public TaskOrder on(HostNode node) {
+    return withOption("node", node.id());
+  }
+
   /** The same, to run on this node only. */
   public TaskOrder on(FleetNode node) {
+    return withOption("node", node.id());
+  }
+
+  /** The same with one more option, for example {@code on-cut-off}. */
+  public TaskOrder withOption(String key, String value) {
     Map<String, String> more = new LinkedHashMap<>(options);
-    more.put("node", node.id());
+    more.put(key, value);
     return new TaskOrder(id, kind, component, versions, operation, input, more);
   }
 

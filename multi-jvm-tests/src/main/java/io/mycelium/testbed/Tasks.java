@@ -5,19 +5,25 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Gives tasks to a fleet through whichever node takes requests, or through a given one. */
 public final class Tasks {
   private static final Set<String> OVER = Set.of("succeeded", "failed", "cancelled");
 
-  private final Fleet fleet;
+  private final Supplier<NodeApi> anyReady;
 
-  Tasks(Fleet fleet) {
-    this.fleet = fleet;
+  Tasks(Supplier<NodeApi> anyReady) {
+    this.anyReady = anyReady;
   }
 
   /** Offers a task to one node, once. */
   public NodeApi.Reply offer(FleetNode node, TaskOrder task) {
+    return node.api().post("/v1/tasks", task.body());
+  }
+
+  /** Offers a task to the node of one host, once. */
+  public NodeApi.Reply offer(HostNode node, TaskOrder task) {
     return node.api().post("/v1/tasks", task.body());
   }
 
@@ -27,7 +33,7 @@ public final class Tasks {
         "the submission of " + task.id(),
         Waiting.LIMIT,
         () -> {
-          NodeApi.Reply reply = offer(fleet.anyReady(), task);
+          NodeApi.Reply reply = anyReady.get().post("/v1/tasks", task.body());
           if (!reply.isDone() && !reply.isUnavailable()) {
             throw new FleetException("task %s is refused: %s".formatted(task.id(), reply));
           }
@@ -47,7 +53,7 @@ public final class Tasks {
 
   /** What any node says of a task; nothing while none can say. */
   public Optional<JsonNode> described(String id) {
-    NodeApi.Reply reply = fleet.anyReady().api().get("/v1/tasks/" + id);
+    NodeApi.Reply reply = anyReady.get().get("/v1/tasks/" + id);
     return reply.isDone() ? Optional.of(reply.body().path("facts")) : Optional.empty();
   }
 
@@ -84,7 +90,7 @@ public final class Tasks {
 
   /** Tells a running task to stop. */
   public void cancel(String id) {
-    NodeApi.Reply reply = fleet.anyReady().api().post("/v1/tasks/" + id + "/cancel");
+    NodeApi.Reply reply = anyReady.get().post("/v1/tasks/" + id + "/cancel");
     if (!reply.isDone()) {
       throw new FleetException("task %s can't be cancelled: %s".formatted(id, reply));
     }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The command line of the packaged program. Each command is a process of its own, unless the class
@@ -29,6 +30,7 @@ public final class Verbs {
   private final Path work;
   private final Path data;
   private final Map<String, String> environment;
+  private final @Nullable Host host;
 
   /**
    * What a verb left.
@@ -39,10 +41,17 @@ public final class Verbs {
   public record Ended(int code, String output) {}
 
   Verbs(Path home, Path work, Path data) {
-    this(home, work, data, Map.of());
+    this(home, work, data, Map.of(), null);
   }
 
-  private Verbs(Path home, Path work, Path data, Map<String, String> environment) {
+  /** On a host, where commands use the default fleet directory or the context of a login. */
+  Verbs(Path home, Path work, Host host) {
+    this(home, work, host.directory().resolve(HostNode.DATA), Map.of(), host);
+  }
+
+  private Verbs(
+      Path home, Path work, Path data, Map<String, String> environment, @Nullable Host host) {
+    this.host = host;
     this.home = home;
     this.work = work;
     this.data = data;
@@ -51,7 +60,7 @@ public final class Verbs {
 
   /** The same, used by whoever has this token. */
   public Verbs withToken(String token) {
-    return new Verbs(home, work, data, Map.of("MYCELIUM_TOKEN", token));
+    return new Verbs(home, work, data, Map.of("MYCELIUM_TOKEN", token), host);
   }
 
   /** Runs a verb to its end. */
@@ -60,7 +69,7 @@ public final class Verbs {
     boolean needsProcess =
         verb[0].equals("up") || !environment.isEmpty() || launcher().endsWith("bin/mycelium");
     return IN_PROCESS
-        .filter(tool -> !needsProcess)
+        .filter(tool -> !needsProcess && host == null)
         .map(tool -> runWith(tool, verb))
         .orElseGet(() -> runAsProcess(verb));
   }
@@ -92,25 +101,31 @@ public final class Verbs {
 
   /** Starts a verb that goes on until it is ended; all that it prints goes to the file. */
   public Process start(Path output, String... verb) throws IOException {
+    return builder(Map.of(), verb).redirectOutput(output.toFile()).start();
+  }
+
+  /** Prepares a verb with more variables in its environment. */
+  ProcessBuilder builder(Map<String, String> variables, String... verb) {
     List<String> command = new ArrayList<>(List.of(launcher().toString()));
     command.addAll(arguments(verb));
     ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        host == null ? new ProcessBuilder(command) : host.command(command.toArray(String[]::new));
     builder.environment().putAll(environment);
+    builder.environment().putAll(variables);
     builder.environment().put("MYCELIUM_SKIP_BUILD", "1");
-    return builder.start();
+    return builder.redirectErrorStream(true);
   }
 
   private List<String> arguments(String... verb) {
     List<String> arguments = new ArrayList<>(List.of(verb));
-    if (!WITHOUT_FLEET.contains(verb[0])) {
+    if (host == null && !WITHOUT_FLEET.contains(verb[0])) {
       arguments.addAll(List.of("--data", data.toString()));
     }
     return arguments;
   }
 
   /** The launcher of an installation, or else of a checkout. */
-  private Path launcher() {
+  Path launcher() {
     Path installed = home.resolve("bin/mycelium");
     return Files.exists(installed) ? installed : home.resolve("mycelium");
   }

@@ -10,6 +10,10 @@
  * comes with {@link io.mycelium.testbed.FleetExtension}: one fleet for a class, healed after each
  * test, checked and ended after the last, its logs beside every failure.
  *
+ * <p>{@link io.mycelium.testbed.Network} makes {@link io.mycelium.testbed.Host}s from Linux
+ * namespaces and injects {@link io.mycelium.testbed.Fault}s. {@link io.mycelium.testbed.HostFleet}
+ * runs a fleet on them, in JUnit through {@link io.mycelium.testbed.HostFleetExtension}.
+ *
  * <p>Every wait has a bound, and no process outlives its fleet.
  */
 @NullMarked
