@@ -29,7 +29,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new TiersBench())
         .addSubcommand(new NeighbourBench())
         .addSubcommand(new DensityBench())
-        .addSubcommand(new LogBench())
+        .addSubcommand(new LogBench(program))
         .addSubcommand(new VerifyBench())
         .addSubcommand(new ReleaseLogBench())
         .addSubcommand(new TaskListBench(program))

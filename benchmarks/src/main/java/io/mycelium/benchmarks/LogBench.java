@@ -1,6 +1,7 @@
 package io.mycelium.benchmarks;
 
 import io.mycelium.distribution.FileTree;
+import io.mycelium.node.startup.TemporaryFleet;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -11,6 +12,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,7 +24,7 @@ import picocli.CommandLine.Spec;
 /** What the event log costs on each store, against bare statements on the same bytes. */
 @Command(
     name = "log",
-    description = "Measures writing and replaying the event log, on H2 and on Cassandra.",
+    description = "Measures writing, replaying, listing and verifying the event log.",
     mixinStandardHelpOptions = true)
 final class LogBench implements Callable<Integer> {
   static final String BENCH = "log";
@@ -48,6 +51,18 @@ final class LogBench implements Callable<Integer> {
       description = "Events to replay (default: 1000000).")
   private int events = 1_000_000;
 
+  @Option(
+      names = "--tasks",
+      paramLabel = "N",
+      description = "Tasks to list, export and verify, on H2 (default: 100000).")
+  private int tasks = 100_000;
+
+  private final Supplier<CommandLine> program;
+
+  LogBench(Supplier<CommandLine> program) {
+    this.program = program;
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     List<String> chosen = stores.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
@@ -60,6 +75,11 @@ final class LogBench implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(),
           "--events is %d; use %d or more".formatted(events, LogReplay.ENTITIES));
+    }
+    if (tasks <= TaskListCosts.FEW) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--tasks is %d; use more than %d".formatted(tasks, TaskListCosts.FEW));
     }
     return options.run((rounds, progress) -> measure(chosen, rounds, progress));
   }
@@ -81,6 +101,12 @@ final class LogBench implements Callable<Integer> {
         rows.addAll(LogReplay.measure(name, store, events, rounds, status));
       } finally {
         FileTree.delete(folder);
+      }
+    }
+    if (chosen.contains("h2")) {
+      try (TemporaryFleet fleet = new TemporaryFleet(program)) {
+        rows.addAll(TaskListCosts.rows(BENCH, fleet, tasks, progress));
+        rows.add(ExportVerification.measure(fleet, rounds, progress));
       }
     }
     return rows;

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The first page of the list of tasks through HTTP, with few and with many generated tasks. */
 final class TaskListCosts {
-  private static final int FEW = 1_000;
+  static final int FEW = 1_000;
   private static final int PAGE = 50;
   private static final int REQUESTS = 500;
   private static final int BATCH = 200;

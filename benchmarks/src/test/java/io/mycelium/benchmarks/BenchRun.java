@@ -26,7 +26,7 @@ final class BenchRun {
 
   /** Differences and counts, which need not be positive. */
   private static final String ANY_SIGN =
-      "growth of .*|.*interquartile range|load of the machine .*|threads for all"
+      ".*growth of .*|.*interquartile range|load of the machine .*|threads for all"
           + "|(heap|metaspace) for each.*|bytes that came twice.*|.*fetched again.*|.*bad chunks.*";
 
   private final Path temp;
