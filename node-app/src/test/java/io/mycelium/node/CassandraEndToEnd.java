@@ -160,6 +160,23 @@ final class CassandraEndToEnd {
     assertThat(Content.of(onCassandra)).isEqualTo(Content.of(fleet));
   }
 
+  @Test
+  void restore_whoseSettingsNameAMissingFile_keepsTheFleetForAMigration() throws Exception {
+    Program original = new Program(temp, "original");
+    original.done("restore", RELEASED_BACKUP.toString());
+    Files.writeString(
+        original.data().resolve("mycelium.conf"), "mycelium.journal.cassandra.password-file = pw");
+    String backup = temp.resolve("backup").toString();
+    original.done("backup", backup);
+    String address = cassandra.newJournal();
+
+    assertThat(fleet.refused("restore", backup, "--journal", address))
+        .contains(fleet.data().resolve("pw").toString(), "journal migrate --to " + address);
+
+    Files.writeString(fleet.data().resolve("pw"), "unused");
+    assertThat(fleet.done("journal", "migrate", "--to", address)).contains("verified");
+  }
+
   private static void interrupt(String progress) {
     if (progress.startsWith("copied")) {
       throw new CancellationException("interrupted");

@@ -18,6 +18,8 @@ import java.util.function.Consumer;
  * have one format, and each can be restored to either store.
  */
 final class CassandraBackup {
+  private static final String ARCHIVE_LOG = "Archive|";
+
   private CassandraBackup() {}
 
   /** Copies the feed as far as it reaches now; returns the file. */
@@ -52,6 +54,11 @@ final class CassandraBackup {
               });
       // Last, so that an entity which was archived meanwhile is whole or a stub.
       JournalCopies.forEachStub(source.reader(), into::add);
+      // Such a run may have deleted events that the copy neither has nor names as archived.
+      if (!source.reader().eventsAfter(lastIndex, ARCHIVE_LOG, 1).isEmpty()) {
+        throw new IllegalStateException(
+            "'journal archive' ran during the backup; repeat the backup");
+      }
       into.continueAfter(lastIndex);
     }
   }

@@ -12,6 +12,7 @@ import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import io.mycelium.persistence.cassandra.Keyspace;
 import io.mycelium.persistence.h2.server.JournalFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -50,6 +51,13 @@ public final class CassandraSetup {
                   .orElse("");
           CassandraSettings settings = CassandraSettings.from(parsed, config, root, password);
           settings.requireDriver();
+          if (settings.tls()
+              && !settings.authorities().isEmpty()
+              && Files.notExists(Path.of(settings.authorities()))) {
+            throw new WardenException(
+                "%s.tls.authorities names %s, which does not exist"
+                    .formatted(CassandraSettings.PATH, settings.authorities()));
+          }
           return settings;
         });
   }

@@ -18,6 +18,7 @@ import java.util.Optional;
 
 /** The stub of an archived task: an envelope that continues its chain, outside of the feed. */
 final class TaskStubs {
+  private static final int PAGE = 500;
   private static final Replay<TaskEvent, TaskState> TASKS =
       new Replay<>(TaskActor.EVENTS, new TaskState.Absent(), TaskState::after);
 
@@ -41,43 +42,63 @@ final class TaskStubs {
 
   /** Compares the store with verified archives, because no checkpoint covers a stub. */
   static Optional<Fault> firstWrong(ArchivedJournal journal, Runnable progress) {
+    return firstMissing(journal, progress).or(() -> firstForged(journal, progress));
+  }
+
+  private static Optional<Fault> firstForged(ArchivedJournal journal, Runnable progress) {
+    List<Stub> stubs = journal.stubs("", "", PAGE);
+    while (!stubs.isEmpty()) {
+      for (Stub stub : stubs) {
+        progress.run();
+        if (!isGenuine(journal, stub)) {
+          return Optional.of(
+              new Fault(
+                  new EventName(0, stub.persistenceId(), stub.sequenceNr()),
+                  "its stub in the store does not match any archived task"));
+        }
+      }
+      stubs = journal.stubs("", stubs.getLast().persistenceId(), PAGE);
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Fault> firstMissing(ArchivedJournal journal, Runnable progress) {
     for (ExportReader archive : journal.readers()) {
-      List<String> ids = archive.persistenceIds(TaskRows.PREFIX, "", JournalReader.MAX_LIMIT);
+      List<String> ids = archive.persistenceIds(TaskRows.PREFIX, "", PAGE);
       while (!ids.isEmpty()) {
         for (String id : ids) {
           progress.run();
-          if (!isInStore(journal, id)) {
+          // Its events are still in the store if the run was interrupted, or the task was retried.
+          if (journal.stub(id).isEmpty() && journal.events(id, 1, 1, 1).isEmpty()) {
             long last = TASKS.latest(archive, id).sequenceNr();
             return Optional.of(
                 new Fault(
                     new EventName(0, id, last),
-                    "the task was archived, and its stub in the store is missing or changed"));
+                    "the task was archived, and its stub in the store is missing"));
           }
         }
-        ids = archive.persistenceIds(TaskRows.PREFIX, ids.getLast(), JournalReader.MAX_LIMIT);
+        ids = archive.persistenceIds(TaskRows.PREFIX, ids.getLast(), PAGE);
       }
     }
     return Optional.empty();
   }
 
-  private static boolean isInStore(ArchivedJournal journal, String id) {
+  private static boolean isGenuine(ArchivedJournal journal, Stub stored) {
     try {
-      Optional<Stub> stored = journal.stub(id);
-      if (stored.isEmpty()) {
-        // The run was interrupted, or the task was retried before its turn.
-        return !journal.events(id, 1, 1, 1).isEmpty();
-      }
-      Envelope stub = Envelope.decode(stored.get().bytes());
+      Envelope stub = Envelope.decode(stored.bytes());
       ArchivedTask kept = ArchivedTask.CODEC.decode(stub.payload());
-      Optional<ExportReader> archive = journal.archiveOf(stored.get());
-      if (archive.isEmpty()) {
+      Optional<ExportReader> archive = journal.archiveOf(stored);
+      if (archive.isEmpty() || !stored.persistenceId().startsWith(TaskRows.PREFIX)) {
         return false;
       }
-      Audited<TaskState> task = TASKS.latest(archive.get(), id);
+      Audited<TaskState> task = TASKS.latest(archive.get(), stored.persistenceId());
+      // Both are encoded anew, so that a stub of an older version compares equal.
       return stub.previous().equals(task.head())
+          && stored.sequenceNr() == task.sequenceNr()
           && task.state() instanceof TaskState.Ended ended
-          && kept.bodyDigest().equals(ended.order().bodyDigest())
-          && kept.outcome() == ended.outcome();
+          && ArchivedTask.CODEC
+              .encode(kept)
+              .equals(ArchivedTask.CODEC.encode(ArchivedTask.of(ended, kept.file())));
     } catch (EventFormatException e) {
       return false;
     }

@@ -3,6 +3,10 @@ package io.mycelium.node.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.task.ArchivedTask;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.persistence.StoredRow;
 import java.io.IOException;
@@ -139,6 +143,67 @@ final class ArchiveTest {
     assertThat(log.verify().fault()).asString().contains("Task|b", "stub");
     h2.execute("DELETE FROM JOURNAL.STUBS WHERE PERSISTENCE_ID = 'Task|a'");
     assertThat(log.verify().fault()).asString().contains("Task|a", "stub");
+  }
+
+  @Test
+  void stub_ofATaskThatWasNeverArchived_isNamed() throws IOException {
+    var _ = archiveAll();
+
+    h2.execute(
+        "INSERT INTO JOURNAL.STUBS (PERSISTENCE_ID, SEQUENCE_NR, ENCODED) VALUES ('Task|x', 3, ?)",
+        (Object) h2.store().reader().stub("Task|a").orElseThrow().bytes());
+
+    assertThat(log.verify().fault()).asString().contains("Task|x", "stub");
+  }
+
+  @Test
+  void stub_withAnotherPrincipal_isNamed() throws IOException {
+    Envelope last = log.rows("a").getLast().envelope();
+    var _ = archiveAll();
+    Envelope stub = Envelope.decode(h2.store().reader().stub("Task|a").orElseThrow().bytes());
+    ArchivedTask kept = ArchivedTask.CODEC.decode(stub.payload());
+    ArchivedTask forged =
+        new ArchivedTask(
+            kept.task(),
+            kept.body(),
+            kept.bodyDigest(),
+            Cause.of("mallory", "test"),
+            kept.attempt(),
+            kept.outcome(),
+            kept.file());
+
+    h2.execute(
+        "UPDATE JOURNAL.STUBS SET ENCODED = ? WHERE PERSISTENCE_ID = 'Task|a'",
+        (Object)
+            Audited.at(last, "")
+                .seal(ArchivedTask.CODEC.encode(forged), stub.time(), 1, SignedLog.CAUSE)
+                .encoded());
+
+    assertThat(log.verify().fault()).asString().contains("Task|a", "stub");
+  }
+
+  @Test
+  void row_ofAnotherEntityInAnArchive_isNotRead() throws IOException {
+    StoredRow row = log.rows("a").getLast();
+    EditedExport file = new EditedExport(archiveAll());
+    file.overwrite(
+        new StoredRow(
+            row.ordering(),
+            "Node|a",
+            row.sequenceNr(),
+            row.serializer(),
+            row.manifest(),
+            row.previous(),
+            row.digest(),
+            row.bytes()));
+    var _ = file.save();
+
+    try (var all = new ArchivedJournal(h2.store().reader(), folder.resolve("archive"))) {
+      assertThat(all.eventsAfter(0, 100))
+          .extracting(StoredRow::persistenceId)
+          .contains("Task|a")
+          .doesNotContain("Node|a");
+    }
   }
 
   @Test

@@ -78,6 +78,16 @@ public final class RestoreCommand implements Callable<Integer> {
       return restored;
     }
     try {
+      // The restored settings can name files that no backup holds.
+      var _ = CassandraSetup.settings(data, journal);
+    } catch (WardenException e) {
+      throw new WardenException(
+          ("the fleet is restored with an embedded journal, because %s; correct that, and finish"
+                  + " with 'mycelium journal migrate --to %s --data %s'")
+              .formatted(e.getMessage(), journal, data),
+          e);
+    }
+    try {
       var _ = JournalMigration.run(data, journal, status);
       return "%s, with its journal at %s".formatted(restored, journal);
     } catch (WardenException e) {
