@@ -24,6 +24,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 
 /**
  * Issues certificates. BouncyCastle issues, the platform's own PKIX validates. It stands alone so
@@ -60,7 +61,7 @@ final class Certificates {
     GeneralName[] names = {
       new GeneralName(
           GeneralName.uniformResourceIdentifier, FleetAuthority.uri(authority.fleet(), id)),
-      new GeneralName(GeneralName.iPAddress, host)
+      new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host)
     };
     KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
     try {

@@ -62,7 +62,7 @@ public record FleetAuthority(String fleet, PrivateKey key, X509Certificate certi
   /**
    * Admits the owner of a key.
    *
-   * @param host the address that the node listens on, an IP literal
+   * @param host the IP address or DNS name by which the node is reached
    */
   public X509Certificate admit(PublicKey node, String host, Instant now, SecureRandom random) {
     return Certificates.node(this, node, host, now, random);

@@ -57,7 +57,13 @@ public final class IdentityFiles {
   public static void save(FleetAuthority authority, Path directory) throws IOException {
     Files.createDirectories(directory);
     write(directory.resolve(AUTHORITY_KEY), "PRIVATE KEY", authority.key().getEncoded(), true);
-    save(authority.certificate(), directory.resolve(AUTHORITY_CERTIFICATE));
+    saveAuthorityCertificate(authority.certificate(), directory);
+  }
+
+  /** Writes an authority's certificate without its key. */
+  public static void saveAuthorityCertificate(X509Certificate certificate, Path directory)
+      throws IOException {
+    save(certificate, directory.resolve(AUTHORITY_CERTIFICATE));
   }
 
   /** Reads the authority of a fleet. */

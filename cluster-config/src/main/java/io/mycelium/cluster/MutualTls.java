@@ -6,7 +6,9 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Predicate;
@@ -36,7 +38,9 @@ public final class MutualTls implements SSLEngineProvider {
   private static final String[] CIPHERS = {"TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256"};
 
   private final NodeIdentity self;
+  private final KeyStore keys;
   private final SSLContext context;
+  private volatile X509Certificate certificate;
   private final Predicate<String> admitted;
 
   /** Of the connections that may be open; one that is gone is forgotten with its engine. */
@@ -48,8 +52,32 @@ public final class MutualTls implements SSLEngineProvider {
    */
   public MutualTls(NodeIdentity self, Predicate<String> admitted) {
     this.self = self;
-    this.context = contextOf(self);
+    this.keys = emptyStore();
+    this.certificate = self.certificate();
+    store(certificate);
+    this.context = contextOf(self, keys);
     this.admitted = admitted;
+  }
+
+  /** Shows this certificate of the node's key in all later handshakes. */
+  public void renewed(X509Certificate renewed) {
+    store(renewed);
+    certificate = renewed;
+  }
+
+  /** The node's current certificate. */
+  public X509Certificate certificate() {
+    return certificate;
+  }
+
+  private void store(X509Certificate own) {
+    try {
+      // The PKIX key manager reads the store at each handshake.
+      keys.setKeyEntry(
+          "node", self.key(), new char[0], new X509Certificate[] {own, self.authority()});
+    } catch (GeneralSecurityException e) {
+      throw new IllegalArgumentException("can't use the identity of " + self, e);
+    }
   }
 
   /** What makes an actor system use this provider. */
@@ -100,11 +128,45 @@ public final class MutualTls implements SSLEngineProvider {
    * from now on is not read, whatever its program does.
    */
   public void endRefused() {
-    List<SSLEngine> open;
-    synchronized (engines) {
-      open = List.copyOf(engines);
+    engines().stream().filter(this::isRefused).forEach(MutualTls::end);
+  }
+
+  /**
+   * Ends the outgoing connections whose peer has shown the certificate of another node than
+   * claimed.
+   *
+   * @param claims the node id by HOST:PORT
+   * @return the keys of the claims that were wrong
+   */
+  Set<String> endMismatched(Map<String, String> claims) {
+    Set<String> wrong = new HashSet<>();
+    for (SSLEngine engine : engines()) {
+      String address = engine.getPeerHost() + ":" + engine.getPeerPort();
+      String claimed = claims.get(address);
+      if (claimed != null
+          && engine.getUseClientMode()
+          && !engine.isOutboundDone()
+          && showsAnother(engine, claimed)) {
+        end(engine);
+        wrong.add(address);
+      }
     }
-    open.stream().filter(this::isRefused).forEach(MutualTls::end);
+    return wrong;
+  }
+
+  private static boolean showsAnother(SSLEngine engine, String node) {
+    try {
+      return !NodeIdentity.nodeIdOf(engine.getSession().getPeerCertificates()[0].getPublicKey())
+          .equals(node);
+    } catch (SSLPeerUnverifiedException handshakeNotDone) {
+      return false;
+    }
+  }
+
+  private List<SSLEngine> engines() {
+    synchronized (engines) {
+      return List.copyOf(engines);
+    }
   }
 
   private boolean isRefused(SSLEngine engine) {
@@ -162,14 +224,10 @@ public final class MutualTls implements SSLEngineProvider {
     return admitted.test(node) ? null : "node " + node + " is not admitted";
   }
 
-  private static SSLContext contextOf(NodeIdentity self) {
+  private static SSLContext contextOf(NodeIdentity self, KeyStore keys) {
     try {
-      KeyStore keys = emptyStore();
-      char[] password = {};
-      X509Certificate[] chain = {self.certificate(), self.authority()};
-      keys.setKeyEntry("node", self.key(), password, chain);
       KeyManagerFactory keyManagers = KeyManagerFactory.getInstance("PKIX");
-      keyManagers.init(keys, password);
+      keyManagers.init(keys, new char[0]);
 
       KeyStore anchors = emptyStore();
       anchors.setCertificateEntry("authority", self.authority());
@@ -179,7 +237,7 @@ public final class MutualTls implements SSLEngineProvider {
       SSLContext context = SSLContext.getInstance(PROTOCOL);
       context.init(keyManagers.getKeyManagers(), trustManagers.getTrustManagers(), null);
       return context;
-    } catch (GeneralSecurityException | IOException e) {
+    } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("can't use the identity of " + self, e);
     }
   }
@@ -187,9 +245,13 @@ public final class MutualTls implements SSLEngineProvider {
   /**
    * PKCS #12 would encrypt the key with ten thousand hashes, for a store that no file ever holds.
    */
-  private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("JKS");
-    store.load(null, null);
-    return store;
+  private static KeyStore emptyStore() {
+    try {
+      KeyStore store = KeyStore.getInstance("JKS");
+      store.load(null, null);
+      return store;
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("this Java platform has no JKS key store", e);
+    }
   }
 }

@@ -62,6 +62,13 @@ public record NodeCertificates(String fleet, X509Certificate authority) {
     return certificate.getPublicKey();
   }
 
+  /** Parses a certificate in DER, without validating it. */
+  public static X509Certificate decoded(byte[] encoded) throws CertificateException {
+    return (X509Certificate)
+        CertificateFactory.getInstance("X.509")
+            .generateCertificate(new ByteArrayInputStream(encoded));
+  }
+
   /** A certificate in DER. */
   public static byte[] encoded(X509Certificate certificate) {
     try {

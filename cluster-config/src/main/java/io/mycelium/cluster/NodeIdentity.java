@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Who a node is: its key, the certificate that the fleet's authority gave it, and that authority.
@@ -22,8 +23,8 @@ import java.util.List;
 public record NodeIdentity(
     String fleet, PrivateKey key, X509Certificate certificate, X509Certificate authority) {
 
-  /** The type of an IP address among a certificate's subject alternative names (RFC 5280). */
-  private static final int SAN_ADDRESS = 7;
+  /** The types of DNS names and IP addresses among subject alternative names (RFC 5280). */
+  private static final Set<Integer> SAN_HOSTS = Set.of(2, 7);
 
   /** The node id: the SHA-256 of the public key in X.509 SubjectPublicKeyInfo form, in hex. */
   public String nodeId() {
@@ -40,13 +41,13 @@ public record NodeIdentity(
     return end().isBefore(now.plus(FleetAuthority.RENEWAL));
   }
 
-  /** The address that the node listens on, an IP literal: the one that its certificate names. */
+  /** The IP address or DNS name in the node's certificate. */
   public String host() {
     try {
       Collection<List<?>> names = certificate.getSubjectAlternativeNames();
       return (names == null ? List.<List<?>>of() : names)
           .stream()
-              .filter(name -> Integer.valueOf(SAN_ADDRESS).equals(name.get(0)))
+              .filter(name -> name.get(0) instanceof Integer type && SAN_HOSTS.contains(type))
               .map(name -> String.valueOf(name.get(1)))
               .findFirst()
               .orElseThrow(

@@ -2,6 +2,7 @@ package io.mycelium.cluster;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
@@ -11,6 +12,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Subscribe;
@@ -27,14 +29,24 @@ import org.apache.pekko.cluster.typed.Subscribe;
 public final class ProvenDeath {
   /** What this actor can be told. */
   public sealed interface Command
-      permits Command.Dead, Command.Expelled, Unreachable, Removed, Again {
+      permits Command.Dead, Command.Expelled, Impostor, Unreachable, Removed, Again {
     /**
      * The process that listened here is gone.
      *
      * @param host the address that it listened on
-     * @param port its Artery port, by which one start of a node is told from the next
+     * @param port its Artery port
+     * @param uid its member UID, which tells starts on one port apart; 0 if each start has another
+     *     port
+     * @param node the id of its node; a member of another node is not affected
      */
-    record Dead(String host, int port) implements Command {}
+    record Dead(String host, int port, long uid, String node) implements Command {
+      boolean concerns(Member member) {
+        return member.address().getHost().equals(Optional.of(host))
+            && member.address().getPort().equals(Optional.of(port))
+            && (uid == 0 || member.uniqueAddress().longUid() == uid)
+            && member.hasRole(FleetShards.NODE_ROLE_PREFIX + node);
+      }
+    }
 
     /**
      * The node takes no part any more, though its process may run.
@@ -43,6 +55,9 @@ public final class ProvenDeath {
      */
     record Expelled(String node) implements Command {}
   }
+
+  /** The member does not have the key of the node that it claims to be. */
+  record Impostor(UniqueAddress member) implements Command {}
 
   private record Unreachable(Member member) implements Command {}
 
@@ -56,7 +71,7 @@ public final class ProvenDeath {
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Cluster cluster;
-  private final Set<Address> proven = new HashSet<>();
+  private final Set<UniqueAddress> proven = new HashSet<>();
 
   private ProvenDeath(ActorContext<Command> context, TimerScheduler<Command> timers) {
     this.context = context;
@@ -90,24 +105,20 @@ public final class ProvenDeath {
     return Behaviors.receiveMessage(
         command -> {
           switch (command) {
-            case Command.Dead(String host, int port) -> onDead(host, port);
+            case Command.Dead dead -> remove(dead::concerns, "is proven dead");
             case Command.Expelled(String node) ->
                 remove(
                     member -> member.hasRole(FleetShards.NODE_ROLE_PREFIX + node), "is expelled");
+            case Impostor(UniqueAddress impostor) ->
+                remove(
+                    member -> member.uniqueAddress().equals(impostor),
+                    "shows the certificate of another node than it claims");
             case Unreachable(Member member) -> downIfProven(member);
-            case Removed(Member member) -> forget(member.address());
-            case Again() -> proven.forEach(this::tellDetector);
+            case Removed(Member member) -> forget(member.uniqueAddress());
+            case Again() -> proven.forEach(each -> tellDetector(each.address()));
           }
           return Behaviors.same();
         });
-  }
-
-  private void onDead(String host, int port) {
-    remove(
-        member ->
-            member.address().getHost().filter(host::equals).isPresent()
-                && member.address().getPort().filter(Integer.valueOf(port)::equals).isPresent(),
-        "is proven dead");
   }
 
   private void remove(Predicate<Member> which, String why) {
@@ -115,7 +126,7 @@ public final class ProvenDeath {
       Address address = member.address();
       if (which.test(member) && !address.equals(cluster.selfMember().address())) {
         context.getLog().info("the process of {} {}", address, why);
-        proven.add(address);
+        proven.add(member.uniqueAddress());
         tellDetector(address);
         timers.startTimerWithFixedDelay(new Again(), AGAIN);
       }
@@ -127,7 +138,7 @@ public final class ProvenDeath {
     TellableFailureDetector.tellDead(context.getSystem(), address);
   }
 
-  private void forget(Address address) {
+  private void forget(UniqueAddress address) {
     proven.remove(address);
     if (proven.isEmpty()) {
       timers.cancel(new Again());
@@ -135,7 +146,7 @@ public final class ProvenDeath {
   }
 
   private void downIfProven(Member member) {
-    if (proven.contains(member.address())) {
+    if (proven.contains(member.uniqueAddress())) {
       cluster.manager().tell(new Down(member.address()));
     }
   }

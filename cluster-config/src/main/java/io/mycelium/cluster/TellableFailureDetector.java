@@ -28,8 +28,8 @@ public final class TellableFailureDetector implements FailureDetector {
   }
 
   /**
-   * Tells this system's detector that the process behind the address is gone. The address belongs
-   * to one start of a node only; a later start has another.
+   * Tells this system's detector that the process behind the address is gone. Pekko discards the
+   * detector with the member, so a later start at the same address is not affected.
    *
    * @return whether the address was watched here
    */

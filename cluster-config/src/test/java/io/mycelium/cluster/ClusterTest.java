@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
@@ -86,11 +87,12 @@ class ClusterTest {
     List.of(first, second, third).forEach(system -> join(system, first));
     awaitUp(first, 3);
     awaitUp(third, 3);
-    Address address = Cluster.get(second).selfMember().address();
+    Member member = Cluster.get(second).selfMember();
+    var notice = dead(member, member.uniqueAddress().longUid(), dying.nodeId());
 
     long proven = System.nanoTime();
-    tell(first, address.getHost().orElseThrow(), address.getPort().orElseThrow());
-    tell(third, address.getHost().orElseThrow(), address.getPort().orElseThrow());
+    provenDeath(first).tell(notice);
+    provenDeath(third).tell(notice);
     awaitUp(first, 2);
     awaitUp(third, 2);
     assertThat(Duration.ofNanos(System.nanoTime() - proven)).isLessThan(SILENCE);
@@ -123,21 +125,59 @@ class ClusterTest {
   }
 
   @Test
+  void death_ofAnotherStartOrNodeAtTheAddress_doesNotConcernTheMember() {
+    NodeIdentity node = fleet.newNode();
+    Member member = Cluster.get(start(node)).selfMember();
+    long uid = member.uniqueAddress().longUid();
+
+    assertThat(dead(member, uid, node.nodeId()).concerns(member)).isTrue();
+    assertThat(dead(member, 0, node.nodeId()).concerns(member)).isTrue();
+    assertThat(dead(member, uid + 1, node.nodeId()).concerns(member)).isFalse();
+    assertThat(dead(member, uid, fleet.newNode().nodeId()).concerns(member)).isFalse();
+  }
+
+  @Test
+  void member_whoseIdIsNotThatOfItsCertificate_isRemoved() {
+    ActorSystem<Void> first = start(fleet.newNode());
+    ActorSystem<Void> honest = start(fleet.newNode());
+    ActorSystem<Void> wrong = start(fleet.newNode(), fleet.newNode().nodeId());
+    List.of(first, honest, wrong).forEach(system -> join(system, first));
+    awaitUp(first, 3);
+
+    first.systemActorOf(
+        MemberCheck.create(Objects.requireNonNull(tls.get(first)), provenDeath(first)),
+        "check",
+        Props.empty());
+
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(Cluster.get(first).state().getMembers())
+                    .extracting(Member::address)
+                    .containsExactlyInAnyOrder(first.address(), honest.address()));
+  }
+
+  @Test
   void death_ofNobody_harmsNobody() {
     ActorSystem<Void> first = start(fleet.newNode());
     join(first, first);
     awaitUp(first, 1);
-    tell(first, "127.0.0.1", 1);
+    provenDeath(first).tell(new ProvenDeath.Command.Dead("127.0.0.1", 1, 0, "nobody"));
     ActorSystem<Void> second = start(fleet.newNode());
     join(second, first);
     awaitUp(first, 2);
   }
 
   private ActorSystem<Void> start(NodeIdentity identity) {
+    return start(identity, identity.nodeId());
+  }
+
+  private ActorSystem<Void> start(NodeIdentity identity, String claimedId) {
     Config config =
         ConfigFactory.parseString(
                 "pekko.coordinated-shutdown.exit-jvm = off, pekko.cluster.jmx.enabled = off")
-            .withFallback(ClusterProfile.LOCAL.member("127.0.0.1", 0, identity.nodeId()))
+            .withFallback(ClusterProfile.LOCAL.member("127.0.0.1", 0, claimedId))
             .withFallback(ConfigFactory.load());
     MutualTls mutual = new MutualTls(identity, node -> !refused.contains(node));
     ActorSystem<Void> system =
@@ -154,8 +194,10 @@ class ClusterTest {
     Cluster.get(system).manager().tell(Join.create(Cluster.get(seed).selfMember().address()));
   }
 
-  private static void tell(ActorSystem<Void> system, String host, int port) {
-    provenDeath(system).tell(new ProvenDeath.Command.Dead(host, port));
+  private static ProvenDeath.Command.Dead dead(Member member, long uid, String node) {
+    Address address = member.address();
+    return new ProvenDeath.Command.Dead(
+        address.getHost().orElseThrow(), address.getPort().orElseThrow(), uid, node);
   }
 
   private static ActorRef<ProvenDeath.Command> provenDeath(ActorSystem<Void> system) {

@@ -14,6 +14,7 @@ import io.mycelium.api.Version;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +39,15 @@ public final class ObservationSigner {
    *
    * @param fleet the fleet of the node
    * @param signer the node's key
-   * @param certificate what the fleet's authority has given that key, X.509 in DER
+   * @param certificate what the fleet's authority has given that key, X.509 in DER; renewal changes
+   *     it
    */
-  public record Self(String fleet, CardSigner signer, byte[] certificate) {}
+  public record Self(String fleet, CardSigner signer, Supplier<byte[]> certificate) {
+    /** With a certificate that stays. */
+    public Self(String fleet, CardSigner signer, byte[] certificate) {
+      this(fleet, signer, () -> certificate);
+    }
+  }
 
   /**
    * What was seen on this node.
@@ -122,7 +129,7 @@ public final class ObservationSigner {
         ReleaseActor.KEY,
         seen.component().value(),
         new ReleaseCommand.Observed(
-            SightingCodec.sign(self.signer(), self.certificate(), sighting)));
+            SightingCodec.sign(self.signer(), self.certificate().get(), sighting)));
   }
 
   /** A text that can be written as UTF-8, whatever a component has put into its exceptions. */

@@ -2,9 +2,11 @@ package io.mycelium.node.boot;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.ClusterProfile;
+import io.mycelium.cluster.MemberCheck;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.ProvenDeath;
 import io.mycelium.node.settings.MemberSettings;
+import io.mycelium.node.warden.ControlLine;
 import io.mycelium.node.warden.MemberAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +23,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SpawnProtocol;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
@@ -51,6 +54,7 @@ public final class BasicNetworking implements AutoCloseable {
             ClusterProfile.SYSTEM,
             ActorSystemSetup.create(BootstrapSetup.create(settings.config()), tls.setup()));
     this.provenDeath = system.systemActorOf(ProvenDeath.create(), "proven-death", Props.empty());
+    system.systemActorOf(MemberCheck.create(tls, provenDeath), "member-check", Props.empty());
     system.systemActorOf(awaitingUp(up), "await-up", Props.empty());
   }
 
@@ -80,8 +84,21 @@ public final class BasicNetworking implements AutoCloseable {
 
   /** Where other members reach this one. */
   public MemberAddress artery() {
-    int port = Cluster.get(system).selfMember().address().getPort().orElseThrow();
-    return new MemberAddress(settings.identity().host(), port);
+    MemberAddress self = addressOf(Cluster.get(system).selfMember());
+    return settings.address().isAdvertised() ? self : new MemberAddress(self.host(), self.port());
+  }
+
+  static MemberAddress addressOf(Member member) {
+    Address address = member.address();
+    return new MemberAddress(
+        address.getHost().orElseThrow(),
+        address.getPort().orElseThrow(),
+        member.uniqueAddress().longUid());
+  }
+
+  /** Completes when this node is up. */
+  CompletionStage<Void> whenUp() {
+    return up;
   }
 
   /**
@@ -105,8 +122,10 @@ public final class BasicNetworking implements AutoCloseable {
   }
 
   /** The process that listened there is proven gone. */
-  public void dead(MemberAddress artery) {
-    provenDeath.tell(new ProvenDeath.Command.Dead(artery.host(), artery.port()));
+  public void dead(ControlLine.Dead dead) {
+    MemberAddress artery = dead.artery();
+    provenDeath.tell(
+        new ProvenDeath.Command.Dead(artery.host(), artery.port(), artery.uid(), dead.node()));
   }
 
   /**

@@ -4,25 +4,29 @@ import io.mycelium.actors.event.Entities;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.node.api.http.HttpSettings;
+import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.NodeNameFiles;
 import io.mycelium.node.identity.RevokedNodes;
+import io.mycelium.node.join.JoinRoutes;
+import io.mycelium.node.journal.CassandraSetup;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.proof.FleetTrust;
 import io.mycelium.node.settings.MemberSettings;
+import io.mycelium.node.settings.NodeAddress;
 import io.mycelium.node.settings.NodeFolders;
 import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.node.warden.ControlLine;
 import io.mycelium.node.warden.KeptPort;
-import io.mycelium.node.warden.MemberAddress;
 import io.mycelium.node.warden.NodeChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -85,11 +89,12 @@ public final class BootstrapAgent {
   private static BootstrapAgent start(
       FleetDirectory fleet, ControlLine.Run order, NodeChannel channel) {
     NodeIdentity identity = fleet.identity(order.name());
+    NodeAddress address = NodeAddress.of(fleet, order.name());
     MemberSettings settings =
         new MemberSettings(
             order.name(),
             identity,
-            0,
+            address,
             Path.of(order.journal()),
             fleet.root().resolve(FleetDirectory.OPERATOR_FILE));
     RevokedNodes revoked = RevokedNodes.open(fleet.revoked());
@@ -101,12 +106,24 @@ public final class BootstrapAgent {
             });
     // Whom the authority has signed may join; the provider has checked that before it asks.
     BasicNetworking networking = new BasicNetworking(settings, id -> !revoked.has(new NodeId(id)));
-    join(networking, order.seeds());
     Consumer<String> ended =
         reason -> {
           LOG.error("this node is exiting: {}", reason);
           var _ = networking.leave();
         };
+    List<Route> machineRoutes;
+    if (address.isAdvertised()) {
+      MachineWiring machine = new MachineWiring(fleet, settings, networking, revoked);
+      machine.start(ended);
+      awaitUp(
+          networking,
+          networking.whenUp(),
+          "of the other machines, which must reach it at " + address.ip());
+      machineRoutes = machine.routes();
+    } else {
+      awaitUp(networking, networking.join(order.seeds()), "at " + order.seeds());
+      machineRoutes = JoinRoutes.refusing(CassandraSetup.current(fleet.root()).isEmpty());
+    }
     LiveNode node =
         LiveNode.start(
             new NodeSetup(
@@ -122,7 +139,9 @@ public final class BootstrapAgent {
                 new Tokens(fleet.tokens()::all),
                 HttpSettings.loopback(order.httpPort()),
                 new KeptPort(fleet.root(), order.name()),
-                () -> NodeNameFiles.read(fleet.root())),
+                () -> NodeNameFiles.read(fleet.root()),
+                address,
+                machineRoutes),
             ended);
     networking.beforeTermination(node::close);
     channel.report(
@@ -131,19 +150,15 @@ public final class BootstrapAgent {
     return new BootstrapAgent(networking, node);
   }
 
-  private static void join(BasicNetworking networking, List<MemberAddress> seeds) {
+  private static void awaitUp(BasicNetworking networking, CompletionStage<Void> up, String which) {
     Duration limit = NodeSettings.from(networking.system().settings().config()).startLimit();
     try {
-      networking
-          .join(seeds)
-          .toCompletableFuture()
-          .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
+      up.toCompletableFuture().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof TimeoutException) {
         throw new WardenException(
-            "the node did not join the cluster at %s within %s (mycelium.start-limit)"
-                .formatted(seeds, limit),
+            "the node did not join the cluster %s within %s (mycelium.start-limit)"
+                .formatted(which, limit),
             e);
       }
       throw e;
@@ -152,7 +167,7 @@ public final class BootstrapAgent {
 
   private void obey(ControlLine line) {
     switch (line) {
-      case ControlLine.Dead dead -> networking.dead(dead.artery());
+      case ControlLine.Dead dead -> networking.dead(dead);
       case ControlLine.Stop stop -> stop();
       case ControlLine.Run run -> LOG.warn("this node is already running; refused {}", run.name());
       case ControlLine.Ready ready ->

@@ -48,7 +48,7 @@ final class DataPlane implements AutoCloseable {
                                 .map(card -> card.facts().zone())));
     this.server =
         new PeerServer(
-            new InetSocketAddress(setup.identity().host(), 0),
+            new InetSocketAddress(setup.address().bind(), setup.address().dataPort()),
             tickets,
             cache.disk()::share,
             new PeerServerSettings(

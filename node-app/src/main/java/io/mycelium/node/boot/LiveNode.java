@@ -32,6 +32,7 @@ import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.plugin.SystemStore;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -70,8 +71,9 @@ final class LiveNode implements AutoCloseable {
     this.proof = new ProofWiring(context, setup, journal);
     LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness, proof);
     FleetApi api = LiveFleet.api(parts, agent, proof.audit(), proof.proof());
-    List<Route> routes =
-        NamedNodeRoutes.over(Routes.over(api), setup.names(), new JournalCreationTimes(journal));
+    List<Route> routes = new ArrayList<>(setup.machineRoutes());
+    routes.addAll(
+        NamedNodeRoutes.over(Routes.over(api), setup.names(), new JournalCreationTimes(journal)));
     this.http =
         ApiWiring.start(ApiWiring.settings(setup), setup.keptPort(), setup.tokens(), routes);
     long incarnation = join(agent, observations);
@@ -99,7 +101,7 @@ final class LiveNode implements AutoCloseable {
         new ObservationSigner.Self(
             setup.identity().fleet(),
             signer,
-            NodeCertificates.encoded(setup.identity().certificate())),
+            () -> NodeCertificates.encoded(setup.tls().certificate())),
         InstantSource.system(),
         Entities.of(setup.system()));
   }
@@ -109,7 +111,7 @@ final class LiveNode implements AutoCloseable {
         setup.identity().fleet(),
         NodeKind.RHIZOMORPH,
         context.settings().zone(),
-        setup.identity().host(),
+        setup.address().ip(),
         features.dataPort(),
         "",
         CardCapacity.NONE,

@@ -5,12 +5,15 @@ import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.http.HttpSettings;
+import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.proof.FleetTrust;
+import io.mycelium.node.settings.NodeAddress;
 import io.mycelium.node.settings.NodeFolders;
 import io.mycelium.node.warden.KeptPort;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -30,6 +33,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param http how the API is served
  * @param keptPort the port that the API had before
  * @param names the current names of the nodes
+ * @param address where it listens
+ * @param machineRoutes the routes for other machines
  */
 record NodeSetup(
     ActorSystem<?> system,
@@ -44,4 +49,6 @@ record NodeSetup(
     Tokens tokens,
     HttpSettings http,
     KeptPort keptPort,
-    Supplier<NodeNames> names) {}
+    Supplier<NodeNames> names,
+    NodeAddress address,
+    List<Route> machineRoutes) {}

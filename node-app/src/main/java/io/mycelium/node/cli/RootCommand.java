@@ -10,6 +10,8 @@ import io.mycelium.node.cli.fleet.DoctorCommand;
 import io.mycelium.node.cli.fleet.DownCommand;
 import io.mycelium.node.cli.fleet.EventsCommand;
 import io.mycelium.node.cli.fleet.GetCommand;
+import io.mycelium.node.cli.fleet.JoinCommand;
+import io.mycelium.node.cli.fleet.JoinTokenCommand;
 import io.mycelium.node.cli.fleet.MemoryCommand;
 import io.mycelium.node.cli.fleet.NodeCommand;
 import io.mycelium.node.cli.fleet.NodeVerbsCommand;
@@ -55,6 +57,8 @@ public final class RootCommand implements Callable<Integer> {
   private static final List<Class<?>> VERBS =
       List.of(
           UpCommand.class,
+          JoinCommand.class,
+          JoinTokenCommand.class,
           DownCommand.class,
           StatusCommand.class,
           GetCommand.class,

@@ -40,6 +40,12 @@ public final class FleetDirectory {
   /** What an operator may set for all nodes of a fleet: HOCON, as {@code reference.conf} lists. */
   public static final String OPERATOR_FILE = "mycelium.conf";
 
+  /** The fleet's settings as a machine received them when it joined; the operator's file wins. */
+  public static final String FLEET_SETTINGS = "fleet.conf";
+
+  /** The folder with the files that {@link #FLEET_SETTINGS} names. */
+  public static final String FLEET_FILES = "fleet-files";
+
   /** The keys by which a node reads confidential bundles, in the node's directory. */
   private static final String GROUPS = "groups";
 
@@ -47,7 +53,7 @@ public final class FleetDirectory {
   private static final List<String> KEPT = List.of(GROUPS, "node.log", "node.log.1");
 
   /** The digest of the root key that a node was admitted under, in the node's directory. */
-  private static final String NODE_ROOT = "root.json";
+  static final String NODE_ROOT = "root.json";
 
   /** The address of every API, and of nodes where the machine has no other. */
   public static final String HOST = "127.0.0.1";
@@ -75,7 +81,7 @@ public final class FleetDirectory {
    */
   public record Client(String name, String token) {}
 
-  private FleetDirectory(Path root, Fleet fleet) {
+  FleetDirectory(Path root, Fleet fleet) {
     this.root = root;
     this.fleet = fleet;
   }
@@ -190,7 +196,12 @@ public final class FleetDirectory {
   /** How its operator reaches it. */
   public Client client() {
     return PrivateFiles.read(root.resolve("client.json"), Client.class)
-        .orElseThrow(() -> new WardenException(root + " has no client.json"));
+        .orElseThrow(
+            () ->
+                new WardenException(
+                    Machine.of(root).isEmpty()
+                        ? root + " has no client.json"
+                        : "a machine that joined has no API token; create one with 'mycelium token create' on the founder, then run 'mycelium login URL' or set MYCELIUM_TOKEN"));
   }
 
   /** The keys that a fleet runs without, where their owners keep them elsewhere. */
@@ -216,7 +227,17 @@ public final class FleetDirectory {
       filesIn(node(node).resolve(GROUPS)).stream().filter(KeyFiles::isNamedKey).forEach(files::add);
     }
     files.addAll(filesIn(revoked()));
-    Stream.of(root.resolve(OPERATOR_FILE), endorsement()).filter(Files::exists).forEach(files::add);
+    files.addAll(filesIn(root.resolve(FLEET_FILES)));
+    Stream.of(
+            root.resolve(OPERATOR_FILE),
+            endorsement(),
+            root.resolve(Machine.FILE),
+            root.resolve(FLEET_SETTINGS))
+        .filter(Files::exists)
+        .forEach(files::add);
+    if (Machine.of(root).isPresent() && Files.notExists(root.resolve("client.json"))) {
+      files.remove(root.resolve("client.json"));
+    }
     files.removeAll(keysElsewhere());
     return files;
   }
@@ -276,7 +297,8 @@ public final class FleetDirectory {
     return authority().resolve("endorsement");
   }
 
-  private Path authority() {
+  /** The folder with the certificate of the authority and, on some machines, its key. */
+  public Path authority() {
     return root.resolve("authority");
   }
 
@@ -332,7 +354,8 @@ public final class FleetDirectory {
    */
   public void renew(String name, InstantSource clock, SecureRandom random) {
     NodeIdentity identity = identity(name);
-    if (!identity.isDue(clock.instant())) {
+    // A node with an advertised address renews its certificate itself, while it runs.
+    if (!identity.isDue(clock.instant()) || Machine.of(root).isPresent()) {
       return;
     }
     try {

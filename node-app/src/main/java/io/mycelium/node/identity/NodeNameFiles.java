@@ -12,16 +12,22 @@ import java.util.Optional;
 public final class NodeNameFiles {
   private NodeNameFiles() {}
 
-  /** The names, also of nodes that do not run; none if there is no fleet. */
+  /**
+   * The names, also of nodes that do not run or are on other machines; none if there is no fleet.
+   */
   public static NodeNames read(Path root) {
     Map<String, String> names = new HashMap<>();
     FleetDirectory.open(root)
-        .ifPresent(
-            fleet ->
-                fleet
-                    .nodeNames()
-                    .forEach(name -> id(fleet.node(name)).ifPresent(id -> names.put(id, name))));
+        .ifPresent(fleet -> fleet.nodeNames().forEach(name -> add(fleet.node(name), name, names)));
     return new NodeNames(names);
+  }
+
+  private static void add(Path node, String name, Map<String, String> names) {
+    id(node).ifPresent(id -> names.put(id, name));
+    FleetMember.readCopy(node).stream()
+        // A node that was just replaced here is still in the copy, under the same name.
+        .filter(member -> !names.containsValue(member.name()))
+        .forEach(member -> names.put(member.id(), member.name()));
   }
 
   private static Optional<String> id(Path node) {

@@ -3,6 +3,7 @@ package io.mycelium.node.identity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.node.operator.WardenException;
@@ -15,8 +16,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -51,6 +54,24 @@ public final class RevokedNodes {
           e);
     }
     return revoked;
+  }
+
+  /** The reason for each node id in a folder. */
+  public static Map<String, String> reasons(Path folder) throws IOException {
+    Map<String, String> reasons = new TreeMap<>();
+    for (NodeId node : open(folder).known) {
+      reasons.put(node.value(), Files.readString(folder.resolve(node.value())));
+    }
+    return reasons;
+  }
+
+  /** Stores what {@link #reasons} returned on another machine. */
+  public static void install(Path folder, Map<String, String> reasons) throws IOException {
+    Files.createDirectories(folder);
+    for (Map.Entry<String, String> each : reasons.entrySet()) {
+      DurableFile.write(
+          folder.resolve(new NodeId(each.getKey()).value()), each.getValue().getBytes(UTF_8));
+    }
   }
 
   /** Whether a node takes no part any more. Quick. */

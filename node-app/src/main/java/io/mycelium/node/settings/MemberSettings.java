@@ -5,7 +5,9 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import io.mycelium.cluster.ClusterProfile;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.node.identity.Machine;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -13,12 +15,16 @@ import java.util.Map;
  *
  * @param name how the operator calls it, for example {@code node-2}
  * @param identity who it is
- * @param arteryPort the port for other members; 0 lets the system choose
+ * @param address where it listens
  * @param journalConnection the file by which the warden says where the journal is
  * @param operator the file in which an operator may set what {@code reference.conf} lists
  */
 public record MemberSettings(
-    String name, NodeIdentity identity, int arteryPort, Path journalConnection, Path operator) {
+    String name,
+    NodeIdentity identity,
+    NodeAddress address,
+    Path journalConnection,
+    Path operator) {
   private static final String OF_ONE_NODE = "mycelium.nodes.";
 
   /**
@@ -31,18 +37,47 @@ public record MemberSettings(
             "mycelium.journal.connection-file", journalConnection.toString(),
             "pekko.persistence.journal.plugin", "mycelium.persistence.journal",
             "pekko.persistence.snapshot-store.plugin", "mycelium.persistence.snapshot-store");
-    Config set = SettingsFile.parse(operator);
-    Config defaults = ConfigFactory.load();
+    Config set = OperatorFile.parse(operator);
+    Config defaults = advertised().withFallback(ConfigFactory.load());
     KnownSettings.require(set.resolveWith(set.withFallback(defaults).resolve()));
     return ConfigFactory.parseMap(own)
+        .withFallback(listening())
         .withFallback(
             forNode(
                 name,
-                set.withFallback(
+                set.withFallback(advertised().withOnlyPath("pekko"))
+                    .withFallback(
                         profile(set.withFallback(defaults).resolve())
-                            .member(identity.host(), arteryPort, identity.nodeId()))
+                            .member(
+                                NodeAddress.bracketed(address.ip()),
+                                address.clusterPort(),
+                                identity.nodeId()))
                     .withFallback(defaults)
                     .resolve()));
+  }
+
+  /** The defaults that differ for a node with an advertised address. */
+  private Config advertised() {
+    return address.isAdvertised()
+        ? ConfigFactory.parseResources("mycelium-cluster-machines.conf")
+            .withFallback(ConfigFactory.parseString("mycelium.profile = lan"))
+        : ConfigFactory.empty();
+  }
+
+  /** What the command line has set for this machine. */
+  private Config listening() {
+    Map<String, Object> values = new HashMap<>();
+    if (address.isAdvertised()) {
+      values.put("mycelium.api.host", address.host());
+      values.put("mycelium.api.bind", address.bind());
+      values.put("mycelium.api.port", address.apiPort());
+      values.put("pekko.remote.artery.bind.hostname", NodeAddress.bracketed(address.bind()));
+      Machine.of(operator.resolveSibling(""))
+          .map(Machine::zone)
+          .filter(zone -> !zone.isEmpty())
+          .ifPresent(zone -> values.put("mycelium.zone", zone));
+    }
+    return ConfigFactory.parseMap(values);
   }
 
   /** One for the whole fleet. */

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +22,16 @@ final class Deaths {
   private final String fleet;
   private final WardenKey key;
   private final InstantSource clock;
+  private final Consumer<ControlLine.Dead> relay;
   private final Deque<ControlLine.Dead> recent = new ArrayDeque<>();
 
   Deaths(String fleet, WardenKey key, InstantSource clock) {
+    this(fleet, key, clock, _ -> {});
+  }
+
+  /** The relay hears each attestation, and must not block. */
+  Deaths(String fleet, WardenKey key, InstantSource clock, Consumer<ControlLine.Dead> relay) {
+    this.relay = relay;
     this.fleet = fleet;
     this.key = key;
     this.clock = clock;
@@ -45,6 +53,7 @@ final class Deaths {
     if (recent.size() > MAX_REMEMBERED) {
       recent.removeFirst();
     }
+    relay.accept(dead);
     return Optional.of(dead);
   }
 

@@ -33,6 +33,7 @@ public final class OwnProgram {
           KeyFiles.PASSPHRASE_VARIABLE,
           KeyFiles.TOKEN_VARIABLE,
           "MYCELIUM_TOKEN",
+          "MYCELIUM_JOIN_TOKEN",
           CassandraSettings.PASSWORD_VARIABLE);
 
   private OwnProgram() {}

@@ -1,6 +1,7 @@
 package io.mycelium.node.warden;
 
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.Machine;
 import io.mycelium.node.identity.WardenKey;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.NodeStatus.Phase;
@@ -470,7 +471,9 @@ public final class Warden implements AutoCloseable {
 
   private void stop(String name, NodeProcess process) {
     NodeLine line = lines.get(name);
-    if (line == null) {
+    // A node that waits for other machines, perhaps for long, reads no orders yet.
+    if (line == null
+        || (node(name).ready() == null && Machine.of(plan.fleet().root()).isPresent())) {
       process.end();
     } else {
       line.order(new ControlLine.Stop());

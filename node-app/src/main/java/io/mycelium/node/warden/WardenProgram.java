@@ -117,7 +117,7 @@ public final class WardenProgram {
           new Warden(
               plan,
               before,
-              new Deaths(fleet.fleet(), key, CLOCK),
+              new Deaths(fleet.fleet(), key, CLOCK, new DeathRelay(fleet)),
               key,
               state -> {
                 PrivateFiles.write(WardenState.file(fleet.root()), state);

@@ -37,7 +37,9 @@ final class MemberSettingsTest {
                 keys.getPublic(), "127.0.0.1", InstantSource.system().instant(), RANDOM),
             authority.certificate());
     Path file = Files.writeString(folder.resolve("mycelium.conf"), operator);
-    return new MemberSettings("node-1", identity, 0, folder.resolve("journal"), file).config();
+    return new MemberSettings(
+            "node-1", identity, NodeAddress.loopback("127.0.0.1"), folder.resolve("journal"), file)
+        .config();
   }
 
   private String transport(String operator) throws IOException {

@@ -125,11 +125,16 @@ public record CassandraSettings(
 
   /** Fails if the optional driver is missing. Call it before other classes of this package. */
   public void requireDriver() {
+    requireDriver(address.toString());
+  }
+
+  /** The same before an address is known; the error begins with {@code user}. */
+  public static void requireDriver(String user) {
     if (CassandraSettings.class.getClassLoader().getResource(DRIVER) == null) {
       throw new JournalUnavailableException(
           ("%s needs the Cassandra driver, which is not installed; unpack"
                   + " cassandra-driver-VERSION.tar.gz where you unpacked Mycelium")
-              .formatted(address));
+              .formatted(user));
     }
   }
 

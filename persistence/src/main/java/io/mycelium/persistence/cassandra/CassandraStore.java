@@ -7,10 +7,12 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.SnapshotStore;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
@@ -49,6 +51,11 @@ public final class CassandraStore implements JournalStore, EventStore {
   @Override
   public SnapshotStore snapshots() {
     return snapshots;
+  }
+
+  @Override
+  public Optional<SharedRecords> records() {
+    return Optional.of(new RecordTable(cql));
   }
 
   @Override

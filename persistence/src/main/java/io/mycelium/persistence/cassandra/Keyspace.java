@@ -127,7 +127,7 @@ public final class Keyspace implements AutoCloseable {
   /** Creates the tables that are missing; returns whether there were any. */
   public boolean createTables() {
     var _ = inspect();
-    if (tables().contains(MARKER) && isInitialized()) {
+    if (tables().containsAll(Set.of(MARKER, "records")) && isInitialized()) {
       return false;
     }
     Arrays.stream(schema().split(";", -1))

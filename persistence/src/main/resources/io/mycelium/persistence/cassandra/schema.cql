@@ -25,6 +25,10 @@ CREATE TABLE IF NOT EXISTS mycelium.snapshot_chunks (
   id text, sequence_nr bigint, digest blob, chunk int, bytes blob,
   PRIMARY KEY ((id, sequence_nr), digest, chunk)) WITH gc_grace_seconds = 600;
 
+CREATE TABLE IF NOT EXISTS mycelium.records (
+  kind text, name text, value text,
+  PRIMARY KEY (kind, name));
+
 CREATE TABLE IF NOT EXISTS mycelium.journal (
   id int PRIMARY KEY, version int, fleet text, datacenter text, complete boolean);
 

@@ -1,5 +1,8 @@
 package io.mycelium.node.cli.fleet;
 
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.FleetMember;
+import io.mycelium.node.identity.Machine;
 import io.mycelium.node.operator.Durations;
 import io.mycelium.node.warden.KeptPort;
 import io.mycelium.node.warden.WardenState;
@@ -25,13 +28,20 @@ final class FleetReport {
 
   /** Shows what is new. */
   synchronized void show(WardenState state) {
-    warnOfFew(state.nodes().size());
+    Path root = Path.of(state.root());
+    boolean advertised = Machine.of(root).isPresent();
+    if (!advertised) {
+      warnOfFew(state.nodes().size());
+    }
     for (WardenState.NodeState node : state.nodes()) {
       if (node.isReady() && shown.add(node.name() + " " + node.pid())) {
         out.println(
             "READY %s %s process %d %s"
                 .formatted(node.name(), node.node(), node.pid(), node.http()));
-        warnOfOtherPort(new KeptPort(Path.of(state.root()), node.name()), node.http());
+        warnOfOtherPort(new KeptPort(root, node.name()), node.http());
+        if (advertised) {
+          showUrl(root, node.name());
+        }
       }
       String problem =
           "%s can't run: %s".formatted(node.name(), Durations.inMessage(node.problem()));
@@ -57,6 +67,16 @@ final class FleetReport {
   /** What kept a node from running before all of them had run once. */
   synchronized Optional<String> refusal() {
     return Optional.ofNullable(refusal);
+  }
+
+  private void showUrl(Path root, String name) {
+    FleetMember.readCopy(FleetDirectory.open(root).orElseThrow().node(name)).stream()
+        .filter(member -> member.name().equals(name))
+        .forEach(
+            member ->
+                err.println(
+                    "%s is at %s; to add a machine, run 'mycelium join-token create', then there 'mycelium join %s --token TOKEN'"
+                        .formatted(name, member.api(), member.api())));
   }
 
   private void warnOfOtherPort(KeptPort kept, String address) {

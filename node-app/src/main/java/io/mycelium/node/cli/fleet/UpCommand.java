@@ -4,17 +4,16 @@ import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.PublicKeys;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.Machine;
 import io.mycelium.node.journal.CassandraSetup;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.warden.HttpPorts;
-import io.mycelium.node.warden.OrphanNodes;
-import io.mycelium.node.warden.WardenClient;
 import io.mycelium.node.warden.WardenProgram;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +40,8 @@ public final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "The number of nodes (default: as before, or 3 for a new fleet).")
+      description =
+          "The number of nodes (default: as before, or 3 for a new fleet; 1 with --advertise).")
   private @Nullable Integer nodes;
 
   @Option(
@@ -69,6 +69,14 @@ public final class UpCommand implements Callable<Integer> {
               + " (default: as before, or embedded for a new fleet).")
   private @Nullable String journal;
 
+  @Mixin private final MachineOptions address = new MachineOptions();
+
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description = "The zone of a machine with an advertised address (default: as before).")
+  private @Nullable String zone;
+
   @Option(
       names = "--detach",
       description = "Runs the fleet in the background and returns when all nodes are ready.")
@@ -78,23 +86,36 @@ public final class UpCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     Path data = fleet.data();
     FleetDirectory.requireUsable(data);
+    Optional<Machine> before = Machine.of(data);
+    Optional<Machine> machine = machine(before);
     WardenProgram.Settings settings =
-        new WardenProgram.Settings(data, count(data), new HttpPorts(httpPort));
-    WardenClient.find(data)
-        .ifPresent(
-            running -> {
-              throw new RefusedException(
-                  "a fleet runs in %s already (process %d)".formatted(data, running.state().pid()));
-            });
-    CassandraSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
-    boolean adopting = !OrphanNodes.of(data).nodes().isEmpty();
-    FleetReport report = new FleetReport(spec.commandLine().getOut(), spec.commandLine().getErr());
-    if (detach) {
-      new DetachedWarden(settings, adopting).start(report);
-    } else {
-      runAttached(settings, adopting, report);
+        new WardenProgram.Settings(data, count(data, machine.isPresent()), new HttpPorts(httpPort));
+    WardenStart.requireStopped(data);
+    if (machine.isPresent()) {
+      MachineStart.requireCassandra(data, journal);
+      MachineStart.requireFree(machine.get(), data);
     }
+    if (before.isPresent() && MachineStart.keepsJournal(data, journal)) {
+      foundUnderRoot(data);
+    } else {
+      CassandraSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
+    }
+    machine.ifPresent(each -> each.write(data));
+    WardenStart.run(settings, detach, before.isPresent(), spec.commandLine());
     return ExitCodes.DONE;
+  }
+
+  /** The advertised address of this start, if the machine has one. */
+  private Optional<Machine> machine(Optional<Machine> before) {
+    if (before.isEmpty() && address.advertise == null) {
+      if (address.bind != null || zone != null) {
+        throw new RefusedException(
+            "--bind and --zone need --advertise HOST; for a fleet on loopback, set mycelium.zone in mycelium.conf");
+      }
+      return Optional.empty();
+    }
+    return Optional.of(
+        before.orElse(new Machine("", "", "", "")).with(address.advertise, address.bind, zone));
   }
 
   private void foundUnderRoot(Path data) {
@@ -104,11 +125,15 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
-  private int count(Path data) {
+  private int count(Path data, boolean advertised) {
+    int existing = FleetDirectory.open(data).map(known -> known.nodeNames().size()).orElse(0);
     if (nodes == null) {
-      boolean hasNodes =
-          FleetDirectory.open(data).filter(known -> !known.nodeNames().isEmpty()).isPresent();
-      return hasNodes ? 0 : FIRST_NODES;
+      return existing > 0 ? 0 : advertised ? 1 : FIRST_NODES;
+    }
+    if (advertised && nodes > Math.max(1, existing)) {
+      throw new RefusedException(
+          "--nodes is %d, but a machine with an advertised address gets no further nodes; add machines with 'mycelium join'"
+              .formatted(nodes));
     }
     if (nodes < 1) {
       throw new RefusedException(
@@ -116,26 +141,5 @@ public final class UpCommand implements Callable<Integer> {
               .formatted(nodes, FleetDirectory.MAX_NODES));
     }
     return nodes;
-  }
-
-  private static void runAttached(
-      WardenProgram.Settings settings, boolean adopting, FleetReport report)
-      throws InterruptedException {
-    AtomicBoolean ending = new AtomicBoolean();
-    WardenProgram.run(
-        settings,
-        state -> {
-          report.show(state);
-          if (!adopting && report.refusal().isPresent() && ending.compareAndSet(false, true)) {
-            Thread.ofPlatform().start(() -> stop(settings.root()));
-          }
-        });
-    if (ending.get()) {
-      throw new RefusedException(report.refusal().orElse(""));
-    }
-  }
-
-  private static void stop(Path data) {
-    WardenClient.find(data).ifPresent(warden -> warden.order("stop", ""));
   }
 }

@@ -1,0 +1,181 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.FleetMember;
+import io.mycelium.node.identity.RevokedNodes;
+import io.mycelium.node.join.Admission;
+import io.mycelium.node.join.CertificateRenewal;
+import io.mycelium.node.join.JoinRoutes;
+import io.mycelium.node.join.Roster;
+import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.WardenException;
+import io.mycelium.node.settings.MemberSettings;
+import io.mycelium.node.warden.DeathNotice;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.SharedRecords;
+import io.mycelium.persistence.plugin.SystemStore;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a node with an advertised address does in addition: roster, cluster record, renewal. */
+final class MachineWiring {
+  private static final Logger LOG = LoggerFactory.getLogger(MachineWiring.class);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration ROSTER_EVERY = Duration.ofSeconds(30);
+  private static final Duration RENEWAL_EVERY = Duration.ofMinutes(1);
+
+  private final FleetDirectory fleet;
+  private final MemberSettings member;
+  private final BasicNetworking networking;
+  private final RevokedNodes revoked;
+  private final SharedRecords store;
+  private final Roster roster;
+  private final ScheduledExecutorService timers =
+      Executors.newScheduledThreadPool(3, Thread.ofVirtual().name("machine-", 1).factory());
+  private volatile List<FleetMember> members = List.of();
+  private Set<Long> incarnations = Set.of();
+  private long ticks;
+
+  MachineWiring(
+      FleetDirectory fleet,
+      MemberSettings member,
+      BasicNetworking networking,
+      RevokedNodes revoked) {
+    this.fleet = fleet;
+    this.member = member;
+    this.networking = networking;
+    this.revoked = revoked;
+    this.store =
+        SystemStore.of(networking.system())
+            .records()
+            .orElseThrow(
+                () ->
+                    new WardenException(
+                        "a node with an advertised address needs its journal in Cassandra"));
+    this.roster = new Roster(store, id -> revoked.has(new NodeId(id)));
+  }
+
+  /** Waits for the journal, however long that takes, and then begins to join the cluster. */
+  void start(Consumer<String> ended) {
+    awaitRoster();
+    networking.beforeTermination(timers::shutdownNow);
+    ClusterKeeper keeper = new ClusterKeeper(networking, store, member.identity().nodeId(), ended);
+    repeat("keep the cluster record", ClusterKeeper.TICK, keeper::tick);
+    repeat("read the roster", RETRY, this::followRoster);
+    repeat("renew the certificate", RENEWAL_EVERY, this::renew);
+  }
+
+  /** The routes that other machines use. */
+  List<Route> routes() {
+    return JoinRoutes.over(
+        new Admission(fleet, member.address(), store, roster, InstantSource.system()), this::hear);
+  }
+
+  private boolean hear(DeathNotice notice) {
+    boolean valid = notice.isValid(fleet.fleet(), members);
+    if (valid) {
+      networking.dead(notice.dead());
+    }
+    return valid;
+  }
+
+  private void awaitRoster() {
+    String said = "";
+    while (true) {
+      try {
+        readRoster();
+        return;
+      } catch (JournalUnavailableException e) {
+        if (!said.equals(e.getMessage())) {
+          said = String.valueOf(e.getMessage());
+          LOG.warn("waiting for the journal: {}", said);
+        }
+        CompletableFuture.runAsync(
+                () -> {},
+                CompletableFuture.delayedExecutor(RETRY.toMillis(), TimeUnit.MILLISECONDS))
+            .join();
+      }
+    }
+  }
+
+  /** Reads the roster when the members have changed or one is revoked, and now and then. */
+  private void followRoster() {
+    Set<Long> now = new HashSet<>();
+    Cluster.get(networking.system())
+        .state()
+        .getMembers()
+        .forEach(each -> now.add(each.uniqueAddress().longUid()));
+    boolean outdated =
+        !now.equals(incarnations)
+            || members.stream()
+                .anyMatch(each -> !each.removed() && revoked.has(new NodeId(each.id())));
+    if (++ticks % ROSTER_EVERY.dividedBy(RETRY) == 0 || outdated) {
+      readRoster();
+      incarnations = now;
+    }
+  }
+
+  private void readRoster() {
+    roster.register(
+        new FleetMember(
+            member.name(),
+            member.identity().nodeId(),
+            member.address().api(),
+            DeathNotice.keyId(fleet.wardenPublicKey()),
+            IdentityFiles.hasAuthority(fleet.authority()),
+            false));
+    List<FleetMember> read = roster.all();
+    if (!read.equals(members)) {
+      FleetMember.writeCopy(fleet.node(member.name()), read);
+      members = read;
+    }
+  }
+
+  private void renew() {
+    new CertificateRenewal(fleet, member.name(), member.address().host(), InstantSource.system())
+        .renewIfDue(members)
+        .ifPresent(
+            certificate -> {
+              networking.tls().renewed(certificate);
+              LOG.info(
+                  "renewed the certificate; it expires at {}",
+                  certificate.getNotAfter().toInstant());
+            });
+  }
+
+  /** Repeats a task whatever it throws, and logs a lasting failure once. */
+  private void repeat(String what, Duration interval, Runnable task) {
+    AtomicReference<String> failure = new AtomicReference<>("");
+    var _ =
+        timers.scheduleWithFixedDelay(
+            () -> {
+              try {
+                task.run();
+                failure.set("");
+              } catch (RuntimeException e) {
+                String why = OperatorWords.of(e);
+                if (!why.equals(failure.getAndSet(why)) && !timers.isShutdown()) {
+                  LOG.warn("can't {} now, and will try again: {}", what, why);
+                }
+              }
+            },
+            0,
+            interval.toMillis(),
+            TimeUnit.MILLISECONDS);
+  }
+}

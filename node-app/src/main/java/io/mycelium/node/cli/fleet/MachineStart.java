@@ -1,0 +1,62 @@
+package io.mycelium.node.cli.fleet;
+
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.Machine;
+import io.mycelium.node.join.PortProbe;
+import io.mycelium.node.journal.CassandraSetup;
+import io.mycelium.node.journal.FleetStore;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.settings.NodeAddress;
+import io.mycelium.node.warden.OrphanNodes;
+import io.mycelium.persistence.cassandra.CassandraSettings;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Prepares the start of a machine with an advertised address. */
+final class MachineStart {
+  private MachineStart() {}
+
+  /** Refuses addresses that the machine's nodes can't listen on. */
+  static void requireFree(Machine machine, Path data) {
+    // Nodes that outlived their warden hold their ports.
+    if (OrphanNodes.of(data).nodes().isEmpty()) {
+      int nodes = FleetDirectory.open(data).map(fleet -> fleet.nodeNames().size()).orElse(1);
+      for (int index = 0; index < Math.max(1, nodes); index++) {
+        PortProbe.requireFree(NodeAddress.of(machine, data, index));
+      }
+    }
+  }
+
+  /** Refuses a machine whose journal would be the embedded one. */
+  static void requireCassandra(Path data, @Nullable String journal) {
+    if (journal == null && CassandraSetup.current(data).isEmpty()) {
+      throw new RefusedException(
+          "a fleet with an advertised address needs Cassandra, because the embedded H2 journal serves one machine; "
+              + (FleetDirectory.open(data).isPresent()
+                  ? "move the journal with 'mycelium journal migrate --to cassandra://HOST/KEYSPACE'"
+                  : "add --journal cassandra://HOST/KEYSPACE"));
+    }
+  }
+
+  /**
+   * Updates the connection file of a member without contacting Cassandra, which may start later.
+   *
+   * @param journal null for the address of the last start
+   * @return false if the address is a new one, which must be checked
+   */
+  static boolean keepsJournal(Path data, @Nullable String journal) {
+    Optional<CassandraSettings> current = CassandraSetup.current(data);
+    if (current.isEmpty()) {
+      return false;
+    }
+    CassandraSettings now =
+        CassandraSetup.settings(
+            data, journal == null ? current.get().address().toString() : journal);
+    if (!now.address().equals(current.get().address())) {
+      return false;
+    }
+    now.write(FleetStore.connectionFile(FleetDirectory.open(data).orElseThrow()));
+    return true;
+  }
+}

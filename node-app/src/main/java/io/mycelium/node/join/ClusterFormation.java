@@ -1,0 +1,123 @@
+package io.mycelium.node.join;
+
+import io.mycelium.node.warden.MemberAddress;
+import io.mycelium.persistence.SharedRecords;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the machines of a fleet in one cluster. Members keep rewriting a {@link ClusterRecord}. A
+ * starting node joins the members in it, and forms a cluster only by replacing a record that it has
+ * seen unchanged for {@link #SILENCE}. No wall clock is involved. Not thread-safe; calls block.
+ */
+public final class ClusterFormation {
+  /** How often a member calls {@link #asMember}. */
+  public static final Duration BEAT = Duration.ofSeconds(2);
+
+  static final Duration SILENCE = Duration.ofSeconds(10);
+
+  private static final int MAX_SEEDS = 16;
+  private static final int MAX_REMEMBERED = 4_096;
+  private static final String NAME = "members";
+
+  private final Records<ClusterRecord> records;
+  private final ClusterRecord.Seed self;
+  private final LongSupplier nanos;
+  private final Set<ClusterRecord.Seed> seen = new LinkedHashSet<>();
+  private @Nullable ClusterRecord last;
+  private long unchangedSince;
+  private boolean foreignBefore;
+
+  /** The formation as one start of a node takes part in it. */
+  public ClusterFormation(SharedRecords store, ClusterRecord.Seed self, LongSupplier nanos) {
+    this.records = new Records<>(store, "cluster", ClusterRecord.class);
+    this.self = self;
+    this.nanos = nanos;
+  }
+
+  /**
+   * One step of a node that is no member yet.
+   *
+   * @return whom to join, which is empty if the node must form the cluster; nothing if it must wait
+   */
+  public Optional<List<MemberAddress>> asCandidate() {
+    ClusterRecord before = last;
+    // A failed read restarts the wait: the members could not write either.
+    last = null;
+    Records.Read<ClusterRecord> read = records.get(NAME).orElse(null);
+    if (read == null) {
+      return form(null);
+    }
+    ClusterRecord record = read.value();
+    last = record;
+    if (!record.equals(before)) {
+      unchangedSince = nanos.getAsLong();
+    }
+    // The lock of the node's directory proves that its earlier starts have ended.
+    boolean onlySelf = record.seeds().stream().allMatch(seed -> seed.node().equals(self.node()));
+    if (onlySelf || nanos.getAsLong() - unchangedSince >= SILENCE.toNanos()) {
+      return form(read);
+    }
+    return Optional.of(
+            record.seeds().stream()
+                .map(seed -> new MemberAddress(seed.address().host(), seed.address().port()))
+                .filter(
+                    address ->
+                        !address.equals(
+                            new MemberAddress(self.address().host(), self.address().port())))
+                .toList())
+        .filter(seeds -> !seeds.isEmpty());
+  }
+
+  private Optional<List<MemberAddress>> form(Records.@Nullable Read<ClusterRecord> read) {
+    return write(read, List.of(self)) ? Optional.of(List.of()) : Optional.empty();
+  }
+
+  /**
+   * One step of a member. It writes the record if that is outdated or nobody else has written it.
+   *
+   * @param members those that are up, with this one
+   * @return false if another cluster has been formed, so that this node must restart and join it
+   */
+  public boolean asMember(List<ClusterRecord.Seed> members) {
+    seen.removeAll(Set.copyOf(members));
+    seen.addAll(members);
+    seen.removeAll(
+        seen.stream().limit(Math.max(0, seen.size() - MAX_REMEMBERED)).collect(Collectors.toSet()));
+    Records.Read<ClusterRecord> read = records.get(NAME).orElse(null);
+    if (read != null && Collections.disjoint(seen, read.value().seeds())) {
+      // Asked twice, because gossip may be about to bring the members in the record.
+      boolean confirmed = foreignBefore;
+      foreignBefore = true;
+      return !confirmed;
+    }
+    foreignBefore = false;
+    List<ClusterRecord.Seed> seeds =
+        members.stream()
+            .sorted(Comparator.comparing(ClusterRecord.Seed::address))
+            .limit(MAX_SEEDS)
+            .toList();
+    if (read == null || read.value().equals(last) || !read.value().seeds().equals(seeds)) {
+      var _ = write(read, seeds);
+    } else {
+      last = read.value();
+    }
+    return true;
+  }
+
+  private boolean write(
+      Records.@Nullable Read<ClusterRecord> read, List<ClusterRecord.Seed> seeds) {
+    ClusterRecord next = new ClusterRecord(read == null ? 1 : read.value().beat() + 1, seeds);
+    boolean written = records.put(NAME, read, next);
+    last = written ? next : null;
+    return written;
+  }
+}

@@ -1,0 +1,59 @@
+package io.mycelium.node.join;
+
+import io.mycelium.node.api.http.ApiError;
+import io.mycelium.node.api.http.ApiException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What a joining machine must satisfy, whatever its token. Refusals are {@link ApiException}s. */
+final class JoinRules {
+  /** Beyond this, nodes would not accept the time stamps of each other's messages. */
+  static final Duration MAX_SKEW = Duration.ofMinutes(1);
+
+  private static final Pattern VERSION =
+      Pattern.compile("([0-9]{1,6})\\.([0-9]{1,6})\\.[\\w.+-]{1,40}");
+
+  private JoinRules() {}
+
+  /** Only neighbouring minor versions run side by side. */
+  static void requireVersion(String machine, String fleet) {
+    Matcher theirs = VERSION.matcher(machine);
+    Matcher ours = VERSION.matcher(fleet);
+    if (!theirs.matches()
+        || !ours.matches()
+        || !theirs.group(1).equals(ours.group(1))
+        || Math.abs(Integer.parseInt(theirs.group(2)) - Integer.parseInt(ours.group(2))) > 1) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the machine runs version '%.50s' and the fleet %s; they may be one minor version apart, so install %s on the machine"
+              .formatted(machine, fleet, fleet));
+    }
+  }
+
+  static void requireClock(long machineMs, Instant fleet) {
+    Instant machine = Instant.ofEpochMilli(machineMs);
+    if (Duration.between(machine, fleet).abs().compareTo(MAX_SKEW) > 0) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the machine's clock shows %s and the fleet's %s; they may differ by %d s, so synchronize both, for example with NTP"
+              .formatted(
+                  machine.truncatedTo(ChronoUnit.SECONDS),
+                  fleet.truncatedTo(ChronoUnit.SECONDS),
+                  MAX_SKEW.toSeconds()));
+    }
+  }
+
+  /** A loopback address means another machine to everybody else. */
+  static void requireSameScope(InetAddress machine, InetAddress fleet) {
+    if (machine.isLoopbackAddress() != fleet.isLoopbackAddress()) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the machine advertises %s and the fleet's node %s; other machines can't reach a loopback address, so give that one another with --advertise"
+              .formatted(machine.getHostAddress(), fleet.getHostAddress()));
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package io.mycelium.persistence;
+
+import java.util.Map;
+
+/**
+ * Named texts that all machines of a fleet read and change atomically, before and outside of the
+ * cluster. The empty text stands for a missing record. Calls block, and throw {@link
+ * JournalUnavailableException}.
+ */
+public interface SharedRecords {
+  /** The records of one kind, by name. */
+  Map<String, String> all(String kind);
+
+  /** One record. */
+  String get(String kind, String name);
+
+  /**
+   * Replaces a record if it is the expected one; returns whether the record is now {@code next}.
+   */
+  boolean swap(String kind, String name, String expected, String next);
+}
