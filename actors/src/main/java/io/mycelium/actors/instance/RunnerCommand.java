@@ -17,17 +17,29 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param beside what else the attempt has leased on the node
    * @param operation the operation's name
    * @param input its input, at most 64 KiB; not copied, so nobody writes to it
+   * @param continueMs how long the attempt continues when its node is cut off
    */
   record Start(
       Lease lease,
       List<Lease> beside,
       String operation,
       byte[] input,
-      ActorRef<RunnerReport> replyTo)
+      ActorRef<RunnerReport> replyTo,
+      long continueMs)
       implements RunnerCommand {
     /** Copies the list. */
     public Start {
       beside = List.copyOf(beside);
+    }
+
+    /** An attempt that stops when its node is cut off. */
+    public Start(
+        Lease lease,
+        List<Lease> beside,
+        String operation,
+        byte[] input,
+        ActorRef<RunnerReport> replyTo) {
+      this(lease, beside, operation, input, replyTo, 0);
     }
   }
 

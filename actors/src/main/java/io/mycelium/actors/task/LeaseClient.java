@@ -60,7 +60,7 @@ final class LeaseClient {
     if (first.isEmpty() || current instanceof TaskState.Running) {
       current.order().body().loads().stream()
           .filter(need -> !memory.isGranted(need))
-          .forEach(need -> acquire(current, need, current.losses().suspicion(), cause));
+          .forEach(need -> acquire(current, need, CutOffDecisions.whyInProcess(current), cause));
     }
   }
 

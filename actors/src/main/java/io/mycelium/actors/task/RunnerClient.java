@@ -36,7 +36,12 @@ final class RunnerClient {
     List<Lease> all = running.leases();
     runner.tell(
         new RunnerCommand.Start(
-            all.getFirst(), all.subList(1, all.size()), work.operation(), work.input(), reports));
+            all.getFirst(),
+            all.subList(1, all.size()),
+            work.operation(),
+            work.input(),
+            reports,
+            CutOffDecisions.continuation(running.order().body()).toMillis()));
   }
 
   /** Says what the attempt has leased beside from now on. */

@@ -452,7 +452,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskState.Absent ignored -> alarms.rest();
       case TaskState.Waiting waiting -> {
         origin = waiting.order().cause();
-        alarms.waiting(waiting.losses().counted());
+        alarms.waiting(waiting.losses().counted(), CutOffDecisions.hold(waiting));
       }
       case TaskState.Attempting current -> {
         origin = current.order().cause();

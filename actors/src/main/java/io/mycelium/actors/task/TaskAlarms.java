@@ -28,14 +28,14 @@ final class TaskAlarms {
     this.ports = ports;
   }
 
-  /** The task waits for a node: after a lost attempt for a while, ever longer. */
-  void waiting(int lost) {
+  /** The task waits for a node: after a lost attempt for a while, ever longer, or for the hold. */
+  void waiting(int lost, Duration hold) {
     timers.cancel(IDLE_TIMER);
     timers.cancel(TICK_TIMER);
     timers.cancel(LIMIT_TIMER);
-    Duration wait = lost == 0 ? Duration.ZERO : TaskDecisions.backoff(lost);
+    Duration wait = lost == 0 || hold.isPositive() ? hold : TaskDecisions.backoff(lost);
     notBeforeNanos = ports.nanos().getAsLong() + wait.toNanos();
-    if (lost == 0) {
+    if (wait.isZero()) {
       self.tell(new TaskCommand.TryPlace());
     } else {
       timers.startSingleTimer(PLACE_TIMER, new TaskCommand.TryPlace(), wait);

@@ -7,6 +7,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -49,10 +50,9 @@ final class TaskDecisions {
               "task %s exists with another body: expected=%s, actual=%s; choose another id"
                   .formatted(task, known.order().bodyDigest().hex(), digest.hex()));
     }
-    if (body.work().onCutOff() instanceof Work.OnCutOff.Continue(Duration ttl)) {
-      return new Submission.Refused(
-          TaskReply.Reason.CONTINUE_UNAVAILABLE,
-          "onCutOff CONTINUE(%s) is not available yet; use STOP".formatted(ttl));
+    Optional<String> refusal = CutOffDecisions.refusal(body);
+    if (refusal.isPresent()) {
+      return new Submission.Refused(TaskReply.Reason.CONTINUE_UNAVAILABLE, refusal.get());
     }
     TaskEvent submitted = new TaskEvent.Submitted(task, body, digest, cause.withTask(task));
     return switch (Placement.of(task, body, view, Set.of())) {
@@ -87,6 +87,7 @@ final class TaskDecisions {
   /** Places a waiting task, if some node will do. */
   static List<TaskEvent> place(TaskState state, FleetView view) {
     return state instanceof TaskState.Waiting waiting
+            && !waiting.losses().held()
             && placement(waiting, view) instanceof Placement.Here here
         ? List.of(placed(waiting.attempt() + 1, here))
         : List.of();
@@ -164,8 +165,8 @@ final class TaskDecisions {
         state instanceof TaskState.Running running
             && !running.losses().on().isEmpty()
             && fold(state, lost) instanceof TaskState.Waiting;
-    return andPlaced(
-        state, isSuspect ? List.of(lost.getFirst(), isolationRaised(lease)) : lost, view);
+    List<TaskEvent> events = isSuspect ? List.of(lost.getFirst(), isolationRaised(lease)) : lost;
+    return andPlaced(state, CutOffDecisions.andHeld(state, events), view);
   }
 
   /** The node of the attempt was stopped on purpose, which is not held against the task. */

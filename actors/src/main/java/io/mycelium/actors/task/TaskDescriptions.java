@@ -83,6 +83,11 @@ final class TaskDescriptions {
           }
         };
     TaskState.Order order = waiting.order();
+    if (waiting.losses().held()) {
+      detail =
+          "attempt %d may continue for %s after its node was lost (on-cut-off); after that: %s"
+              .formatted(waiting.attempt(), CutOffDecisions.continuation(order.body()), detail);
+    }
     return new Description(
         order.task(),
         order.body(),

@@ -86,6 +86,10 @@ public sealed interface TaskEvent {
   @EventType(name = "task.isolation-raised", version = 1)
   record IsolationRaised(long attempt, String evidence) implements TaskEvent {}
 
+  /** The lost attempt may continue on its node; the next one waits until that time is over. */
+  @EventType(name = "task.held", version = 1)
+  record Held(long attempt) implements TaskEvent {}
+
   /** The running attempt is to be stopped. */
   @EventType(name = "task.cancel-requested", version = 1)
   record CancelRequested(long attempt, String principal) implements TaskEvent {}

@@ -76,7 +76,7 @@ public sealed interface TaskReply extends WireMessage {
     OTHER_BODY,
     /** A component that the task loads has no release in the range. */
     NO_RELEASE,
-    /** {@code CONTINUE} is not available yet. */
+    /** The time of {@code on-cut-off} is out of range. */
     CONTINUE_UNAVAILABLE,
     /** The task has ended. */
     ENDED,

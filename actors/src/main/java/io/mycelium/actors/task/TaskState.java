@@ -33,9 +33,11 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    * @param suspicion why the task may end the node that it runs on; empty if nothing says so
    * @param stopped the last node that was stopped on purpose under an attempt; its card may still
    *     be in the view
+   * @param held whether the last of them may still run, so that the next attempt must wait
    */
-  record Losses(int counted, Set<NodeId> on, String suspicion, @Nullable NodeStart stopped) {
-    static final Losses NONE = new Losses(0, Set.of(), "", null);
+  record Losses(
+      int counted, Set<NodeId> on, String suspicion, @Nullable NodeStart stopped, boolean held) {
+    static final Losses NONE = new Losses(0, Set.of(), "", null, false);
 
     /** Copies the set. */
     public Losses {
@@ -44,15 +46,20 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
     private Losses and(Attempting lost, boolean orderly) {
       if (orderly) {
-        return new Losses(counted, on, suspicion, new NodeStart(lost.node(), lost.incarnation()));
+        return new Losses(
+            counted, on, suspicion, new NodeStart(lost.node(), lost.incarnation()), false);
       }
       Set<NodeId> more = new HashSet<>(on);
       more.add(lost.node());
-      return new Losses(counted + 1, more, suspicion, stopped);
+      return new Losses(counted + 1, more, suspicion, stopped, false);
     }
 
     private Losses suspecting(String evidence) {
-      return new Losses(counted, on, evidence, stopped);
+      return new Losses(counted, on, evidence, stopped, held);
+    }
+
+    private Losses holding() {
+      return new Losses(counted, on, suspicion, stopped, true);
     }
   }
 
@@ -116,6 +123,8 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
             new Placed(order, next, node, incarnation, besides, losses);
         case TaskEvent.IsolationRaised(long number, String evidence) when number == attempt ->
             new Waiting(order, attempt, losses.suspecting(evidence));
+        case TaskEvent.Held(long number) when number == attempt ->
+            new Waiting(order, attempt, losses.holding());
         case TaskEvent.Failed(long number, String reason) when number == attempt ->
             new Ended(order, attempt, Outcome.FAILED, reason, null, losses.suspicion());
         case TaskEvent.Cancelled(long number, String reason) when number == attempt ->

@@ -119,7 +119,7 @@ public record Work(
     @EventType(name = "Stop")
     record Stop() implements OnCutOff {}
 
-    /** It goes on for a while; refused until attempts can outlive the JVM of their node. */
+    /** It goes on for this long, in a process that outlives the JVM of its node. */
     @EventType(name = "Continue")
     record Continue(Duration ttl) implements OnCutOff {}
   }

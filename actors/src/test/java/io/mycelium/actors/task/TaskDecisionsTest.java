@@ -79,23 +79,6 @@ class TaskDecisionsTest {
   }
 
   @Test
-  void submit_withContinue_isRefused() {
-    Work work =
-        new Work(
-            "search",
-            new byte[0],
-            Work.Requirements.NONE,
-            new Work.OnCutOff.Continue(Duration.ofHours(1)),
-            Duration.ofHours(2));
-
-    assertThat(TaskDecisions.submit(new TaskState.Absent(), TASK, search(work), CAUSE, FLEET))
-        .isEqualTo(
-            new Submission.Refused(
-                TaskReply.Reason.CONTINUE_UNAVAILABLE,
-                "onCutOff CONTINUE(PT1H) is not available yet; use STOP"));
-  }
-
-  @Test
   void place_whenNoNodeWillDo_waitsAndLaterPlaces() {
     TaskState waiting = submitted(NOBODY);
 

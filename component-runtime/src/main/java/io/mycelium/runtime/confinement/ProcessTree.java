@@ -30,20 +30,31 @@ public final class ProcessTree {
 
   private final String entry;
   private final long spared;
+  private final List<String> sparedEntries;
 
-  private ProcessTree(String mark, long spared) {
-    this.entry = "\0" + VARIABLE + "=" + mark;
+  private ProcessTree(String entry, long spared, List<String> sparedEntries) {
+    this.entry = entry;
     this.spared = spared;
+    this.sparedEntries = sparedEntries;
+  }
+
+  private static String entry(String mark) {
+    return "\0" + VARIABLE + "=" + mark;
   }
 
   /** The processes with a mark that begins like this. */
   public static ProcessTree of(String mark) {
-    return new ProcessTree(mark, -1);
+    return new ProcessTree(entry(mark), -1, List.of());
   }
 
   /** The same without the process that asks. */
   public static ProcessTree besides(String mark, ProcessHandle spared) {
-    return new ProcessTree(mark, spared.pid());
+    return new ProcessTree(entry(mark), spared.pid(), List.of());
+  }
+
+  /** The same without the processes whose marks begin like one of these. */
+  public ProcessTree sparing(List<String> marks) {
+    return new ProcessTree(entry, spared, marks.stream().map(ProcessTree::entry).toList());
   }
 
   /** Those that live: the root if it does, what descends from it, and what has the mark. */
@@ -68,7 +79,9 @@ public final class ProcessTree {
     List<ProcessHandle> marked = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(PROC, "[1-9]*")) {
       for (Path each : all) {
-        if (environment(each).contains(entry)) {
+        String environment = environment(each);
+        if (environment.contains(entry)
+            && sparedEntries.stream().noneMatch(environment::contains)) {
           ProcessHandle.of(Long.parseLong(each.getFileName().toString())).ifPresent(marked::add);
         }
       }

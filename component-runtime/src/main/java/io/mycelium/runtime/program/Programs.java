@@ -4,6 +4,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Processes;
 import io.mycelium.runtime.SlotPrograms;
 import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.confinement.ProcessTree;
 import java.io.IOException;
@@ -41,6 +42,9 @@ public final class Programs implements AutoCloseable {
 
   /** What all processes of a program hold beside twice the memory of one: code, pages of files. */
   private static final long BESIDE_BYTES = 64L << 20;
+
+  /** In marks and names, since programs of an earlier JVM of the node may still continue. */
+  private static final long PID = ProcessHandle.current().pid();
 
   /**
    * What holds for all components.
@@ -215,7 +219,7 @@ public final class Programs implements AutoCloseable {
   private Program begun(OfSlot slot, Processes.Spec spec) throws IOException {
     long next = number.incrementAndGet();
     // It ends with a character that no number has, so that no mark begins with another.
-    String mark = "%s:program-%d;".formatted(owner, next);
+    String mark = NodeLease.taskMark(owner, PID, spec.task()) + next + ";";
     Process process = begin(spec, mark);
     boolean begun = false;
     try (OutputStream go = process.getOutputStream()) {
@@ -239,7 +243,7 @@ public final class Programs implements AutoCloseable {
             "%s-%s-programs".formatted(owner, component),
             new Confinement.Limits(together(limits.memoryBytes()), limits.pids()))
         .hold(
-            Long.toString(program),
+            PID + "-" + program,
             process.pid(),
             new Confinement.Limits(together(memoryBytes), limits.pids()));
   }

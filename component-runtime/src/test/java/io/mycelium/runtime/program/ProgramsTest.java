@@ -238,7 +238,9 @@ final class ProgramsTest {
       assertThat(seen)
           .first(STRING)
           .matches("in held-\\d+-demo-programs %d 100".formatted((2L * 256 + 64) << 20));
-      assertThat(seen.get(1)).isEqualTo("1 %d %d 100".formatted(pid, (2L * 64 + 64) << 20));
+      assertThat(seen.get(1))
+          .isEqualTo(
+              "%d-1 %d %d 100".formatted(ProcessHandle.current().pid(), pid, (2L * 64 + 64) << 20));
       run(component, "stop 0");
       await()
           .atMost(SOON)

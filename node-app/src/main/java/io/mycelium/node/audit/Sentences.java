@@ -60,6 +60,9 @@ final class Sentences {
       case TaskEvent.Retried e -> "%s retried %s.".formatted(who(e.cause()), task);
       case TaskEvent.IsolationRaised e ->
           "Later attempts get a process of their own: %s.".formatted(e.evidence());
+      case TaskEvent.Held e ->
+          "Attempt %d could continue on its node (on-cut-off), so the next one had to wait."
+              .formatted(e.attempt());
       case TaskEvent.CancelRequested e -> "'%s' asked to cancel %s.".formatted(e.principal(), task);
       case TaskEvent.Succeeded e -> "Task %s succeeded in attempt %d.".formatted(id, e.attempt());
       case TaskEvent.Failed e -> "Task %s failed: %s.".formatted(id, e.reason());

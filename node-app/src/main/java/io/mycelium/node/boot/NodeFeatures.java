@@ -42,6 +42,7 @@ final class NodeFeatures implements AutoCloseable {
   /** Opens the cache and the data plane; starts no actor yet. */
   NodeFeatures(NodeContext context, NodeSetup setup, CardSigner signer) {
     this.context = context;
+    LeaseWiring.start(context);
     this.releases = new FollowedReleases(context, setup.expulsion());
     this.runtime = new RuntimeWiring(context);
     this.agent = new AgentWiring(context, signer, runtime, releases);

@@ -3,6 +3,7 @@ package io.mycelium.node.warden;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.Machine;
 import io.mycelium.node.identity.WardenKey;
+import io.mycelium.node.lease.LeaseWatch;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.NodeStatus.Phase;
 import io.mycelium.runtime.process.host.ProcessTier;
@@ -52,6 +53,7 @@ public final class Warden implements AutoCloseable {
   private final Consumer<WardenState> changes;
   private final ControlServer control;
   private final Deaths deaths;
+  private final LeaseWatch leases = new LeaseWatch(nanos);
   private final WardenLoop loop = new WardenLoop();
   private final Map<String, NodeStatus> nodes = new TreeMap<>();
   private final Map<String, NodeProcess> processes = new HashMap<>();
@@ -131,19 +133,20 @@ public final class Warden implements AutoCloseable {
           readySince.put(name, nanos.getAsLong());
           LOG.info("adopted {}, process {}", name, before.pid());
         },
-        () -> attest(before.ready(), before.pid()));
+        () -> attest(name, before.ready(), before.pid()));
   }
 
   /**
    * Says that a node is dead once nothing of it runs any more: what its components have started may
    * outlive it, and others must not begin its tasks beside that.
    */
-  private void attest(ControlLine.@Nullable Ready ready, long pid) {
+  private void attest(String name, ControlLine.@Nullable Ready ready, long pid) {
     if (ready == null) {
       return;
     }
     var _ =
-        ProcessTier.endProcessesOf(ready.node(), LEFTOVERS_LIMIT)
+        leases
+            .endProcesses(plan.fleet().node(name), ready.node(), LEFTOVERS_LIMIT)
             .thenAccept(left -> loop.later(() -> attest(ready, pid, left)));
   }
 
@@ -184,6 +187,9 @@ public final class Warden implements AutoCloseable {
                 ended(name, process, "an unknown exit code (adopted process)");
               }
             });
+    nodes.forEach(
+        (name, node) ->
+            leases.enforce(plan.fleet().node(name), node.process().pid(), () -> kill(name)));
     try {
       StartPlan.next(nodes.values(), nanos.getAsLong(), MAX_STARTING).stream()
           .filter(start -> !mayCall(start.name()))
@@ -349,7 +355,7 @@ public final class Warden implements AutoCloseable {
     LOG.warn("{} (process {}) has ended with {}", name, process.mark().pid(), how);
     change(before.ended(nanos.getAsLong(), steady));
     if (!stopping) {
-      attest(before.ready(), process.mark().pid());
+      attest(name, before.ready(), process.mark().pid());
     }
   }
 
@@ -464,6 +470,7 @@ public final class Warden implements AutoCloseable {
         .map(id -> ProcessTier.endProcessesOf(id, LEFTOVERS_LIMIT))
         .toList()
         .forEach(CompletableFuture::join);
+    plan.names().forEach(name -> LeaseWatch.endAll(plan.fleet().node(name)));
     control.close();
     loop.close();
     stopped.countDown();

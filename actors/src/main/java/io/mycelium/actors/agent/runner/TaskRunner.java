@@ -95,6 +95,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private final Map<TaskId, Long> newest = new LinkedHashMap<>();
   private final ActorRef<RunnerCommand> orders;
   private final TimerScheduler<Message> timers;
+  private final ContinuingAttempts continuing;
 
   /** The live attempts that came when the slot was full; their leases bound their number. */
   private final SequencedMap<LeaseHolder, RunnerCommand.Start> deferred = new LinkedHashMap<>();
@@ -110,6 +111,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     this.slot = slot;
     this.orders = context.messageAdapter(RunnerCommand.class, Order::new);
     this.timers = timers;
+    this.continuing = ContinuingAttempts.of(context.getSystem());
     timers.startTimerWithFixedDelay(new RenewalsDue(), settings.renewInterval());
     started.accept(orders);
   }
@@ -200,6 +202,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
   private void run(RunnerCommand.Start start) {
     LeaseHolder holder = start.lease().holder();
+    continuing.add(start.lease(), Duration.ofMillis(start.continueMs()));
     Objects.requireNonNull(live.get(holder))
         .runs(
             slot.run(
@@ -235,6 +238,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private void cancel(LeaseHolder holder) {
     RunnerAttempt attempt = live.get(holder);
     if (attempt != null) {
+      continuing.remove(attempt.lease());
       attempt.cancel();
       if (deferred.containsKey(holder)) {
         onSaid(holder, new Say.End(new RunnerReport.Cancelled(holder.task(), holder.attempt())));
@@ -266,6 +270,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
         if (report instanceof RunnerReport.Failed failed && !attempt.isCancelled()) {
           settings.failed().accept(new FailedAttempt(holder, attempt.beside(), failed.reason()));
         }
+        continuing.remove(attempt.lease());
         attempt.end(report);
         live.remove(holder);
         ended.put(holder, attempt);
@@ -282,6 +287,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   }
 
   private void cancelAll() {
+    live.values().forEach(attempt -> continuing.remove(attempt.lease()));
     live.values().forEach(RunnerAttempt::cancel);
   }
 

@@ -9,6 +9,7 @@ import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.confinement.LeaseFiles;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.layer.LoadedComponent;
@@ -17,6 +18,7 @@ import io.mycelium.runtime.process.protocol.Connection;
 import io.mycelium.runtime.process.protocol.ToChild;
 import io.mycelium.runtime.process.protocol.ToNode;
 import io.mycelium.runtime.process.protocol.ToNodeCodec;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +41,7 @@ final class ChildSlot {
   private final ProxyPrograms programs;
   private final HeldConfiguration settings = new HeldConfiguration(Map.of());
   private final Map<Long, RunningTask> runs = new ConcurrentHashMap<>();
+  private final Continuation continuation = new Continuation();
   private volatile @Nullable LoadedComponent component;
   private volatile RuntimeLimits limits = RuntimeLimits.DEFAULTS;
 
@@ -157,6 +160,7 @@ final class ChildSlot {
                   run.input(),
                   new ToTheNode(run.run())));
       runs.put(run.run(), running);
+      continuation.started(run.task(), run.attempt(), running);
       var _ =
           running
               .outcome()
@@ -218,7 +222,9 @@ final class ChildSlot {
   void endWithTheNode(String mark) {
     calls.close();
     services.close();
-    stopComponent();
+    if (continuation.await(new LeaseFiles(Path.of("..")), mark)) {
+      stopComponent();
+    }
     await(
         ProcessTree.besides(mark, ProcessHandle.current())
             .end(Optional.of(ProcessHandle.current()), KILL_LIMIT),

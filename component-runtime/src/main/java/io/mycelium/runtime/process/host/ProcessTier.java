@@ -9,6 +9,8 @@ import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.Tier;
 import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.LeaseFiles;
+import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.services.ServiceEndpoint;
@@ -64,11 +66,16 @@ public final class ProcessTier implements Tier {
 
   /**
    * Ends what processes of slots an earlier start of this node has left, should any not have ended
-   * with it. Completes with those that are left.
+   * with it, except those of continuing attempts. Completes with those that are left.
    */
   public CompletableFuture<List<Long>> endLeftovers() {
-    settings.confinement().endLeftovers(settings.owner() + "-");
-    return endProcessesOf(settings.owner(), settings.limits().kill());
+    List<String> kept = new LeaseFiles(settings.folder()).keptMarks(settings.nanos().getAsLong());
+    if (kept.isEmpty()) {
+      settings.confinement().endLeftovers(settings.owner() + "-");
+    }
+    return ProcessTree.of(settings.owner() + ":")
+        .sparing(kept)
+        .end(Optional.empty(), settings.limits().kill());
   }
 
   /**
@@ -110,7 +117,10 @@ public final class ProcessTier implements Tier {
 
   private ProcessSlot start(LoadRequest request, long heap) {
     String name = request.slotName();
-    String mark = settings.owner() + ":" + settings.marks().get();
+    long pid = ProcessHandle.current().pid();
+    String mark =
+        NodeLease.slotMark(settings.owner(), pid, request.component(), request.generation())
+            + settings.marks().get();
     LineBudget budget = new LineBudget(settings.nanos());
     NodeFacilities.LogSink log = new BoundedLog(request.facilities().log(), budget);
     ChildSocket socket = null;

@@ -66,6 +66,7 @@ record TaskLine(
       case TaskEvent.Submitted _,
           TaskEvent.Rebound _,
           TaskEvent.IsolationRaised _,
+          TaskEvent.Held _,
           TaskEvent.StaleRefused _ ->
           this;
     };

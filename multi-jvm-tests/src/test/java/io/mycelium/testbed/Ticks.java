@@ -1,0 +1,122 @@
+package io.mycelium.testbed;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Tasks with an effect outside the fleet: each attempt appends its number and the time to the
+ * task's file, five times a second. The files show when the attempts really ran.
+ */
+record Ticks(Path folder) {
+  static final String COMPONENT = "ticker";
+
+  private static final String SOURCE =
+      """
+      package demo;
+      import io.mycelium.api.*;
+      import java.nio.file.*;
+      import java.time.*;
+      import java.util.*;
+      public final class Main implements Component {
+        private ComponentContext context;
+        public void start(ComponentContext c) { context = c; }
+        public byte[] run(TaskContext t) throws Exception {
+          String[] order = new String(t.input()).split("\\"")[3].split(" ", 2);
+          Path folder = Path.of(order[1]);
+          Path file = folder.resolve(t.task().value());
+          if (t.operation().equals("program")) {
+            String loop = "while :; do echo $0 $(date +%s%3N) >>$1.program; sleep 0.2; done";
+            var command = List.of("sh", "-c", loop, "" + t.attempt(), t.task().value());
+            var path = Map.of("PATH", "/usr/bin:/bin");
+            context.processes().start(new Processes.Spec(t.task(), command, path, folder, 1 << 24));
+          }
+          InstantSource clock = InstantSource.system();
+          long end = clock.millis() + Long.parseLong(order[0]);
+          do {
+            String line = t.attempt() + " " + clock.millis() + "\\n";
+            Files.writeString(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            t.progress(0.5, "ticking");
+          } while (clock.millis() < end && !t.awaitCancelled(Duration.ofMillis(200)));
+          return ("" + t.attempt()).getBytes();
+        }
+      }
+      """;
+
+  /** Publishes the component. */
+  static Ticks publish(Fleet fleet) {
+    new WrittenComponent(COMPONENT, "1.0.0", SOURCE, "", "", "").publish(fleet);
+    try {
+      return new Ticks(Files.createDirectories(fleet.work().resolve("ticks")));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A task that ticks for this long. */
+  TaskOrder task(String id, Duration time) {
+    return order("tick", id, time);
+  }
+
+  /** The same with a program that ticks into {@code ID.program} until it is killed. */
+  TaskOrder withProgram(String id, Duration time) {
+    return order("program", id, time);
+  }
+
+  private TaskOrder order(String operation, String id, Duration time) {
+    return TaskOrder.running(COMPONENT, operation)
+        .withId(id)
+        .with(Map.of("order", time.toMillis() + " " + folder));
+  }
+
+  /** The times of the ticks in a file, by attempt. */
+  NavigableMap<Long, LongSummaryStatistics> of(String file) {
+    NavigableMap<Long, LongSummaryStatistics> attempts = new TreeMap<>();
+    try {
+      Path path = folder.resolve(file);
+      for (String line : Files.exists(path) ? Files.readAllLines(path) : List.<String>of()) {
+        String[] words = line.split(" ", -1);
+        // A program whose date command was killed writes no time.
+        if (words.length == 2 && !words[1].isEmpty()) {
+          attempts
+              .computeIfAbsent(Long.parseLong(words[0]), _ -> new LongSummaryStatistics())
+              .accept(Long.parseLong(words[1]));
+        }
+      }
+      return attempts;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Each attempt that ticked after the next one had begun. */
+  List<String> overlaps() {
+    List<String> overlaps = new ArrayList<>();
+    try (Stream<Path> files = Files.list(folder)) {
+      for (String file : files.map(each -> each.getFileName().toString()).toList()) {
+        var attempts = of(file);
+        attempts.forEach(
+            (attempt, ticks) -> {
+              var next = attempts.higherEntry(attempt);
+              if (next != null && next.getValue().getMin() < ticks.getMax()) {
+                overlaps.add(
+                    "%s: attempt %d ran until %d, the next from %d"
+                        .formatted(file, attempt, ticks.getMax(), next.getValue().getMin()));
+              }
+            });
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return overlaps;
+  }
+}

@@ -1,0 +1,18 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.node.lease.LeaseKeeper;
+import io.mycelium.runtime.confinement.LeaseFiles;
+
+/** Wires the node's lease. */
+final class LeaseWiring {
+  private LeaseWiring() {}
+
+  /** Starts to keep the lease; before any component is loaded. */
+  static void start(NodeContext context) {
+    LeaseKeeper.start(
+        context.system(),
+        context.node(),
+        new LeaseFiles(context.folders().processes()),
+        new RunningTime(System::nanoTime));
+  }
+}
