@@ -11,6 +11,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,31 +33,61 @@ record Ticks(Path folder) {
         public void start(ComponentContext c) { context = c; }
         public byte[] run(TaskContext t) throws Exception {
           String[] order = new String(t.input()).split("\\"")[3].split(" ", 2);
+          long millis = Long.parseLong(order[0]);
           Path folder = Path.of(order[1]);
-          Path file = folder.resolve(t.task().value());
-          if (t.operation().equals("program")) {
-            String loop = "while :; do echo $0 $(date +%s%3N) >>$1.program; sleep 0.2; done";
-            var command = List.of("sh", "-c", loop, "" + t.attempt(), t.task().value());
-            var path = Map.of("PATH", "/usr/bin:/bin");
-            context.processes().start(new Processes.Spec(t.task(), command, path, folder, 1 << 24));
+          switch (t.operation()) {
+            case "idle" -> t.awaitCancelled(Duration.ofMillis(millis));
+            case "tick" -> tick(t, folder, millis);
+            default -> {
+              String loop = "while :; do echo $0 $(date +%s%3N) >>$1.program; sleep 0.2; done";
+              var command = List.of("sh", "-c", loop, "" + t.attempt(), t.task().value());
+              var path = Map.of("PATH", "/usr/bin:/bin");
+              var spec = new Processes.Spec(t.task(), command, path, folder, 1 << 24);
+              var program = context.processes().start(spec);
+              try {
+                tick(t, folder, millis);
+              } finally {
+                program.stop(Duration.ZERO);
+              }
+            }
           }
+          return ("" + t.attempt()).getBytes();
+        }
+        private void tick(TaskContext t, Path folder, long millis) throws Exception {
+          Path file = folder.resolve(t.task().value());
           InstantSource clock = InstantSource.system();
-          long end = clock.millis() + Long.parseLong(order[0]);
+          long end = clock.millis() + millis;
           do {
             String line = t.attempt() + " " + clock.millis() + "\\n";
             Files.writeString(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             t.progress(0.5, "ticking");
           } while (clock.millis() < end && !t.awaitCancelled(Duration.ofMillis(200)));
-          return ("" + t.attempt()).getBytes();
         }
       }
       """;
 
+  private static final WrittenComponent WRITTEN =
+      new WrittenComponent(COMPONENT, "1.0.0", SOURCE, "", "", "");
+
   /** Publishes the component. */
   static Ticks publish(Fleet fleet) {
-    new WrittenComponent(COMPONENT, "1.0.0", SOURCE, "", "", "").publish(fleet);
+    WRITTEN.publish(fleet);
+    return in(fleet.work());
+  }
+
+  /** The same from the client host. */
+  static Ticks publish(HostFleet fleet) {
+    Path work = fleet.work();
+    Path bundle = fleet.publisher().sign(WRITTEN.prepare(Fleet.home(), work), "1h", "ticker.bundle");
+    String publisher = work.resolve("publisher.pub").toString();
+    fleet.verbs().done("release", "delegate", COMPONENT, publisher, "--key", "" + fleet.rootKey());
+    fleet.publisher().release(bundle);
+    return in(work);
+  }
+
+  private static Ticks in(Path work) {
     try {
-      return new Ticks(Files.createDirectories(fleet.work().resolve("ticks")));
+      return new Ticks(Files.createDirectories(work.resolve("ticks")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -70,6 +101,11 @@ record Ticks(Path folder) {
   /** The same with a program that ticks into {@code ID.program} until it is killed. */
   TaskOrder withProgram(String id, Duration time) {
     return order("program", id, time);
+  }
+
+  /** A task that only takes this long. */
+  TaskOrder idle(String id, Duration time) {
+    return order("idle", id, time);
   }
 
   private TaskOrder order(String operation, String id, Duration time) {
@@ -98,8 +134,8 @@ record Ticks(Path folder) {
     }
   }
 
-  /** Each attempt that ticked after the next one had begun. */
-  List<String> overlaps() {
+  /** Each attempt that ticked after the next one had begun, unless its last tick is excused. */
+  List<String> overlaps(LongPredicate isExcused) {
     List<String> overlaps = new ArrayList<>();
     try (Stream<Path> files = Files.list(folder)) {
       for (String file : files.map(each -> each.getFileName().toString()).toList()) {
@@ -107,7 +143,7 @@ record Ticks(Path folder) {
         attempts.forEach(
             (attempt, ticks) -> {
               var next = attempts.higherEntry(attempt);
-              if (next != null && next.getValue().getMin() < ticks.getMax()) {
+              if (next != null && next.getValue().getMin() < ticks.getMax() && !isExcused.test(ticks.getMax())) {
                 overlaps.add(
                     "%s: attempt %d ran until %d, the next from %d"
                         .formatted(file, attempt, ticks.getMax(), next.getValue().getMin()));

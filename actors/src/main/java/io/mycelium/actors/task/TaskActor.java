@@ -449,7 +449,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   /** Does what the state calls for; may be called again for the same state. */
   private void drive(TaskState state) {
     switch (state) {
-      case TaskState.Absent ignored -> alarms.rest();
+      case TaskState.Absent ignored -> alarms.absent();
       case TaskState.Waiting waiting -> {
         origin = waiting.order().cause();
         alarms.waiting(waiting.losses().counted(), CutOffDecisions.hold(waiting));

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** What makes a task look again: its timers, and news of the fleet while it waits for a node. */
 final class TaskAlarms {
   private static final Duration MAX_TIMER = Duration.ofDays(1);
+  private static final Duration ABSENT_IDLE = Duration.ofSeconds(1);
   private static final String PLACE_TIMER = "place";
   private static final String TICK_TIMER = "tick";
   private static final String LIMIT_TIMER = "limit";
@@ -93,6 +94,11 @@ final class TaskAlarms {
     ignoreView();
     timers.cancelAll();
     timers.startSingleTimer(IDLE_TIMER, new TaskCommand.Idle(), ports.settings().idle());
+  }
+
+  /** There is no such task. Refused submissions must not fill the memory with their entities. */
+  void absent() {
+    timers.startSingleTimer(IDLE_TIMER, new TaskCommand.Idle(), ABSENT_IDLE);
   }
 
   /** Nobody is to be told any more. */
