@@ -51,7 +51,13 @@ final class CutOffEndToEnd {
     long frozenAt = InstantSource.system().millis();
     victim.freeze();
 
-    fleet.tasks().await("kept", "held", Waiting.LIMIT, task -> task.path("reason").asText().contains("attempt 1 may continue"));
+    fleet
+        .tasks()
+        .await(
+            "kept",
+            "held",
+            Waiting.LIMIT,
+            task -> task.path("reason").asText().contains("attempt 1 may continue"));
     attempt("stopped.program", 2);
     assertThat(victim.pid()).isNotEqualTo(pid);
     assertThat(attempt("stopped.program", 1).getMax()).isLessThan(frozenAt + REMOVAL.toMillis());

@@ -78,7 +78,8 @@ record Ticks(Path folder) {
   /** The same from the client host. */
   static Ticks publish(HostFleet fleet) {
     Path work = fleet.work();
-    Path bundle = fleet.publisher().sign(WRITTEN.prepare(Fleet.home(), work), "1h", "ticker.bundle");
+    Path bundle =
+        fleet.publisher().sign(WRITTEN.prepare(Fleet.home(), work), "1h", "ticker.bundle");
     String publisher = work.resolve("publisher.pub").toString();
     fleet.verbs().done("release", "delegate", COMPONENT, publisher, "--key", "" + fleet.rootKey());
     fleet.publisher().release(bundle);
@@ -143,7 +144,9 @@ record Ticks(Path folder) {
         attempts.forEach(
             (attempt, ticks) -> {
               var next = attempts.higherEntry(attempt);
-              if (next != null && next.getValue().getMin() < ticks.getMax() && !isExcused.test(ticks.getMax())) {
+              if (next != null
+                  && next.getValue().getMin() < ticks.getMax()
+                  && !isExcused.test(ticks.getMax())) {
                 overlaps.add(
                     "%s: attempt %d ran until %d, the next from %d"
                         .formatted(file, attempt, ticks.getMax(), next.getValue().getMin()));

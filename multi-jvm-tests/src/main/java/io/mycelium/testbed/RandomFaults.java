@@ -1,0 +1,113 @@
+package io.mycelium.testbed;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+
+/**
+ * Injects faults into a fleet of at least three hosts, in rounds of one or two. After each round
+ * the faults are undone, and the fleet must become whole by itself. The seed decides kinds, victims
+ * and durations, but not the timing inside the fleet.
+ */
+public final class RandomFaults {
+  /** From well below the time in which the cluster removes a node to above it. */
+  private static final int MIN_SECONDS = 3;
+
+  private static final int MAX_SECONDS = 25;
+
+  /**
+   * Faults that are in force together.
+   *
+   * @param order the positions of the fleet's nodes; the first fault strikes the first of them, and
+   *     the second fault the second
+   */
+  public record Round(List<FaultKind> kinds, List<Integer> order, Duration time) {
+    /** Copies the lists. */
+    public Round {
+      kinds = List.copyOf(kinds);
+      order = List.copyOf(order);
+    }
+  }
+
+  /** A round that was run, until the fleet was whole again; {@code fired} had their effect. */
+  public record Done(Round round, List<FaultKind> fired, Instant from, Instant until) {}
+
+  private RandomFaults() {}
+
+  /** Draws rounds with this many faults in all. Each kind comes once before any comes again. */
+  public static List<Round> plan(long seed, int faults, int nodes) {
+    SplittableRandom random = new SplittableRandom(seed);
+    List<FaultKind> kinds = new ArrayList<>();
+    while (kinds.size() < faults) {
+      kinds.addAll(shuffled(List.of(FaultKind.values()), random));
+    }
+    List<Round> rounds = new ArrayList<>();
+    int drawn = 0;
+    while (drawn < faults) {
+      int next = Math.min(faults, drawn + (random.nextInt(3) == 0 ? 2 : 1));
+      rounds.add(
+          new Round(
+              kinds.subList(drawn, next),
+              shuffled(IntStream.range(0, nodes).boxed().toList(), random),
+              Duration.ofSeconds(random.nextInt(MIN_SECONDS, MAX_SECONDS + 1))));
+      drawn = next;
+    }
+    return rounds;
+  }
+
+  private static <T> List<T> shuffled(List<T> items, SplittableRandom random) {
+    List<T> copy = new ArrayList<>(items);
+    Collections.shuffle(copy, random);
+    return copy;
+  }
+
+  /** Runs the rounds, and tells {@code progress} of each. */
+  public static List<Done> run(HostFleet fleet, List<Round> rounds, Consumer<String> progress) {
+    List<Done> done = new ArrayList<>();
+    for (Round round : rounds) {
+      progress.accept(
+          "round %d of %d at %s: %s"
+              .formatted(done.size() + 1, rounds.size(), InstantSource.system().instant(), round));
+      done.add(run(fleet, round));
+    }
+    return done;
+  }
+
+  private static Done run(HostFleet fleet, Round round) {
+    InstantSource clock = InstantSource.system();
+    Instant from = clock.instant();
+    List<HostNode> nodes = new ArrayList<>(round.order().stream().map(fleet.nodes()::get).toList());
+    List<FaultKind> fired = new ArrayList<>();
+    List<Runnable> undo = new ArrayList<>();
+    for (FaultKind kind : round.kinds()) {
+      FaultKind.Injected fault = kind.inject(fleet, nodes);
+      undo.addFirst(fault.undo());
+      if (fault.hasFired().getAsBoolean()) {
+        fired.add(kind);
+      }
+      Collections.swap(nodes, 0, 1);
+    }
+    Awaitility.await()
+        .atMost(round.time().plus(Waiting.LIMIT))
+        .until(() -> clock.instant().isAfter(from.plus(round.time())));
+    undo.forEach(Runnable::run);
+    fleet.heal();
+    return new Done(round, fired, from, clock.instant());
+  }
+
+  /** How many faults of each kind had their effect. */
+  public static Map<FaultKind, Integer> fired(List<Done> rounds) {
+    Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
+    rounds.forEach(round -> round.fired().forEach(kind -> counts.merge(kind, 1, Integer::sum)));
+    return counts;
+  }
+}

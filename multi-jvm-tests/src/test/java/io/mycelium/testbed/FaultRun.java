@@ -1,0 +1,117 @@
+package io.mycelium.testbed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Rounds of faults under a load of tasks, judged by all checkers and by the tasks' own ticks. */
+final class FaultRun {
+  private static final Duration SUBMIT_EVERY = Duration.ofMillis(500);
+  private static final Duration SHORT = Duration.ofSeconds(1);
+  private static final Duration LONG = Duration.ofDays(1);
+
+  /** How many submissions later a client asks for the outcome. */
+  private static final int ASKED_AFTER = 8;
+
+  /**
+   * After these an old attempt may run for a moment beside the next: a frozen thread resumes, or a
+   * node that reaches a majority learns late that it was downed.
+   */
+  private static final Set<FaultKind> MAY_OVERLAP =
+      Set.of(FaultKind.FREEZE_NODE, FaultKind.FREEZE_HOST, FaultKind.PACKET_LOSS);
+
+  private final HostFleet fleet;
+  private final Ticks ticks;
+  private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
+  private final AtomicInteger submitted = new AtomicInteger();
+
+  FaultRun(HostFleet fleet) {
+    this.fleet = fleet;
+    this.ticks = Ticks.publish(fleet);
+  }
+
+  /** Runs the rounds, and fails unless the fleet passes every check. */
+  void verify(List<RandomFaults.Round> rounds) {
+    List<String> lasting = new ArrayList<>();
+    for (int i = 0; i < 2 * fleet.nodes().size(); i++) {
+      // Placement prefers a node that has the bundle.
+      HostNode node = fleet.nodes().get(i / 2);
+      TaskOrder task =
+          i % 2 == 0
+              ? ticks.task("first-" + i, Duration.ZERO).on(node)
+              : ticks.withProgram("lasting-" + i, LONG);
+      acknowledged.put(fleet.tasks().submit(task), "submitted");
+      if (i % 2 == 0) {
+        fleet.tasks().awaitSuccess(task.id());
+      } else {
+        lasting.add(task.id());
+      }
+    }
+    List<RandomFaults.Done> done;
+    try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+      var _ =
+          timer.scheduleAtFixedRate(
+              () -> clients.execute(this::submitOne),
+              0,
+              SUBMIT_EVERY.toMillis(),
+              TimeUnit.MILLISECONDS);
+      done = RandomFaults.run(fleet, rounds, System.out::println);
+    }
+    lasting.forEach(this::cancel);
+    System.out.printf(
+        "fired: %s; %d of %d tasks were acknowledged%n",
+        RandomFaults.fired(done), acknowledged.size(), submitted.get() + 2 * lasting.size());
+
+    assertThat(Checker.awaitAll(() -> Observation.of(fleet, acknowledged), Waiting.LIMIT))
+        .isEmpty();
+    assertThat(ticks.overlaps(time -> mayOverlap(done, time))).isEmpty();
+    assertThat(acknowledged).containsValue("succeeded");
+    assertThat(RandomFaults.fired(done)).isNotEmpty();
+  }
+
+  private static boolean mayOverlap(List<RandomFaults.Done> done, long epochMs) {
+    Instant time = Instant.ofEpochMilli(epochMs);
+    // The last round that had begun: a thawed node may outlast the wait for a whole fleet.
+    return done.reversed().stream()
+        .filter(each -> each.from().isBefore(time))
+        .limit(2)
+        .anyMatch(
+            each ->
+                time.isBefore(each.until().plusSeconds(5))
+                    && each.round().kinds().stream().anyMatch(MAY_OVERLAP::contains));
+  }
+
+  /** Goes to the nodes in turn, whatever is wrong with them, and does not try again. */
+  private void submitOne() {
+    int number = submitted.incrementAndGet();
+    HostNode node = fleet.nodes().get(number % fleet.nodes().size());
+    if (fleet.tasks().offer(node, ticks.task("load-" + number, SHORT)).isDone()) {
+      acknowledged.putIfAbsent("load-" + number, "submitted");
+    }
+    String earlier = "load-" + (number - ASKED_AFTER);
+    NodeApi.Reply reply = node.api().get("/v1/tasks/" + earlier);
+    if (reply.isDone()) {
+      acknowledged.put(earlier, reply.body().at("/facts/state").asText());
+    }
+  }
+
+  /** A task may have failed already, after too many lost attempts. */
+  private void cancel(String task) {
+    Waiting.awaitTrue(
+        "an answer to the cancellation of " + task,
+        Waiting.LIMIT,
+        () -> !fleet.anyReady().api().post("/v1/tasks/" + task + "/cancel").isUnavailable());
+  }
+}

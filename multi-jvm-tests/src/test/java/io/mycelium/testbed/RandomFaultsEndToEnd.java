@@ -1,0 +1,31 @@
+package io.mycelium.testbed;
+
+import java.security.SecureRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Random faults under load, on five hosts with Cassandra. */
+@Tag("faults")
+final class RandomFaultsEndToEnd {
+  private static final int HOSTS = 5;
+
+  @RegisterExtension
+  static final HostFleetExtension FLEET =
+      HostFleetExtension.of(FleetPlan.aFleet().withNodes(HOSTS));
+
+  @Test
+  void fleet_underRandomFaults_passesAllCheckers() {
+    long seed = Long.getLong("faults.seed", new SecureRandom().nextLong());
+    int count = Integer.getInteger("faults.count", 2 * FaultKind.values().length);
+    String again =
+        "-Dfaults.seed=%d -Dfaults.count=%d; logs in %s"
+            .formatted(seed, count, FLEET.fleet().work());
+    System.out.println(again);
+    try {
+      new FaultRun(FLEET.fleet()).verify(RandomFaults.plan(seed, count, HOSTS));
+    } catch (RuntimeException | AssertionError e) {
+      throw new AssertionError("failed with " + again, e);
+    }
+  }
+}
