@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The demo as a newcomer runs it: the main job, on a fleet of three processes of its own. */
 final class DemoEndToEnd {
-  private static final int STEPS = 16;
+  private static final int STEPS = 17;
 
   @TempDir private Path temp;
 
@@ -35,6 +35,7 @@ final class DemoEndToEnd {
     String said = Files.readString(output);
     assertThat(said)
         .contains("All steps of the demo passed.")
+        .containsPattern("node-\\d preloaded network-services@")
         .containsPattern("bytes per source: \\{source=\\d{8,},")
         .containsPattern("bytes per source: \\{peer:\\w+=\\d{8,}, source=0,")
         .containsPattern("bytes per source: \\{peer:\\w+=\\d{7,}, peer:\\w+=\\d{7,}, source=0,");

@@ -64,11 +64,12 @@ final class FleetDecisions {
         new FleetEvent.NodeJoined(
             joined.node(), joined.incarnation(), joined.kind(), joined.memberUid());
     FleetState after = state.after(event);
-    boolean isDedicated =
-        after.node(joined.node()).map(Node::kind).orElseThrow() == NodeKind.DEDICATED_SCLEROTIUM;
-    return isDedicated
-            || joined.kind() == NodeKind.HYPHA
-            || after.dedicated() >= FleetState.MAX_DEDICATED
+    Node node = after.node(joined.node()).orElseThrow();
+    return node.term() > 0
+            || node.kind() != NodeKind.RHIZOMORPH
+            || after.roles().promotion() != null
+            || after.sclerotia().size()
+                >= Math.min(FleetState.MAX_DEDICATED, after.roles().wanted())
         ? List.of(event)
         : List.of(event, new FleetEvent.SclerotiumDesignated(joined.node(), after.term() + 1));
   }
@@ -106,6 +107,20 @@ final class FleetDecisions {
                     || (knownLost && knownIncarnation == known.incarnation()))
         .<List<FleetEvent>>map(
             known -> List.of(new FleetEvent.LossAcknowledged(node, known.incarnation())))
+        .orElse(List.of());
+  }
+
+  /**
+   * In release 0.1.0, a node's entity forgot at a restart that the node is a dedicated sclerotium.
+   * Only a new term changes its kind again.
+   */
+  static List<FleetEvent> forgotten(FleetState state, NodeId node, NodeKind kind, long term) {
+    return state
+        .node(node)
+        .filter(known -> known.kind() == NodeKind.DEDICATED_SCLEROTIUM && known.kind() != kind)
+        .filter(known -> known.standing() == Standing.PRESENT && known.term() == term)
+        .<List<FleetEvent>>map(
+            known -> List.of(new FleetEvent.SclerotiumDesignated(node, state.term() + 1)))
         .orElse(List.of());
   }
 

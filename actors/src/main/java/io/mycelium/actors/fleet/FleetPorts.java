@@ -1,10 +1,12 @@
 package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.event.Entities;
+import io.mycelium.distribution.release.ReleaseLog;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -15,13 +17,24 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * @param clock the time that is written into events
  * @param nanos a monotonic clock
  * @param pace how fast it works
+ * @param roles what promotion needs
  */
 public record FleetPorts(
     Entities entities,
     Function<ActorContext<?>, Membership> membership,
     InstantSource clock,
     LongSupplier nanos,
-    Pace pace) {
+    Pace pace,
+    RolePorts roles) {
+
+  /**
+   * What promotion needs.
+   *
+   * @param used the release log as far as this node uses it
+   * @param verified the release log as far as this node has verified it, witnessed or not
+   */
+  public record RolePorts(
+      PromotionSettings settings, Supplier<ReleaseLog> used, Supplier<ReleaseLog> verified) {}
 
   /**
    * How fast the supervisor works.

@@ -1,25 +1,35 @@
 package io.mycelium.actors.fleet;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.witness.WitnessChain;
 import io.mycelium.api.NodeId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * The nodes of the fleet and the last term that was given. INVARIANT: terms and the incarnation of
- * each node only grow.
+ * each node only grow. The nodes whose kind is a sclerotium hold the role, present or not; no event
+ * makes them more than {@link Roles#wanted}.
  */
-@EventType(name = "fleet.state", version = 1)
-public record FleetState(Map<NodeId, Node> nodes, long term)
+@EventType(name = "fleet.state", version = 2)
+public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
     implements Folding<FleetEvent, FleetState> {
   /** How many nodes become a permanent part of the backbone: the first ones to join. */
   public static final int MAX_DEDICATED = 3;
 
   /** Before the first node. */
-  public static final FleetState EMPTY = new FleetState(Map.of(), 0);
+  public static final FleetState EMPTY = new FleetState(Map.of(), 0, Roles.EMPTY);
+
+  /** How snapshots are stored. */
+  static final EventCodec<FleetState> CODEC =
+      EventCodec.of(FleetState.class).withUpcast("fleet.state", 1, FleetState::withFirstRoles);
 
   /** Copies the map. */
   public FleetState {
@@ -58,14 +68,41 @@ public record FleetState(Map<NodeId, Node> nodes, long term)
         .count();
   }
 
+  /** The nodes that hold the role of sclerotium, lost ones included, in the order of their ids. */
+  public List<NodeId> sclerotia() {
+    return nodes.entrySet().stream()
+        .filter(node -> node.getValue().kind().isSclerotium())
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
   @Override
   public FleetState after(FleetEvent event) {
     return switch (event) {
       case FleetEvent.NodeJoined joined -> joined(joined);
-      case FleetEvent.SclerotiumDesignated(NodeId node, long next) -> designated(node, next);
+      case FleetEvent.SclerotiumDesignated(NodeId node, long next) ->
+          granted(node, NodeKind.DEDICATED_SCLEROTIUM, next).with(roles.designated(node));
       case FleetEvent.NodeLost(NodeId node, long incarnation) -> lost(node, incarnation);
       case FleetEvent.LossAcknowledged(NodeId node, long incarnation) -> mourned(node, incarnation);
       case FleetEvent.StaleRefused refused -> this;
+      case FleetEvent.SclerotiaConfigured(int count) -> with(roles.wanting(count));
+      case FleetEvent.PromotionStarted started -> {
+        check(started.term() > term && roles.promotion() == null, started);
+        yield new FleetState(nodes, started.term(), roles.promoting(started));
+      }
+      case FleetEvent.PromotionPreloaded preloaded -> this;
+      case FleetEvent.PromotionReverted reverted -> with(roles.reverted(reverted));
+      case FleetEvent.SclerotiumPromoted promoted ->
+          granted(promoted.node(), promoted.kind(), promoted.term()).with(roles.promoted(promoted));
+      case FleetEvent.SclerotiumDemoted demoted ->
+          granted(demoted.node(), NodeKind.RHIZOMORPH, demoted.term()).with(roles.demoted(demoted));
+      case FleetEvent.WitnessesAdopted(var set) ->
+          with(roles.witnessedBy(WitnessChain.startingAt(set)));
+      case FleetEvent.WitnessesProposed(var successors) ->
+          with(roles.witnessedBy(roles.witnesses().proposing(successors)));
+      case FleetEvent.WitnessesGranted(var grant) ->
+          with(roles.witnessedBy(roles.witnesses().granted(grant)));
     };
   }
 
@@ -84,17 +121,11 @@ public record FleetState(Map<NodeId, Node> nodes, long term)
             Standing.PRESENT));
   }
 
-  private FleetState designated(NodeId id, long next) {
+  private FleetState granted(NodeId id, NodeKind kind, long next) {
     check(next > term, id);
     Node node = node(id).orElseThrow();
-    Node dedicated =
-        new Node(
-            node.incarnation(),
-            NodeKind.DEDICATED_SCLEROTIUM,
-            next,
-            node.memberUid(),
-            node.standing());
-    return new FleetState(with(id, dedicated).nodes, next);
+    Node changed = new Node(node.incarnation(), kind, next, node.memberUid(), node.standing());
+    return new FleetState(with(id, changed).nodes, next, roles);
   }
 
   private FleetState lost(NodeId id, long incarnation) {
@@ -114,7 +145,32 @@ public record FleetState(Map<NodeId, Node> nodes, long term)
   private FleetState with(NodeId id, Node node) {
     Map<NodeId, Node> more = new HashMap<>(nodes);
     more.put(id, node);
-    return new FleetState(more, term);
+    return new FleetState(more, term, roles);
+  }
+
+  private FleetState with(Roles next) {
+    return new FleetState(nodes, term, next);
+  }
+
+  /** Version 1 had dedicated sclerotia only, and no record of witnesses. */
+  private static ObjectNode withFirstRoles(ObjectNode state) {
+    ObjectNode roles = state.putObject("roles").put("wanted", MAX_DEDICATED).putNull("promotion");
+    ObjectNode candidacies = roles.putObject("candidacies");
+    for (Map.Entry<String, JsonNode> node : state.path("nodes").properties()) {
+      if (node.getValue().path("term").asLong() > 0) {
+        candidacies
+            .putObject(node.getKey())
+            .put("preference", "DEDICATED")
+            .put("restUntilMs", 0)
+            .put("retryAtMs", 0)
+            .put("failure", "");
+      }
+    }
+    ObjectNode witnesses = roles.putObject("witnesses");
+    witnesses.putObject("current").put("appointment", 0).put("serial", 0).putArray("nodes");
+    witnesses.putArray("grants");
+    witnesses.putArray("proposed");
+    return state;
   }
 
   private void check(boolean holds, Object what) {

@@ -8,6 +8,7 @@ import io.mycelium.actors.fleet.FleetState.Node;
 import io.mycelium.actors.fleet.FleetState.Standing;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
+import io.mycelium.actors.node.NodeState;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +50,6 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
   // Declared by name: nodes and the supervisor know each other, their classes need not.
   private static final EntityTypeKey<NodeCommand> NODES =
       EntityTypeKey.create(NodeCommand.class, "Node");
-  private static final EventCodec<FleetState> STATES = EventCodec.of(FleetState.class);
   private static final Cause CAUSE = Cause.of("core:fleet", "supervise");
 
   private final FleetPorts ports;
@@ -57,6 +57,8 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
   private final ActorRef<NodeDescription> descriptions;
   private final Membership membership;
   private final Membership.Subscription removals;
+  private final NodeReports reports;
+  private final RoleKeeper roles;
   private final Set<NodeId> untold = new LinkedHashSet<>();
   private final Map<NodeId, Long> missingSince = new HashMap<>();
 
@@ -74,6 +76,9 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
     this.removals =
         membership.subscribe(
             gone -> self.tell(new FleetCommand.MemberGone(gone.node(), gone.memberUid())));
+    this.reports = new NodeReports(ports, membership);
+    this.roles = new RoleKeeper(ports, context, reports, this::tellFirst);
+    repeating(timers, new FleetCommand.Review(), ports.pace().tellEvery().dividedBy(2));
     repeating(timers, new FleetCommand.Tell(), ports.pace().tellEvery());
     repeating(timers, new FleetCommand.Sweep(), ports.pace().sweepEvery());
   }
@@ -96,7 +101,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
 
   @Override
   protected Optional<EventCodec<FleetState>> states() {
-    return Optional.of(STATES);
+    return Optional.of(FleetState.CODEC);
   }
 
   @Override
@@ -107,6 +112,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
       case FleetCommand.MemberGone ignored -> CAUSE.withCommand("member-gone");
       case FleetCommand.FromNode(var node) -> Cause.of("node:" + node.node(), "describe");
       case FleetCommand.Sweep ignored -> CAUSE.withCommand("sweep");
+      case FleetCommand.OfRoles ofRoles -> RoleKeeper.causeOf(ofRoles);
       case FleetCommand.Tell ignored -> CAUSE;
       case FleetCommand.Describe ignored -> CAUSE;
       case FleetCommand.Stop ignored -> CAUSE;
@@ -122,6 +128,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
       case FleetCommand.MemberGone(NodeId node, long memberUid) ->
           lost(FleetDecisions.memberGone(state, node, memberUid));
       case FleetCommand.FromNode(NodeDescription node) -> fromNode(state, node);
+      case FleetCommand.OfRoles ofRoles -> roles.decide(state, ofRoles);
       case FleetCommand.Sweep() -> sweep(state);
       case FleetCommand.Tell() -> {
         tellSome(state);
@@ -134,6 +141,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
 
   @Override
   protected void recovered(FleetState state) {
+    reports.reset();
     tellAllAgain(state);
   }
 
@@ -152,9 +160,11 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
       return Decision.<FleetEvent, FleetState>persistAll(events)
           .thenRun(after -> joined.replyTo().tell(new FleetReply.Refused(refusal.get())));
     }
-    return Decision.<FleetEvent, FleetState>persistAll(FleetDecisions.joined(state, joined))
+    List<FleetEvent> events = FleetDecisions.joined(state, joined);
+    return Decision.<FleetEvent, FleetState>persistAll(events)
         .thenRun(
             after -> {
+              roles.stored(after, events);
               untold.add(joined.node());
               tellSome(after);
               Node node = after.node(joined.node()).orElseThrow();
@@ -176,16 +186,21 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
     if (node == null) {
       return Decision.none();
     }
-    boolean agrees =
+    NodeState known = said.state();
+    reports.described(said.node(), known);
+    boolean knowsStanding =
         node.standing() == Standing.PRESENT
-            ? said.state().term() >= node.term()
-            : said.state().incarnation() > node.incarnation() || said.state().lost();
-    if (agrees) {
+            || known.incarnation() > node.incarnation()
+            || known.lost();
+    if (knowsStanding && known.term() >= node.term()) {
       untold.remove(said.node());
     }
-    return Decision.persistAll(
-        FleetDecisions.acknowledged(
-            state, said.node(), said.state().incarnation(), said.state().lost()));
+    List<FleetEvent> events = new ArrayList<>();
+    events.addAll(
+        FleetDecisions.acknowledged(state, said.node(), known.incarnation(), known.lost()));
+    events.addAll(FleetDecisions.forgotten(state, said.node(), known.kind(), known.term()));
+    return Decision.<FleetEvent, FleetState>persistAll(events)
+        .thenRun(after -> roles.stored(after, events));
   }
 
   /** A removal that nobody saw, because the supervisor was moving, is found by its absence. */
@@ -233,6 +248,11 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
     untold.addAll(told);
   }
 
+  private void tellFirst(FleetState state, NodeId id) {
+    untold.add(id);
+    state.node(id).ifPresent(node -> tell(id, node));
+  }
+
   private void tell(NodeId id, Node node) {
     if (node.standing() != Standing.PRESENT) {
       ports
@@ -241,7 +261,8 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
               NODES,
               id.value(),
               new NodeCommand.Lost(node.incarnation(), CAUSE.withCommand("lost")));
-    } else if (node.term() > 0) {
+    }
+    if (node.term() > 0) {
       ports
           .entities()
           .tell(

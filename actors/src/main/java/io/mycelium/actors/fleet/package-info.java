@@ -6,6 +6,11 @@
  * {@link io.mycelium.actors.fleet.FleetSupervisor} wakes. It stores {@code NodeLost}, tells the
  * node's entity, and tells it again, a few nodes at a time, until that has acknowledged. The entity
  * tells its instances, they end their leases and tell the holders, and the tasks are placed anew.
+ *
+ * <p>The supervisor also keeps the configured number of sclerotia. Every node reports its vitals
+ * each second. {@code RoleDecisions} and {@code RoleRequests} decide promotions and demotions from
+ * those reports, {@code WitnessDecisions} lets the witnesses of the release log follow, and {@code
+ * RoleKeeper} carries the decisions out.
  */
 @NullMarked
 package io.mycelium.actors.fleet;

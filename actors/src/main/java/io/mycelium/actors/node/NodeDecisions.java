@@ -39,7 +39,7 @@ final class NodeDecisions {
     if (state.incarnation() > 0 && state.start().equals(start) && !state.lost()) {
       return List.of();
     }
-    boolean promoted = state.kind() == NodeKind.DYNAMIC_SCLEROTIUM && kind == NodeKind.RHIZOMORPH;
+    boolean promoted = state.term() > 0 && kind == NodeKind.RHIZOMORPH;
     return List.of(
         new NodeEvent.Started(
             state.incarnation() + 1, start, promoted ? state.kind() : kind, zone, capacity));

@@ -1,8 +1,8 @@
 package io.mycelium.actors.registry;
 
-import io.mycelium.actors.spore.Backbone;
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.WitnessedHead;
@@ -13,13 +13,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Who vouches for the release log, and with what: one group of witnesses. Each node signs in its
  * card how far it has verified the log, which is never less than it has signed before. The
- * sclerotia are the witnesses, or all members while there is none, or more of them than there can
- * be; more than half of them must agree. The root of the fleet may name others outside of it, of
- * whom as many must agree as it says.
+ * witnesses are those of the {@link WitnessSet}, whatever cards claim; more than half of them must
+ * agree. The root of the fleet may name others outside of it, of whom as many must agree as it
+ * says.
  *
  * @param who what they are called
  * @param count how many there are; a member of which nothing was heard may be one
@@ -110,13 +111,18 @@ public record HeadWitnesses(
             .toList());
   }
 
-  /** The witnesses among the members, as their cards say. */
-  public static HeadWitnesses among(Set<NodeId> members, Map<NodeId, NodeCard> cards) {
-    List<NodeCard> witnesses = Backbone.witnesses(members, cards);
-    int unheard = (int) members.stream().filter(node -> !cards.containsKey(node)).count();
+  /**
+   * The granted witnesses, with the cards of those that are members. Of two witnesses, only members
+   * count: otherwise a second node would make a fleet less available than one.
+   */
+  public static HeadWitnesses among(
+      WitnessSet granted, Set<NodeId> members, Map<NodeId, NodeCard> cards) {
+    List<NodeId> present = granted.nodes().stream().filter(members::contains).toList();
+    int count = granted.nodes().size();
     return new HeadWitnesses(
-        witnesses.size() + unheard,
-        witnesses.stream()
+        count == 2 && present.size() == 1 ? 1 : count,
+        present.stream()
+            .flatMap(node -> Stream.ofNullable(cards.get(node)))
             .map(
                 card ->
                     new Vouch(

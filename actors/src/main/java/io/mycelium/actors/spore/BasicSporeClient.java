@@ -5,9 +5,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
@@ -58,7 +56,6 @@ public final class BasicSporeClient {
    * @param signer the node's key
    * @param board where it shows what it hears
    * @param drops where it counts what it does not believe
-   * @param members who is a member of the cluster now
    * @param clock for the age of cards
    * @param nanos a monotonic clock, for the pace
    * @param pace how often it writes
@@ -67,7 +64,6 @@ public final class BasicSporeClient {
       CardSigner signer,
       SporeBoard board,
       SporeDrops drops,
-      Supplier<Set<NodeId>> members,
       InstantSource clock,
       LongSupplier nanos,
       PublishPace pace) {}
@@ -176,8 +172,7 @@ public final class BasicSporeClient {
   }
 
   private boolean isWitness() {
-    return Backbone.witnesses(ports.members().get(), ports.board().current().cards()).stream()
-        .anyMatch(card -> card.node().equals(ports.signer().node()));
+    return ports.board().witnesses().nodes().contains(ports.signer().node());
   }
 
   private void show() {

@@ -1,5 +1,6 @@
 package io.mycelium.actors.spore;
 
+import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,6 +15,7 @@ public final class SporeBoard {
   private final Predicate<NodeId> refused;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile SporeView current = SporeView.EMPTY;
+  private volatile WitnessSet witnesses = WitnessSet.NONE;
 
   /** A board that shows the cards of all nodes of the fleet. */
   public SporeBoard() {
@@ -40,8 +42,23 @@ public final class SporeBoard {
     return () -> listeners.remove(changed);
   }
 
+  /** The nodes whose cards vouch for the release log, as this node has verified them. */
+  public WitnessSet witnesses() {
+    return witnesses;
+  }
+
+  /** Changes whose cards vouch for the release log, and notifies the listeners. */
+  public void witnessedBy(WitnessSet verified) {
+    witnesses = verified;
+    notifyListeners();
+  }
+
   void show(SporeView now) {
     current = now.without(refused);
+    notifyListeners();
+  }
+
+  private synchronized void notifyListeners() {
     for (Runnable listener : listeners) {
       try {
         listener.run();

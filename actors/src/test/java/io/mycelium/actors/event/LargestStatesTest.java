@@ -22,6 +22,8 @@ import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.version.MaintenanceWindow;
 import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.UpdatePolicy;
+import io.mycelium.actors.witness.Endorsement;
+import io.mycelium.actors.witness.WitnessChain;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
@@ -61,6 +63,12 @@ class LargestStatesTest {
           entry("KeyValueState.writers", 1_024),
           entry("KeyValueState.refused", 1_024),
           entry("FleetState.nodes", 1_024),
+          entry("Roles.candidacies", 1_024),
+          entry("WitnessSet.nodes", 7),
+          entry("WitnessChain.grants", WitnessChain.MAX_GRANTS),
+          entry("WitnessChain.proposed", 7),
+          entry("WitnessGrant.nodes", 7),
+          entry("WitnessGrant.endorsements", 7),
           entry("Description.nodes", 1_024),
           entry("NodeState.instances", NodeState.MAX_INSTANCES),
           entry("NodeState.refused", 64),
@@ -99,6 +107,7 @@ class LargestStatesTest {
               MaintenanceWindow.class,
               () -> new MaintenanceWindow(List.of(DayOfWeek.values()), 600, 700, "Europe/Berlin")),
           entry(RolloutPlan.class, this::plan),
+          entry(Endorsement.class, () -> Endorsement.of(new byte[44], new byte[64])),
           entry(KeyValueEntry.class, this::keyValueEntry),
           entry(
               Attempts.class,

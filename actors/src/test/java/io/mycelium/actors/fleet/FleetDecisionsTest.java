@@ -2,10 +2,16 @@ package io.mycelium.actors.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.mycelium.actors.event.Golden;
+import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.fleet.FleetState.Standing;
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.witness.WitnessSet;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -80,6 +86,26 @@ class FleetDecisionsTest {
     assertThat(FleetDecisions.memberGone(back, node(1), 102)).hasSize(1);
   }
 
+  @Test
+  void forgotten_kindOfADedicatedNode_isGivenAgainUnderANewTerm() {
+    assertThat(FleetDecisions.forgotten(joined(3), node(1), NodeKind.RHIZOMORPH, 1))
+        .containsExactly(new FleetEvent.SclerotiumDesignated(node(1), 4));
+    assertThat(FleetDecisions.forgotten(joined(3), node(1), NodeKind.RHIZOMORPH, 0)).isEmpty();
+    assertThat(FleetDecisions.forgotten(joined(3), node(1), NodeKind.DEDICATED_SCLEROTIUM, 1))
+        .isEmpty();
+  }
+
+  @Test
+  void snapshot_ofTheFirstVersion_isTheStateThatItsEventsGive() throws IOException {
+    CBORMapper cbor = new CBORMapper();
+    ObjectNode fields = (ObjectNode) cbor.readTree(FleetState.CODEC.encode(joined(4)).bytes());
+    fields.remove("roles");
+
+    assertThat(
+            FleetState.CODEC.decode(new Payload("fleet.state", 1, cbor.writeValueAsBytes(fields))))
+        .isEqualTo(joined(4));
+  }
+
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {5, 20_261_123})
   void history_whateverHappens_keepsTheInvariants(long seed) {
@@ -121,6 +147,17 @@ class FleetDecisionsTest {
             new FleetEvent.SclerotiumDesignated(node(1), 4),
             new FleetEvent.NodeLost(node(1), 2),
             new FleetEvent.LossAcknowledged(node(1), 2),
-            new FleetEvent.StaleRefused(node(1), 2, 3)));
+            new FleetEvent.StaleRefused(node(1), 2, 3),
+            new FleetEvent.SclerotiaConfigured(5),
+            RoleFleet.STARTED,
+            new FleetEvent.PromotionPreloaded(
+                node(4), List.of("a@1.0.0"), List.of(new ComponentId("b"))),
+            new FleetEvent.PromotionReverted(node(4), "no", 5),
+            new FleetEvent.SclerotiumPromoted(
+                node(4), 6, NodeKind.DYNAMIC_SCLEROTIUM, node(1), RoleReason.LOSS),
+            new FleetEvent.SclerotiumDemoted(node(1), 5, RoleReason.LOSS, "lost", 7),
+            new FleetEvent.WitnessesAdopted(new WitnessSet(2, 1, List.of(node(1)))),
+            new FleetEvent.WitnessesProposed(List.of(node(2))),
+            new FleetEvent.WitnessesGranted(RoleFleet.GRANT)));
   }
 }

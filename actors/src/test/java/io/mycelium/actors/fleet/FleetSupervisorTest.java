@@ -5,14 +5,23 @@ import static org.awaitility.Awaitility.await;
 
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.witness.WitnessSet;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.SigningKey;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -32,6 +41,9 @@ class FleetSupervisorTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final NodeId NODE = new NodeId("%064x".formatted(1));
 
+  private static final ReleaseLog EMPTY_LOG =
+      ReleaseLog.rootedIn(SigningKey.generate(new SecureRandom()).publicKeys());
+
   private final RecordingEntities nodes = new RecordingEntities();
   private final AtomicLong nanos = new AtomicLong();
   private final EventSourcedBehaviorTestKit<FleetCommand, Envelope, Audited<FleetState>> fleet =
@@ -43,7 +55,8 @@ class FleetSupervisorTest {
                   context -> new Nobody(),
                   InstantSource.fixed(Instant.ofEpochMilli(1_000)),
                   nanos::get,
-                  FleetPorts.Pace.DEFAULTS)));
+                  FleetPorts.Pace.DEFAULTS,
+                  new FleetPorts.RolePorts(RoleFleet.SETTINGS, () -> EMPTY_LOG, () -> EMPTY_LOG))));
 
   private record Nobody() implements Membership {
     @Override
@@ -155,6 +168,11 @@ class FleetSupervisorTest {
   @Test
   void words_ofTheFleet_comeThroughTheWire() {
     ActorRef<FleetReply> replyTo = ACTORS.createTestProbe(FleetReply.class).ref();
+    ActorRef<RoleReply> roles = ACTORS.createTestProbe(RoleReply.class).ref();
+    Cause cause = Cause.of("ada", "promote");
+    WitnessSet witnesses = WitnessSet.NONE.next(List.of(NODE));
+    LeaseReply.Asked asked =
+        new LeaseReply.Asked(new ComponentId("a"), new LeaseHolder(new TaskId("t"), 1));
     RoundTrips.verify(
         ACTORS.system(),
         FleetCommand.class,
@@ -165,8 +183,36 @@ class FleetSupervisorTest {
             new FleetCommand.Describe(replyTo),
             new FleetCommand.Stop(),
             new FleetCommand.FromNode(new NodeDescription(NODE, NodeState.EMPTY)),
+            new FleetCommand.Configure(5, cause, roles),
+            new FleetCommand.Promote(NODE, NODE, true, cause, roles),
+            new FleetCommand.Demote(NODE, cause, roles),
+            new FleetCommand.DescribeRoles(roles),
+            new FleetCommand.Report(
+                NODE,
+                11,
+                new Vitals("a", "m", 1, false, "", "", 1),
+                witnesses,
+                RoleFleet.GRANT.endorsements().getFirst(),
+                roles),
+            new FleetCommand.Review(),
+            new FleetCommand.FromInstance(new LeaseReply.Refused(asked, "no", false)),
             new FleetCommand.Tell(),
             new FleetCommand.Sweep()));
+    RoundTrips.verify(
+        ACTORS.system(),
+        RoleReply.class,
+        List.of(
+            new RoleReply.Accepted(),
+            new RoleReply.Refused("no"),
+            new RoleReply.Witnesses(witnesses, List.of(RoleFleet.GRANT), List.of(NODE)),
+            new RoleReply.Status(
+                3,
+                RoleFleet.STARTED,
+                witnesses,
+                true,
+                List.of(
+                    new RoleReply.NodeRole(
+                        NODE, NodeKind.RHIZOMORPH, 0, "", Roles.Preference.NONE, "")))));
     RoundTrips.verify(
         ACTORS.system(),
         FleetReply.class,

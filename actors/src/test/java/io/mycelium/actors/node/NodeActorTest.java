@@ -127,6 +127,15 @@ class NodeActorTest {
   }
 
   @Test
+  void kind_ofADedicatedSclerotium_outlivesARestart() {
+    start("p1");
+    change(NodeKind.DEDICATED_SCLEROTIUM, 1);
+
+    assertThat(start("p2"))
+        .isEqualTo(new NodeReply.Started(2, NodeKind.DEDICATED_SCLEROTIUM, 1, false));
+  }
+
+  @Test
   void kind_underAnOlderTerm_isRefusedAndRecorded() {
     start("p1");
     assertThat(change(NodeKind.DYNAMIC_SCLEROTIUM, 4)).isEqualTo(new NodeReply.Accepted());

@@ -10,6 +10,7 @@ import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.spore.Cards;
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import java.nio.file.Path;
@@ -129,35 +130,42 @@ class HeadWitnessesTest {
   }
 
   @Test
-  void witnesses_areTheSclerotiaAndWhoeverWasNotHeardOf() {
+  void witnesses_areThoseOfTheGrant_whetherTheyAreHeardOrNot() {
     Map<NodeId, NodeCard> cards = new HashMap<>();
-    CardSigner backbone = Cards.newNode();
+    CardSigner granted = Cards.newNode();
+    CardSigner removed = Cards.newNode();
     CardSigner worker = Cards.newNode();
     NodeId silent = Cards.newNode().node();
-    CardSigner stranger = Cards.newNode();
-    put(cards, backbone, NodeKind.DEDICATED_SCLEROTIUM);
-    put(cards, worker, NodeKind.RHIZOMORPH);
-    put(cards, stranger, NodeKind.DEDICATED_SCLEROTIUM);
+    put(cards, granted, NodeKind.RHIZOMORPH);
+    put(cards, removed, NodeKind.DEDICATED_SCLEROTIUM);
+    put(cards, worker, NodeKind.DEDICATED_SCLEROTIUM);
+    WitnessSet set = WitnessSet.NONE.next(List.of(granted.node(), removed.node(), silent));
 
     HeadWitnesses witnesses =
-        HeadWitnesses.among(Set.of(backbone.node(), worker.node(), silent), cards);
+        HeadWitnesses.among(set, Set.of(granted.node(), worker.node(), silent), cards);
     assertThat(witnesses.vouches())
-        .containsExactly(new Vouch(backbone.node().value(), second, Instant.ofEpochMilli(7)));
-    assertThat(witnesses.count()).isEqualTo(2);
-    assertThat(HeadWitnesses.among(Set.of(worker.node()), cards).vouches())
-        .extracting(Vouch::witness)
-        .containsExactly(worker.node().value());
+        .containsExactly(new Vouch(granted.node().value(), second, Instant.ofEpochMilli(7)));
+    assertThat(witnesses.needed()).isEqualTo(2);
+  }
+
+  @Test
+  void witnesses_thatAreTwo_needBothOnlyWhileBothAreMembers() {
+    List<NodeId> two = List.of(Cards.newNode().node(), Cards.newNode().node());
+    WitnessSet set = WitnessSet.NONE.next(two);
+
+    assertThat(HeadWitnesses.among(set, Set.copyOf(two), Map.of()).needed()).isEqualTo(2);
+    assertThat(HeadWitnesses.among(set, Set.of(two.getFirst()), Map.of()).needed()).isEqualTo(1);
   }
 
   @Test
   void stolenNodes_thatCallThemselvesSclerotia_areNoMajority() {
     Map<NodeId, NodeCard> cards = new HashMap<>();
     put(cards, 3, NodeKind.DEDICATED_SCLEROTIUM, first);
-    put(cards, 2, NodeKind.RHIZOMORPH, first);
-    put(cards, 4, NodeKind.DYNAMIC_SCLEROTIUM, second);
+    WitnessSet set = WitnessSet.NONE.next(List.copyOf(cards.keySet()));
+    put(cards, 9, NodeKind.DYNAMIC_SCLEROTIUM, second);
 
-    HeadWitnesses witnesses = HeadWitnesses.among(cards.keySet(), cards);
-    assertThat(witnesses.count()).isEqualTo(9);
+    HeadWitnesses witnesses = HeadWitnesses.among(set, cards.keySet(), cards);
+    assertThat(witnesses.count()).isEqualTo(3);
     Instant then = Instant.ofEpochMilli(7);
     assertThat(witnesses.judge(log, then, NEVER)).isEqualTo(new Verdict.Vouched(1, then));
   }

@@ -12,7 +12,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -175,7 +174,6 @@ final class SporeGossipTest {
                       signer,
                       board,
                       drops(),
-                      Set::of,
                       () -> InstantSource.system().instant().plus(clockIsAhead.get()),
                       System::nanoTime,
                       FAST),

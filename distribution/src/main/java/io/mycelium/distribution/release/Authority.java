@@ -17,6 +17,7 @@ import io.mycelium.distribution.trust.TrustView;
  * @param delegations where each delegation was first said
  * @param trust which key may sign which names
  * @param revokedNodes who takes no part any more
+ * @param appointment the last witnesses that the root has named
  */
 record Authority(
     PublicKeySet firstKey,
@@ -24,7 +25,8 @@ record Authority(
     long rotatedAt,
     PersistentMap<Delegation, Said> delegations,
     TrustView trust,
-    PersistentMap<NodeId, RevokedNode> revokedNodes) {
+    PersistentMap<NodeId, RevokedNode> revokedNodes,
+    Appointment appointment) {
   static Authority of(PublicKeySet firstKey) {
     return new Authority(
         firstKey,
@@ -32,7 +34,8 @@ record Authority(
         0,
         PersistentMap.empty(),
         TrustView.NOBODY,
-        PersistentMap.empty());
+        PersistentMap.empty(),
+        Appointment.NONE);
   }
 
   /** What names the fleet. */
@@ -46,7 +49,7 @@ record Authority(
   }
 
   Authority rotated(RootOfTrust next, long index) {
-    return new Authority(firstKey, next, index, delegations, trust, revokedNodes);
+    return new Authority(firstKey, next, index, delegations, trust, revokedNodes, appointment);
   }
 
   Authority with(ReleaseStatement.Delegate said, long index) {
@@ -56,17 +59,34 @@ record Authority(
         rotatedAt,
         delegations.with(Delegation.of(said), new Said(index, said.threshold())),
         trust.plus(said.pattern(), said.key(), said.threshold()),
-        revokedNodes);
+        revokedNodes,
+        appointment);
   }
 
   Authority without(KeyId key, long index) {
     return new Authority(
-        firstKey, root, rotatedAt, delegations, trust.without(key, index), revokedNodes);
+        firstKey,
+        root,
+        rotatedAt,
+        delegations,
+        trust.without(key, index),
+        revokedNodes,
+        appointment);
   }
 
   Authority without(RevokedNode node) {
     return new Authority(
-        firstKey, root, rotatedAt, delegations, trust, revokedNodes.with(node.node(), node));
+        firstKey,
+        root,
+        rotatedAt,
+        delegations,
+        trust,
+        revokedNodes.with(node.node(), node),
+        appointment);
+  }
+
+  Authority appointing(Appointment next) {
+    return new Authority(firstKey, root, rotatedAt, delegations, trust, revokedNodes, next);
   }
 
   /** Where a delegation was said, and how many must sign together. */

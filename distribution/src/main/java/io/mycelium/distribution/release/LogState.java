@@ -101,6 +101,7 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
       case ReleaseStatement.Delegate delegate -> RootJudge.delegate(this, told, delegate);
       case ReleaseStatement.RevokeKey revoke -> RootJudge.revokeKey(this, told, revoke);
       case ReleaseStatement.RevokeNode revoke -> RootJudge.revokeNode(this, told, revoke);
+      case ReleaseStatement.AppointWitnesses appoint -> RootJudge.appoint(this, told, appoint);
       case ReleaseStatement.Rotate rotate -> RootJudge.rotate(this, told, rotate);
       case ReleaseStatement.Bound bound -> RootJudge.bound(this, told, bound);
       case ReleaseStatement.Publish publish -> publish(told, publish);

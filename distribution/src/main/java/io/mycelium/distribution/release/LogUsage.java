@@ -36,6 +36,7 @@ record LogUsage(
           new LogUsage(bytes + length, published, plus(other, told.signers(), length));
       // Only the root says these, which has no share.
       case ReleaseStatement.Delegate _,
+          ReleaseStatement.AppointWitnesses _,
           ReleaseStatement.Rotate _,
           ReleaseStatement.RevokeKey _,
           ReleaseStatement.RevokeNode _ ->

@@ -188,6 +188,11 @@ public final class ReleaseLog {
     return state.authority().revokedNodes().values();
   }
 
+  /** The last witnesses that the root has named. */
+  public Appointment appointment() {
+    return state.authority().appointment();
+  }
+
   /**
    * Within which bounds the fleet runs releases: those patterns that the directors have bounded.
    */

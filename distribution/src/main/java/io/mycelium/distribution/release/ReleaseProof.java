@@ -80,6 +80,7 @@ public record ReleaseProof(PublicKeySet firstKey, TreeHead head, List<Part> part
       case ReleaseStatement.Revoke revoke ->
           revoke.component().equals(component) && revoke.version().equals(version);
       case ReleaseStatement.RevokeNode revoke -> false;
+      case ReleaseStatement.AppointWitnesses appoint -> false;
       case ReleaseStatement.Bound bound -> false;
     };
   }

@@ -13,6 +13,7 @@ import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.RootOfTrust;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 
 /** What the release log is told. */
@@ -172,6 +173,30 @@ public sealed interface ReleaseStatement {
     /** Refuses a reason that is empty, too long or more than one line. */
     public RevokeNode {
       requireLine(reason);
+    }
+  }
+
+  /**
+   * These nodes witness the log from now on, whichever did before. Signed by the root.
+   *
+   * @param nodes in the order of their ids, each once
+   * @param after the last index of the log that the root knew, so that an old statement can't come
+   *     back
+   */
+  record AppointWitnesses(List<NodeId> nodes, long after) implements ReleaseStatement {
+    /** The most witnesses. */
+    public static final int MAX_NODES = 7;
+
+    /** Refuses too few or too many nodes, and any other order. */
+    public AppointWitnesses {
+      nodes = List.copyOf(nodes);
+      if (nodes.isEmpty() || nodes.size() > MAX_NODES) {
+        throw new IllegalArgumentException(
+            "%d witnesses; name 1 to %d".formatted(nodes.size(), MAX_NODES));
+      }
+      if (!nodes.equals(nodes.stream().sorted().distinct().toList())) {
+        throw new IllegalArgumentException("witnesses are sorted, and none comes twice");
+      }
     }
   }
 

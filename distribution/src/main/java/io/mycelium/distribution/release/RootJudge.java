@@ -116,6 +116,33 @@ final class RootJudge {
             });
   }
 
+  static Verdict appoint(LogState log, Told told, ReleaseStatement.AppointWitnesses appoint) {
+    Authority authority = log.authority();
+    Optional<Verdict> lacking =
+        lacking("an appointment of witnesses", authority.root().root(), told);
+    if (lacking.isPresent()) {
+      return lacking.get();
+    }
+    Appointment earlier = authority.appointment();
+    if (appoint.after() < earlier.index()) {
+      return earlier.nodes().equals(appoint.nodes())
+          ? new Verdict.Known(earlier.index())
+          : refused(
+              Reason.OUTDATED,
+              "the appointment was signed after entry %d; since then, entry %d has named others"
+                  .formatted(appoint.after(), earlier.index()));
+    }
+    if (appoint.after() > log.history().lastIndex()) {
+      return refused(
+          Reason.OUTDATED,
+          "the appointment was signed after entry %d, but this log ends at %d; sign a new one"
+              .formatted(appoint.after(), log.history().lastIndex()));
+    }
+    History next = log.after(told);
+    Appointment now = new Appointment(next.lastIndex(), appoint.nodes());
+    return new Verdict.Added(new LogState(next, authority.appointing(now), log.catalogue()));
+  }
+
   static Verdict rotate(LogState log, Told told, ReleaseStatement.Rotate rotate) {
     Authority authority = log.authority();
     RootOfTrust next = rotate.next();

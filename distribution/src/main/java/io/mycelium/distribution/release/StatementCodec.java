@@ -33,6 +33,7 @@ final class StatementCodec {
   private static final int ROTATE = 6;
   private static final int BOUND = 7;
   private static final int REVOKE_NODE = 8;
+  private static final int APPOINT_WITNESSES = 9;
   private static final int MAX_TEXT_BYTES = 4 * ReleaseStatement.MAX_REASON_LENGTH;
   private static final int MAX_FIELDS = 16;
 
@@ -72,6 +73,12 @@ final class StatementCodec {
         head(out, 5, REVOKE_NODE, fleet);
         out.integer(3).bytes(Digest.ofHex(node.value()).bytes());
         out.integer(4).text(reason);
+      }
+      case ReleaseStatement.AppointWitnesses(List<NodeId> nodes, long after) -> {
+        head(out, 5, APPOINT_WITNESSES, fleet);
+        out.integer(3).array(nodes.size());
+        nodes.forEach(node -> out.bytes(Digest.ofHex(node.value()).bytes()));
+        out.integer(4).integer(after);
       }
       case ReleaseStatement.Rotate(RootOfTrust next) -> {
         KeyGroup witnesses = next.witnesses();
@@ -133,7 +140,7 @@ final class StatementCodec {
             "statement version %d; this program reads %d".formatted(version, VERSION));
       }
       in.literal(1);
-      int kind = (int) in.integer(DELEGATE, REVOKE_NODE);
+      int kind = (int) in.integer(DELEGATE, APPOINT_WITNESSES);
       in.literal(2);
       KeyId fleet = KeyId.of(Digest.ofRaw(in.bytes(Digest.BYTES)));
       ReleaseStatement statement = fields(in, kind, fields);
@@ -198,6 +205,7 @@ final class StatementCodec {
         NodeId node = new NodeId(digest(in, 3).hex());
         yield new ReleaseStatement.RevokeNode(node, text(in, 4));
       }
+      case APPOINT_WITNESSES -> appointment(in, fields);
       default -> {
         exactly(fields, 6);
         ComponentId component = new ComponentId(text(in, 3));
@@ -208,6 +216,17 @@ final class StatementCodec {
             : new ReleaseStatement.Revoke(component, version, reason);
       }
     };
+  }
+
+  private static ReleaseStatement appointment(CborReader in, int fields) {
+    exactly(fields, 5);
+    in.literal(3);
+    List<NodeId> nodes = new ArrayList<>();
+    for (int left = in.array(ReleaseStatement.AppointWitnesses.MAX_NODES); left > 0; left--) {
+      nodes.add(new NodeId(Digest.ofRaw(in.bytes(Digest.BYTES)).hex()));
+    }
+    in.literal(4);
+    return new ReleaseStatement.AppointWitnesses(nodes, in.integer(0, Long.MAX_VALUE));
   }
 
   private static VersionRange range(String text) {

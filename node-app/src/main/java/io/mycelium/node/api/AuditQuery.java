@@ -48,6 +48,9 @@ public sealed interface AuditQuery {
   /** The causes of a task's state at a time. */
   record WhyTask(TaskId task, Instant time) implements AuditQuery {}
 
+  /** The causes of a node's role at a time. */
+  record WhyNode(String node, Instant time) implements AuditQuery {}
+
   /** The causes of an instance's state at a time. */
   record WhyInstance(String node, ComponentId component, Instant time) implements AuditQuery {}
 

@@ -8,6 +8,7 @@ package io.mycelium.node.api;
  * @param story what was
  * @param cache what lies on the disk of the node that is asked
  * @param memory what components hold in its memory
+ * @param roles promotion and demotion
  * @param audit queries that replay the event log
  * @param proof verification and export of the event log
  */
@@ -17,5 +18,6 @@ public record FleetApi(
     EventFeed story,
     CacheControl cache,
     MemoryControl memory,
+    FleetRoles roles,
     FleetAudit audit,
     FleetProof proof) {}

@@ -37,6 +37,9 @@ public final class StatementMeaning {
               .formatted(key, reason);
       case ReleaseStatement.RevokeNode(var node, var reason) ->
           "Node %s is permanently excluded from the fleet. Reason: %s".formatted(node, reason);
+      case ReleaseStatement.AppointWitnesses appoint ->
+          "From now on the nodes %s witness the release log, in place of all before them."
+              .formatted(appoint.nodes());
     };
   }
 

@@ -4,7 +4,9 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.fleet.Roles;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.ComponentState;
@@ -43,7 +45,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Collects, from several entities, the events that led to the state of a task or an instance. */
+/**
+ * Collects, from several entities, the events that led to the state of a task, an instance or a
+ * node.
+ */
 final class CauseChain {
   /** The most steps in one answer. */
   static final int MAX_STEPS = 1_000;
@@ -141,6 +146,22 @@ final class CauseChain {
             slots.isEmpty() ? id.component() + " had never been loaded" : slots);
   }
 
+  /** Collects the steps of a node's role, and returns the role in a sentence. */
+  String ofNode(NodeId id) {
+    RoleTrail trail = new RoleTrail(id);
+    FleetState fleet = history.replay(Kind.FLEET, FleetSupervisor.ID, time, trail);
+    FleetState.Node node =
+        fleet.node(id).orElseThrow(() -> Lookup.missing(ResourceKind.NODES, id.value(), time));
+    trail.steps().forEach(recorded -> add(recorded, RoleSentences.of(recorded)));
+    var _ =
+        history.replay(
+            Kind.NODE,
+            id.value(),
+            time,
+            recorded -> RoleSentences.ofNode(id, recorded).ifPresent(text -> add(recorded, text)));
+    return RoleSentences.summary(time, id, node, fleet.roles());
+  }
+
   /** The collected steps, causes first. */
   List<Resource> steps() {
     Comparator<Step> byTime =
@@ -218,7 +239,11 @@ final class CauseChain {
             });
     placements.forEach(placed -> add(placed, Sentences.ofTask(task.value(), placed)));
     if (state instanceof TaskState.Absent) {
-      notes.add("This log has no events of task %s.".formatted(task));
+      notes.add(
+          task.value().startsWith(Roles.PRELOAD_HOLDER)
+              ? "%s is a promotion of this node; 'mycelium audit why node' explains it."
+                  .formatted(task)
+              : "This log has no events of task %s.".formatted(task));
     }
   }
 

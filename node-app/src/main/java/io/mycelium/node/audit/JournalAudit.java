@@ -4,6 +4,7 @@ import io.mycelium.actors.event.BrokenChainException;
 import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.node.api.AuditException;
@@ -65,6 +66,11 @@ public final class JournalAudit implements FleetAudit {
               CauseChain chain = chain(history, time, notes);
               String id = Lookup.task(history, task.value(), time);
               yield why(id, time, chain.ofTask(id), chain);
+            }
+            case AuditQuery.WhyNode(String node, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              NodeId id = Lookup.node(history, node, time);
+              yield why(id.value(), time, chain.ofNode(id), chain);
             }
             case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) -> {
               CauseChain chain = chain(history, time, notes);

@@ -2,6 +2,7 @@ package io.mycelium.node.audit;
 
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
 import io.mycelium.node.api.AuditException;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.ResourceKind;
@@ -33,6 +34,11 @@ final class Lookup {
 
   static String task(History history, String typed, Instant time) {
     return one(ResourceKind.TASKS, history.ids(History.Kind.TASK, typed, 2), typed, time);
+  }
+
+  static NodeId node(History history, String typed, Instant time) {
+    return new NodeId(
+        one(ResourceKind.NODES, history.ids(History.Kind.NODE, typed, 2), typed, time));
   }
 
   /** Also finds an instance that its node no longer lists. */

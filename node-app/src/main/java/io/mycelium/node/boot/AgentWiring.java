@@ -6,7 +6,6 @@ import io.mycelium.actors.agent.fetch.Bundles;
 import io.mycelium.actors.agent.resource.ResourceMonitor;
 import io.mycelium.actors.agent.resource.SystemResources;
 import io.mycelium.actors.agent.slot.Slots;
-import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.actors.instance.Lease;
@@ -85,12 +84,10 @@ final class AgentWiring {
   }
 
   private BasicSporeClient.Ports gossip() {
-    ClusterReach reach = context.reach();
     return new BasicSporeClient.Ports(
         signer,
         context.spores(),
         SporeDrops.ID.get(context.system().classicSystem()),
-        () -> reach.get().members(),
         InstantSource.system(),
         System::nanoTime,
         PublishPace.DEFAULT);

@@ -6,6 +6,7 @@ import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetPorts;
 import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.fleet.PromotionSettings;
 import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
@@ -204,7 +205,11 @@ final class FleetEntities {
             ClusterMembership::new,
             ports.clock(),
             ports.nanos(),
-            FleetPorts.Pace.DEFAULTS);
+            FleetPorts.Pace.DEFAULTS,
+            new FleetPorts.RolePorts(
+                PromotionSettings.from(system.settings().config()),
+                ports.registry()::log,
+                ports.registry()::verified));
     spread(FleetSupervisor.KEY, context -> FleetSupervisor.create(fleet), new FleetCommand.Stop());
   }
 

@@ -78,7 +78,7 @@ final class FollowedReleases {
     ReleaseLog log = registry.verified();
     Map<NodeId, NodeCard> cards = spores.current().cards();
     List<Resource> items = new ArrayList<>();
-    for (HeadWitnesses.Vouch vouch : HeadWitnesses.among(reach.get().members(), cards).vouches()) {
+    for (HeadWitnesses.Vouch vouch : members(log).vouches()) {
       NodeCard card = cards.get(new NodeId(vouch.witness()));
       if (card != null) {
         items.add(witness("member", vouch, card.signed()));
@@ -114,8 +114,15 @@ final class FollowedReleases {
     return new Resource(kind + "/" + vouch.witness(), facts);
   }
 
+  private HeadWitnesses members(ReleaseLog log) {
+    return HeadWitnesses.among(
+        spores.witnesses().orLater(log.appointment()),
+        reach.get().members(),
+        spores.current().cards());
+  }
+
   private List<HeadWitnesses> vouching(ReleaseLog log) {
-    HeadWitnesses members = HeadWitnesses.among(reach.get().members(), spores.current().cards());
+    HeadWitnesses members = members(log);
     KeyGroup named = log.root().witnesses();
     return named == null
         ? List.of(members)

@@ -67,6 +67,7 @@ final class MainJob {
     step("a corrupt peer is identified", attacks::lyingPeer);
     step("kill -9: the task moves to another node", surviving::killedNode);
     step("the node comes back", surviving::nodeReturns);
+    step("a node is demoted and promoted", surviving::promotion);
     step("retention removes the files", surviving::retention);
     step("the event log of one instance", surviving::story);
   }

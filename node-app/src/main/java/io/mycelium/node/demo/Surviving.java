@@ -115,6 +115,33 @@ final class Surviving {
     return Map.of("incarnation", incarnation);
   }
 
+  /** The fleet has no fourth node, so one of the three gives the role up and earns it again. */
+  Map<String, Object> promotion() {
+    // The node that has just come back has not run long enough to be ready.
+    String node =
+        MainJob.NODES.stream().filter(name -> !name.equals(killed)).findFirst().orElseThrow();
+    shell.say(shell.run("node", "demote", node).strip());
+    shell.refused("node", "demote", killed);
+    shell.await(
+        node + " to be ready",
+        LIMIT,
+        () -> Optional.of(role(node)).filter(role -> role.path("ready").asBoolean()));
+    shell.say(shell.run("node", "promote", node).strip());
+    shell.run("audit", "why", "node", node).lines().forEach(shell::say);
+    JsonNode role = role(node);
+    StepFailedException.require(
+        role.path("kind").asText().equals("dynamic-sclerotium") && role.path("witness").asBoolean(),
+        "%s is %s".formatted(node, role));
+    Map<String, Object> figures = new LinkedHashMap<>();
+    figures.put("promoted", node);
+    figures.put("term", role.path("term").asLong());
+    return figures;
+  }
+
+  private JsonNode role(String node) {
+    return shell.json("node", "readiness", node).path("facts");
+  }
+
   Map<String, Object> retention() throws IOException {
     List<String> roots = new ArrayList<>();
     for (JsonNode release : shell.json("get", "releases")) {

@@ -2,6 +2,7 @@ package io.mycelium.node.settings;
 
 import com.typesafe.config.Config;
 import io.mycelium.actors.agent.slot.IsolationPolicy;
+import io.mycelium.actors.fleet.PromotionSettings;
 import io.mycelium.actors.release.ReleaseLogLimit;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.runtime.confinement.ProcessLimits;
@@ -59,6 +60,7 @@ public record NodeSettings(
   public static NodeSettings from(Config config) {
     // The entity reads it when it starts, which is too late to stop the node.
     var _ = ReleaseLogLimit.from(config);
+    var _ = PromotionSettings.from(config);
     var _ = ViewSettings.from(config);
     var _ = DeclaredCapabilities.from(config);
     return new NodeSettings(

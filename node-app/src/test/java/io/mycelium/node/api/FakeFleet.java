@@ -41,7 +41,14 @@ public final class FakeFleet
 
   public FleetApi api() {
     return new FleetApi(
-        this, this, this, this, this, (_, _) -> Map.of("notes", List.of()), new FakeProof());
+        this,
+        this,
+        this,
+        this,
+        this,
+        new FakeRoles(),
+        (_, _) -> Map.of("notes", List.of()),
+        new FakeProof());
   }
 
   public void notReady(String reason) {

@@ -105,6 +105,7 @@ public final class LiveFleet {
         new JournalEventFeed(parts.journal(), asking, parts.nanos()),
         parts.cache(),
         parts.memory(),
+        new RoleOrders(asking),
         audit,
         proof);
   }

@@ -32,6 +32,7 @@ final class AuditRoutes {
         query("/v1/audit/at", audit, AuditRoutes::at),
         query("/v1/audit/diff", audit, AuditRoutes::diff),
         query("/v1/audit/why/tasks/{task}", audit, AuditRoutes::whyTask),
+        query("/v1/audit/why/nodes/{node}", audit, AuditRoutes::whyNode),
         query("/v1/audit/why/instances/{node}/{component}", audit, AuditRoutes::whyInstance),
         query("/v1/audit/what-if", audit, AuditRoutes::whatIf));
   }
@@ -49,6 +50,10 @@ final class AuditRoutes {
 
   private static AuditQuery whyTask(ApiRequest request) {
     return new AuditQuery.WhyTask(new TaskId(request.path("task")), time(request, "at"));
+  }
+
+  private static AuditQuery whyNode(ApiRequest request) {
+    return new AuditQuery.WhyNode(request.path("node"), time(request, "at"));
   }
 
   private static AuditQuery whyInstance(ApiRequest request) {

@@ -72,6 +72,7 @@ public final class NamedNodeRoutes {
   private Map<String, String> withIds(Map<String, String> parameters) {
     Map<String, String> resolved = new HashMap<>(parameters);
     resolved.computeIfPresent("node", (_, node) -> id(node));
+    resolved.computeIfPresent("replace", (_, node) -> id(node));
     ResourceKind.named(parameters.getOrDefault("kind", ""))
         .filter(kind -> kind != ResourceKind.TASKS)
         .ifPresent(

@@ -39,7 +39,10 @@ public final class Routes {
   public static List<Route> over(FleetApi fleet) {
     // The audit comes first, because /v1/{kind}/{name} would match its paths too.
     return Stream.of(
-            AuditRoutes.over(fleet.audit()), ProofRoutes.over(fleet.proof()), current(fleet))
+            AuditRoutes.over(fleet.audit()),
+            ProofRoutes.over(fleet.proof()),
+            RoleRoutes.over(fleet.roles()),
+            current(fleet))
         .flatMap(List::stream)
         .toList();
   }

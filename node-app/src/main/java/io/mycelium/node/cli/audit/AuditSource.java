@@ -112,6 +112,8 @@ final class AuditSource implements NameSource {
           "/v1/audit/diff?from=%s&to=%s".formatted(from, to);
       case AuditQuery.WhyTask(TaskId task, Instant time) ->
           "/v1/audit/why/tasks/%s?at=%s".formatted(Names.part(task.value()), time);
+      case AuditQuery.WhyNode(String node, Instant time) ->
+          "/v1/audit/why/nodes/%s?at=%s".formatted(Names.part(node), time);
       case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) ->
           "/v1/audit/why/instances/%s/%s?at=%s"
               .formatted(Names.part(node), Names.part(component.value()), time);

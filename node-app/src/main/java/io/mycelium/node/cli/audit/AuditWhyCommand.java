@@ -20,13 +20,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Explains the state of an instance or a task. */
+/** Explains the state of an instance, a task or a node's role. */
 @Command(
     name = "why",
-    description = "Shows the chain of causes behind an instance or a task.",
+    description = "Shows the chain of causes behind an instance, a task or a node's role.",
     customSynopsis = {
       "mycelium audit why NODE/COMPONENT [--at TIME] [OPTIONS]",
-      "   or: mycelium audit why task ID [--at TIME] [OPTIONS]"
+      "   or: mycelium audit why task ID [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why node NODE [--at TIME] [OPTIONS]"
     },
     mixinStandardHelpOptions = true)
 final class AuditWhyCommand implements Callable<Integer> {
@@ -39,7 +40,8 @@ final class AuditWhyCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..2",
       paramLabel = "SUBJECT",
-      description = "An instance such as node-1/counter, or 'task' and a task's id.")
+      description =
+          "An instance such as node-1/counter, 'task' and a task's id, or 'node' and a node.")
   private List<String> subject = new ArrayList<>();
 
   @Option(
@@ -79,11 +81,16 @@ final class AuditWhyCommand implements Callable<Integer> {
     if (kind.equals(Optional.of(ResourceKind.TASKS))) {
       return new AuditQuery.WhyTask(new TaskId(subject.getLast()), time);
     }
+    if (kind.equals(Optional.of(ResourceKind.NODES))) {
+      return new AuditQuery.WhyNode(
+          source.names().inResource(ResourceKind.NODES, subject.getLast()), time);
+    }
     List<String> parts =
         List.of(source.names().inResource(ResourceKind.INSTANCES, subject.getLast()).split("/", 2));
     if (!kind.equals(Optional.of(ResourceKind.INSTANCES)) || parts.size() != 2) {
       throw new IllegalArgumentException(
-          "'%s' is neither NODE/COMPONENT nor 'task ID'".formatted(String.join(" ", subject)));
+          "'%s' is neither NODE/COMPONENT nor 'task ID' nor 'node NODE'"
+              .formatted(String.join(" ", subject)));
     }
     return new AuditQuery.WhyInstance(parts.getFirst(), new ComponentId(parts.getLast()), time);
   }

@@ -5,6 +5,7 @@ import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,7 +16,12 @@ import picocli.CommandLine.Spec;
 /** Which nodes of the fleet take tasks. Processes of this machine are another verb's matter. */
 @Command(
     name = "node",
-    description = "Drains a node or resumes it.",
+    description = "Drains, resumes, promotes or demotes a node.",
+    subcommands = {
+      RoleCommands.Promote.class,
+      RoleCommands.Demote.class,
+      RoleCommands.ShowReadiness.class
+    },
     mixinStandardHelpOptions = true)
 public final class NodeVerbsCommand implements Runnable {
   @Spec
@@ -24,7 +30,9 @@ public final class NodeVerbsCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: drain or resume");
+    throw new ParameterException(
+        spec.commandLine(),
+        "missing command: " + String.join(", ", new TreeSet<>(spec.subcommands().keySet())));
   }
 
   @Command(

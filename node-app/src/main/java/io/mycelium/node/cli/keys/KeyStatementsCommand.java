@@ -132,6 +132,25 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
   }
 
   @Command(
+      name = "appoint-witnesses",
+      description =
+          "Names the nodes that witness the release log, after a majority of them was lost"
+              + " for good. Signed by the fleet's root.",
+      mixinStandardHelpOptions = true)
+  public int appointWitnesses(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Mixin SigningOptions by,
+      @Parameters(
+              paramLabel = "NODE",
+              arity = "0..*",
+              description = "Running nodes (default: the running sclerotia).")
+          @Nullable List<String> nodes) {
+    ReleaseStatement statement = WitnessAppointments.of(fleet, nodes == null ? List.of() : nodes);
+    return print(by.tell(fleet, output, statement, keys, rootKey(fleet)));
+  }
+
+  @Command(
       name = "rotate",
       description =
           "Changes the fleet's root keys. Writes the draft FILE, which a threshold of both"

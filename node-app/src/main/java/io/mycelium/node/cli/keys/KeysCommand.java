@@ -56,7 +56,7 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
     throw new ParameterException(
         spec.commandLine(),
         "missing command: generate, show, nodes, renew, sign, submit, rotate, revoke or"
-            + " revoke-node");
+            + " revoke-node, appoint-witnesses");
   }
 
   @Command(
@@ -196,6 +196,8 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
     while (System.nanoTime() < end && !never.await(POLL_MS, TimeUnit.MILLISECONDS)) {
       WardenState.NodeState now = state(fleet, name);
       if (now.isReady() && !now.node().equals(old)) {
+        WitnessAppointments.handOver(fleet, keys, old, now.node(), limit)
+            .ifPresent(spec.commandLine().getErr()::println);
         JsonNode renewed =
             Json.MAPPER.valueToTree(
                 new Resource(name, Map.of("node", name, "key", now.node(), "old-key", old)));

@@ -7,6 +7,7 @@ import io.mycelium.node.api.CacheControl;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.FleetCommands;
+import io.mycelium.node.api.FleetRoles;
 import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.Principal;
@@ -196,6 +197,7 @@ final class OpenApiAnswersTest {
         fleet,
         refusing(CacheControl.class, reason),
         refusing(MemoryControl.class, reason),
+        refusing(FleetRoles.class, reason),
         fleet.api().audit(),
         fleet.api().proof());
   }
@@ -235,6 +237,9 @@ final class OpenApiAnswersTest {
         names.put(name, wrong);
         note(each, send(server, each, each.uri(names), OPERATOR, body(each)), seen);
       }
+    }
+    if (each.path().endsWith("/readiness")) {
+      note(each, send(server, each, each.uri(Map.of("node", "0".repeat(64))), VIEWER, ""), seen);
     }
     if (each.takesBody()) {
       note(each, send(server, each, uri, OPERATOR, " ".repeat(limit(each) + 1)), seen);

@@ -1,0 +1,97 @@
+package io.mycelium.actors.fleet;
+
+import io.mycelium.api.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Which nodes are ready for the role of sclerotium, and which of them fit best. */
+record Candidates(FleetState state, Observation seen, PromotionSettings settings) {
+
+  /** How good a set of sclerotia is: zones count first, then machines, then dedicated nodes. */
+  record Score(long zones, long machines, long dedicated) implements Comparable<Score> {
+    private static final Comparator<Score> ORDER =
+        Comparator.comparingLong(Score::zones)
+            .thenComparingLong(Score::machines)
+            .thenComparingLong(Score::dedicated);
+
+    @Override
+    public int compareTo(Score other) {
+      return ORDER.compare(this, other);
+    }
+  }
+
+  /** Why a node is not ready; empty if it is. */
+  Optional<String> whyNotReady(NodeId node) {
+    if (state.node(node).filter(is -> is.standing() == FleetState.Standing.PRESENT).isEmpty()) {
+      return Optional.of("it is lost; start it again");
+    }
+    if (!seen.hears(node)) {
+      return Optional.of("the fleet supervisor has no recent report from it; try again");
+    }
+    Vitals vitals = seen.of(node);
+    if (vitals.drained()) {
+      return Optional.of("it is drained; run 'mycelium node resume' first");
+    }
+    if (vitals.uptimeMs() < settings.minUptime().toMillis()) {
+      return Optional.of(
+          "it has run for %d s, and mycelium.promotion.min-uptime is %d s; wait"
+              .formatted(vitals.uptimeMs() / 1000, settings.minUptime().toSeconds()));
+    }
+    return Optional.of(vitals.shortage()).filter(shortage -> !shortage.isEmpty());
+  }
+
+  /** The ready rhizomorphs, without those whose last promotion has just failed. */
+  Stream<NodeId> ready() {
+    List<NodeId> sclerotia = state.sclerotia();
+    return seen.heard().keySet().stream()
+        .filter(node -> !sclerotia.contains(node) && whyNotReady(node).isEmpty())
+        .filter(node -> state.roles().of(node).retryAtMs() <= seen.nowMs());
+  }
+
+  /** Whether a node may be promoted although no sclerotium is lost. */
+  boolean isAvailable(NodeId node) {
+    return !has(node, Roles.Preference.EXCUSED)
+        && state.roles().of(node).restUntilMs() <= seen.nowMs();
+  }
+
+  boolean has(NodeId node, Roles.Preference preference) {
+    return state.roles().of(node).preference() == preference;
+  }
+
+  /** The best of some candidates for the place of a sclerotium, or for a vacancy. */
+  Optional<NodeId> best(Stream<NodeId> candidates, @Nullable NodeId replaced) {
+    return candidates.max(
+        Comparator.comparing(this::isAvailable)
+            .thenComparing(node -> score(replaced, node))
+            .thenComparing(node -> !seen.of(node).isPressed())
+            .thenComparingLong(node -> seen.of(node).uptimeMs())
+            .thenComparing(Comparator.naturalOrder()));
+  }
+
+  /** The sclerotium that is missed least if a candidate, or nobody, takes its place. */
+  NodeId dispensable(@Nullable NodeId candidate) {
+    return state.sclerotia().stream()
+        .max(
+            Comparator.comparing((NodeId node) -> seen.absent().containsKey(node))
+                .thenComparing(node -> !seen.hears(node))
+                .thenComparing(node -> !has(node, Roles.Preference.CHOSEN))
+                .thenComparing(node -> score(node, candidate))
+                .thenComparing(Comparator.naturalOrder()))
+        .orElseThrow();
+  }
+
+  /** The score of the reporting sclerotia without one node and with another. */
+  Score score(@Nullable NodeId without, @Nullable NodeId with) {
+    List<NodeId> nodes =
+        Stream.concat(state.sclerotia().stream(), Stream.ofNullable(with))
+            .filter(node -> seen.hears(node) && !node.equals(without))
+            .toList();
+    return new Score(
+        nodes.stream().map(node -> seen.of(node).zone()).distinct().count(),
+        nodes.stream().map(node -> seen.of(node).machine()).distinct().count(),
+        nodes.stream().filter(node -> has(node, Roles.Preference.DEDICATED)).count());
+  }
+}

@@ -1,0 +1,118 @@
+package io.mycelium.actors.fleet;
+
+import io.mycelium.actors.node.NodeState;
+import io.mycelium.api.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** The supervisor's memory of what nodes have reported, and of how long sclerotia are lost. */
+final class NodeReports {
+  /** A node that reports each second counts as silent after this time. */
+  private static final Duration MAX_AGE = Duration.ofSeconds(5);
+
+  private final FleetPorts ports;
+  private final Membership membership;
+  private final Map<NodeId, Heard> reports = new HashMap<>();
+  private final Map<Start, Long> lostAtMs = new HashMap<>();
+
+  /** For each node, the last incarnation that ended without an orderly stop. */
+  private final Map<NodeId, Long> crashed = new HashMap<>();
+
+  private long recoveredAtMs;
+  private long quietSinceMs;
+
+  private record Heard(FleetCommand.Report report, long atMs) {}
+
+  private record Start(NodeId node, long incarnation) {}
+
+  NodeReports(FleetPorts ports, Membership membership) {
+    this.ports = ports;
+    this.membership = membership;
+  }
+
+  /** Starts all waits again: nothing is known about the time before a recovery. */
+  void reset() {
+    lostAtMs.clear();
+    recoveredAtMs = nowMs();
+    roleChanged();
+  }
+
+  /** Whether the supervisor has just recovered, and the reports of present nodes are still due. */
+  boolean isIncomplete(FleetState state) {
+    return nowMs() - recoveredAtMs < MAX_AGE.toMillis() / 2
+        && !observe(state).heard().keySet().containsAll(FleetDecisions.present(state));
+  }
+
+  void roleChanged() {
+    quietSinceMs = nowMs();
+  }
+
+  void heard(FleetCommand.Report report) {
+    if (reports.size() < FleetDecisions.MAX_NODES || reports.containsKey(report.node())) {
+      reports.put(report.node(), new Heard(report, nowMs()));
+    }
+  }
+
+  /** A node's entity has said how the node's last start ended. */
+  void described(NodeId node, NodeState state) {
+    if (state.lost() && !state.stopped().contains(state.incarnation())) {
+      crashed.put(node, state.incarnation());
+    }
+  }
+
+  /** The last report of each node that is not silent. */
+  List<FleetCommand.Report> recent() {
+    long now = nowMs();
+    reports.values().removeIf(heard -> now - heard.atMs() > MAX_AGE.toMillis());
+    return reports.values().stream().map(Heard::report).toList();
+  }
+
+  Observation observe(FleetState state) {
+    Map<NodeId, Vitals> heard = new HashMap<>();
+    for (FleetCommand.Report report : recent()) {
+      state
+          .node(report.node())
+          .filter(node -> node.standing() == FleetState.Standing.PRESENT)
+          .filter(node -> node.memberUid() == report.memberUid())
+          .ifPresent(node -> heard.put(report.node(), report.vitals()));
+    }
+    return new Observation(ports.clock().millis(), heard, absent(state), nowMs() - quietSinceMs);
+  }
+
+  private Map<NodeId, Observation.Absence> absent(FleetState state) {
+    List<Start> lost = new ArrayList<>();
+    for (NodeId id : state.sclerotia()) {
+      state
+          .node(id)
+          .filter(node -> node.standing() != FleetState.Standing.PRESENT)
+          .ifPresent(node -> lost.add(new Start(id, node.incarnation())));
+    }
+    lostAtMs.keySet().retainAll(lost);
+    long now = nowMs();
+    Map<NodeId, Observation.Absence> absent = new HashMap<>();
+    for (Start start : lost) {
+      long since = lostAtMs.computeIfAbsent(start, first -> now);
+      absent.put(start.node(), new Observation.Absence(now - since, isExpectedBack(start)));
+    }
+    return absent;
+  }
+
+  private boolean isExpectedBack(Start lost) {
+    boolean isRevoked =
+        ports.roles().verified().get().revokedNodes().stream()
+            .anyMatch(revoked -> revoked.node().equals(lost.node()));
+    boolean isStarting =
+        membership.current().stream().anyMatch(member -> member.node().equals(lost.node()));
+    return !isRevoked
+        && (isStarting || !Objects.equals(crashed.get(lost.node()), lost.incarnation()));
+  }
+
+  private long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(ports.nanos().getAsLong());
+  }
+}

@@ -1,0 +1,33 @@
+package io.mycelium.actors.fleet;
+
+import io.mycelium.api.NodeId;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * What the supervisor sees of the fleet at one moment, beyond its events.
+ *
+ * @param nowMs milliseconds since 1970
+ * @param heard the present nodes that have reported in the last seconds
+ * @param absent the sclerotia that are lost
+ * @param quietMs how long no role has changed, at most since the supervisor recovered
+ */
+record Observation(
+    long nowMs, Map<NodeId, Vitals> heard, Map<NodeId, Absence> absent, long quietMs) {
+
+  /**
+   * A lost sclerotium.
+   *
+   * @param forMs how long the supervisor has known of the loss
+   * @param expectedBack whether it was stopped on purpose, or its next process is starting
+   */
+  record Absence(long forMs, boolean expectedBack) {}
+
+  Vitals of(NodeId node) {
+    return Objects.requireNonNull(heard.get(node));
+  }
+
+  boolean hears(NodeId node) {
+    return heard.containsKey(node);
+  }
+}

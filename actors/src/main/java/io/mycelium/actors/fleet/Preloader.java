@@ -1,0 +1,107 @@
+package io.mycelium.actors.fleet;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.fleet.FleetEvent.PromotionStarted;
+import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.ShardedInstances;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads the components of the role on a candidate by taking a lease on each. The leases end with
+ * the promotion, and the slots then stay loaded like any idle slot.
+ */
+final class Preloader {
+  private static final List<ComponentId> COMPONENTS =
+      List.of(new ComponentId("advanced-consensus"), new ComponentId("network-services"));
+  private static final Cause CAUSE = Cause.of("core:fleet", "preload");
+
+  private final FleetPorts ports;
+  private final ActorRef<LeaseReply> replyTo;
+  private final Map<ComponentId, Lease> leases = new TreeMap<>();
+
+  Preloader(FleetPorts ports, ActorRef<LeaseReply> replyTo) {
+    this.ports = ports;
+    this.replyTo = replyTo;
+  }
+
+  /** Asks for the leases that are missing, and renews the others; may be repeated. */
+  void request(PromotionStarted promotion) {
+    for (ComponentId component : missing()) {
+      tell(
+          promotion.node(),
+          component,
+          new ComponentCommand.Acquire(
+              VersionRange.ANY, holder(promotion), promotion.incarnation(), "", CAUSE, replyTo));
+    }
+    leases.forEach(
+        (component, lease) ->
+            tell(lease.node(), component, new ComponentCommand.Renew(lease, VersionRange.ANY)));
+  }
+
+  /** Takes an instance's answer; returns why the promotion has failed, if it has. */
+  Optional<String> answered(@Nullable PromotionStarted promotion, LeaseReply reply) {
+    boolean isCurrent = promotion != null && reply.asked().holder().equals(holder(promotion));
+    if (reply instanceof LeaseReply.Granted granted) {
+      if (isCurrent) {
+        leases.put(granted.lease().component(), granted.lease());
+      } else {
+        release(granted.lease());
+      }
+    }
+    return isCurrent && reply instanceof LeaseReply.Refused refused && !refused.retryable()
+        ? Optional.of(
+            "%s could not be loaded: %s".formatted(reply.asked().component(), refused.reason()))
+        : Optional.empty();
+  }
+
+  boolean isDone() {
+    return missing().isEmpty();
+  }
+
+  List<String> loaded() {
+    return leases.values().stream().map(each -> each.component() + "@" + each.version()).toList();
+  }
+
+  List<ComponentId> skipped() {
+    return COMPONENTS.stream().filter(component -> !leases.containsKey(component)).toList();
+  }
+
+  /** Gives all leases back. */
+  void finish() {
+    leases.values().forEach(this::release);
+    leases.clear();
+  }
+
+  private List<ComponentId> missing() {
+    ReleaseLog log = ports.roles().used().get();
+    return skipped().stream()
+        .filter(component -> log.releases(component).stream().anyMatch(Release::isUsable))
+        .toList();
+  }
+
+  private void release(Lease lease) {
+    tell(lease.node(), lease.component(), new ComponentCommand.Release(lease, CAUSE));
+  }
+
+  private void tell(NodeId node, ComponentId component, ComponentCommand command) {
+    new ShardedInstances(node, ports.entities()).tell(component, command);
+  }
+
+  private static LeaseHolder holder(PromotionStarted promotion) {
+    return new LeaseHolder(new TaskId(Roles.PRELOAD_HOLDER + promotion.term()), 1);
+  }
+}

@@ -1,0 +1,31 @@
+package io.mycelium.actors.fleet;
+
+/**
+ * What a node reports about its fitness for the role of sclerotium.
+ *
+ * @param machine the host of its address
+ * @param shortage why its resources are not enough for the role; empty if they are
+ * @param pressure what it lacks, which may also be processor time; empty for nothing
+ * @param steadyMs how long it has been under pressure, or free of it
+ */
+public record Vitals(
+    String zone,
+    String machine,
+    long uptimeMs,
+    boolean drained,
+    String shortage,
+    String pressure,
+    long steadyMs) {
+
+  boolean isPressed() {
+    return !pressure.isEmpty();
+  }
+
+  /** Whether another node would suffer as this one does: both lack the same busy processors. */
+  boolean sharesPressureWith(Vitals other) {
+    // The nodes of a one-machine fleet each have a loopback address of their own.
+    return shortage.isEmpty()
+        && (machine.equals(other.machine)
+            || (machine.startsWith("127.") && other.machine.startsWith("127.")));
+  }
+}

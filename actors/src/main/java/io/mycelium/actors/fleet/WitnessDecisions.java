@@ -1,0 +1,67 @@
+package io.mycelium.actors.fleet;
+
+import io.mycelium.actors.witness.Endorsement;
+import io.mycelium.actors.witness.WitnessChain;
+import io.mycelium.actors.witness.WitnessGrant;
+import io.mycelium.actors.witness.WitnessSet;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.release.Appointment;
+import java.util.List;
+import java.util.Set;
+
+/** How the witnesses of the release log follow the sclerotia. */
+final class WitnessDecisions {
+  private WitnessDecisions() {}
+
+  /**
+   * The next step.
+   *
+   * @param root the last appointment in the release log
+   * @param endorsements the verified signatures on the current proposal, one for each witness
+   */
+  static List<FleetEvent> next(
+      FleetState state,
+      Observation seen,
+      PromotionSettings settings,
+      Appointment root,
+      List<Endorsement> endorsements) {
+    WitnessChain chain = state.roles().witnesses();
+    WitnessSet current = chain.current();
+    if (root.index() > current.appointment()) {
+      return List.of(new FleetEvent.WitnessesAdopted(current.orLater(root)));
+    }
+    if (current.equals(WitnessSet.NONE)) {
+      return first(state, seen, settings);
+    }
+    if (!chain.proposed().isEmpty()) {
+      return endorsements.size() < current.majority()
+          ? List.of()
+          : List.of(
+              new FleetEvent.WitnessesGranted(new WitnessGrant(chain.proposed(), endorsements)));
+    }
+    // A proposal can't be taken back, so it is made only if both sets can sign now.
+    WitnessSet next = current.next(state.sclerotia());
+    Set<NodeId> heard = seen.heard().keySet();
+    return !next.nodes().equals(current.nodes())
+            && current.hasMajorityIn(heard)
+            && next.hasMajorityIn(heard)
+        ? List.of(new FleetEvent.WitnessesProposed(next.nodes()))
+        : List.of();
+  }
+
+  /**
+   * The recorded sclerotia. A fleet of release 0.1.0 may have lost most of them long ago; it starts
+   * with those that run once the others have had time to start.
+   */
+  private static List<FleetEvent> first(
+      FleetState state, Observation seen, PromotionSettings settings) {
+    WitnessSet all = WitnessSet.NONE.next(state.sclerotia());
+    if (all.hasMajorityIn(seen.heard().keySet())) {
+      return List.of(new FleetEvent.WitnessesAdopted(all));
+    }
+    List<NodeId> running = all.nodes().stream().filter(seen::hears).toList();
+    return running.isEmpty() || seen.quietMs() < settings.restartGrace().toMillis()
+        ? List.of()
+        : List.of(new FleetEvent.WitnessesAdopted(WitnessSet.NONE.next(running)));
+  }
+}

@@ -1,0 +1,118 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.fleet.FleetCommand;
+import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.fleet.RoleReply;
+import io.mycelium.api.NodeId;
+import io.mycelium.node.api.FleetRoles;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.Report;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.UnavailableException;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the fleet supervisor about roles, and to change them. */
+final class RoleOrders implements FleetRoles {
+  private final EntityClient asking;
+
+  RoleOrders(EntityClient asking) {
+    this.asking = asking;
+  }
+
+  @Override
+  public Report roles() {
+    RoleReply.Status status = status();
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("sclerotia-wanted", status.wanted());
+    facts.put("witnesses", status.witnesses().nodes().stream().map(NodeId::value).toList());
+    facts.put("witness-majority-runs", status.hasMajority());
+    return new Report(facts, status.nodes().stream().map(node -> shown(status, node)).toList());
+  }
+
+  @Override
+  public Outcome promote(NodeId node, @Nullable NodeId replaces, boolean dedicated, Principal who) {
+    Cause cause = cause(who, "promote");
+    return order(
+        node, replyTo -> new FleetCommand.Promote(node, replaces, dedicated, cause, replyTo));
+  }
+
+  @Override
+  public Outcome demote(NodeId node, Principal who) {
+    Cause cause = cause(who, "demote");
+    return order(node, replyTo -> new FleetCommand.Demote(node, cause, replyTo));
+  }
+
+  private Outcome order(NodeId node, Function<ActorRef<RoleReply>, FleetCommand> order) {
+    try {
+      Outcome known = current(node);
+      if (known instanceof Outcome.Refused) {
+        return known;
+      }
+      RoleReply reply = asking.order(FleetSupervisor.KEY, FleetSupervisor.ID, order);
+      return reply instanceof RoleReply.Refused(String reason)
+          ? new Outcome.Refused(Outcome.Reason.CONFLICT, reason)
+          : current(node);
+    } catch (UnavailableException e) {
+      return new Outcome.Refused(Outcome.Reason.UNAVAILABLE, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Outcome current(NodeId node) {
+    return roles().items().stream()
+        .filter(item -> item.name().equals(node.value()))
+        .findFirst()
+        .<Outcome>map(Outcome.Done::new)
+        .orElseGet(
+            () ->
+                new Outcome.Refused(
+                    Outcome.Reason.NOT_FOUND, "there is no node '%s'".formatted(node.shortForm())));
+  }
+
+  private RoleReply.Status status() {
+    RoleReply reply =
+        asking.untilAnswered(
+            FleetSupervisor.KEY, FleetSupervisor.ID, FleetCommand.DescribeRoles::new);
+    return (RoleReply.Status) reply;
+  }
+
+  private static Resource shown(RoleReply.Status status, RoleReply.NodeRole node) {
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("node", node.node().value());
+    facts.put("kind", lower(node.kind()));
+    facts.put("term", node.term());
+    facts.put("ready", node.notReady().isEmpty());
+    facts.put("reason", node.notReady());
+    facts.put("witness", status.witnesses().nodes().contains(node.node()));
+    facts.put("preference", lower(node.preference()));
+    facts.put("change", change(status.promotion(), node.node()));
+    facts.put("last-failure", node.failure());
+    return new Resource(node.node().value(), facts);
+  }
+
+  private static String change(FleetEvent.@Nullable PromotionStarted promotion, NodeId node) {
+    if (promotion == null) {
+      return "";
+    }
+    if (node.equals(promotion.node())) {
+      return "promoting";
+    }
+    return node.equals(promotion.replaces()) ? "demoting" : "";
+  }
+
+  private static String lower(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static Cause cause(Principal who, String command) {
+    return new Cause(who.name(), command, null, UUID.randomUUID().toString());
+  }
+}
