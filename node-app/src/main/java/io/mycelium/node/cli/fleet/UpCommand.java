@@ -5,6 +5,7 @@ import io.mycelium.node.cli.client.PublicKeys;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.Machine;
+import io.mycelium.node.join.Roster;
 import io.mycelium.node.journal.CassandraSetup;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.warden.HttpPorts;
@@ -12,6 +13,8 @@ import io.mycelium.node.warden.WardenProgram;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +75,12 @@ public final class UpCommand implements Callable<Integer> {
   @Mixin private final MachineOptions address = new MachineOptions();
 
   @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The name of the node of a machine with an advertised address (default: as before, or node-1).")
+  private @Nullable String name;
+
+  @Option(
       names = "--zone",
       paramLabel = "ZONE",
       description = "The zone of a machine with an advertised address (default: as before).")
@@ -90,6 +99,7 @@ public final class UpCommand implements Callable<Integer> {
     Optional<Machine> machine = machine(before);
     WardenProgram.Settings settings =
         new WardenProgram.Settings(data, count(data, machine.isPresent()), new HttpPorts(httpPort));
+    Optional<String> named = name(data);
     WardenStart.requireStopped(data);
     if (machine.isPresent()) {
       MachineStart.requireCassandra(data, journal);
@@ -101,6 +111,7 @@ public final class UpCommand implements Callable<Integer> {
       CassandraSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
     }
     machine.ifPresent(each -> each.write(data));
+    named.ifPresent(each -> FleetDirectory.open(data).orElseThrow().admit(each, InstantSource.system(), new SecureRandom()));
     WardenStart.run(settings, detach, before.isPresent(), spec.commandLine());
     return ExitCodes.DONE;
   }
@@ -108,6 +119,9 @@ public final class UpCommand implements Callable<Integer> {
   /** The advertised address of this start, if the machine has one. */
   private Optional<Machine> machine(Optional<Machine> before) {
     if (before.isEmpty() && address.advertise == null) {
+      if (name != null) {
+        throw new RefusedException("--name needs --advertise HOST; the nodes of a fleet on loopback are node-1, node-2, ...");
+      }
       if (address.bind != null || zone != null) {
         throw new RefusedException(
             "--bind and --zone need --advertise HOST; for a fleet on loopback, set mycelium.zone in mycelium.conf");
@@ -116,6 +130,21 @@ public final class UpCommand implements Callable<Integer> {
     }
     return Optional.of(
         before.orElse(new Machine("", "", "", "")).with(address.advertise, address.bind, zone));
+  }
+
+  private Optional<String> name(Path data) {
+    if (name == null) {
+      return Optional.empty();
+    }
+    String wanted = name.toLowerCase(Locale.ROOT);
+    Roster.requireName(wanted);
+    List<String> names = FleetDirectory.open(data).map(FleetDirectory::nodeNames).orElse(List.of());
+    if (!names.isEmpty() && !names.contains(wanted)) {
+      throw new RefusedException(
+          "%s has %s, which can't be renamed to %s; leave --name out, or choose another directory with --data"
+              .formatted(data, String.join(", ", names), wanted));
+    }
+    return Optional.of(wanted);
   }
 
   private void foundUnderRoot(Path data) {
