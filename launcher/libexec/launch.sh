@@ -81,11 +81,16 @@ flags=(
   --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
   --add-opens java.base/java.lang=ALL-UNNAMED
 )
-if [[ -n "${MYCELIUM_HEAP:-}" ]]; then
+if [[ "${MYCELIUM_HEAP:-}" =~ ^([1-8][0-9]|90)%$ ]]; then
+  # The JVM takes the share of its control group's limit (v1 or v2), or else of the machine's memory.
+  flags=("${flags[@]/#-Xmx*/-XX:MaxRAMPercentage=${MYCELIUM_HEAP%\%}}")
+elif [[ -n "${MYCELIUM_HEAP:-}" ]]; then
   [[ "$MYCELIUM_HEAP" =~ ^(([2-9][0-9]{2}|[1-9][0-9]{3,4})[mM]|[1-9][0-9]?[gG])$ ]] ||
-    fail "MYCELIUM_HEAP is '$MYCELIUM_HEAP'; set it to a size from 200m to 99g, such as 768m or 3g"
+    fail "MYCELIUM_HEAP is '$MYCELIUM_HEAP'; set it to a size from 200m to 99g, such as 768m or 3g, or to 10% to 90% of the memory limit"
   flags=("${flags[@]/#-Xmx*/-Xmx$MYCELIUM_HEAP}")
 fi
+# The C library would keep the memory that the JIT compiler has freed, about 20 MB in each process.
+if [[ "$OSTYPE" == linux-gnu* ]]; then flags+=(-XX:TrimNativeHeapInterval=10000); fi
 
 # Adds the jars of a folder to module_path and class_path. The order must not depend on the locale:
 # the start-up cache is valid only for class paths that begin with its own.
@@ -154,7 +159,7 @@ launch() {
   if [[ -n "$trust_store" ]]; then java+=(-Djavax.net.ssl.trustStore="$trust_store"); fi
   if [[ -n "$cache" ]]; then
     case "${1:-}" in
-      up | demo) make_cache "$mode" "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
+      up | join | demo) make_cache "$mode" "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
       bench) make_cache wait "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
     esac
     # The cache holds code, so another user's file is not used.

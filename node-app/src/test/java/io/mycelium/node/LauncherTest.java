@@ -38,6 +38,15 @@ final class LauncherTest {
   }
 
   @Test
+  void heap_asAShare_replacesTheFixedSize_andIsRefusedOutOfRange() throws Exception {
+    checkout.environment().put("MYCELIUM_HEAP", "50%");
+    assertThat(checkout.done("doctor")).contains(" -XX:MaxRAMPercentage=50 ").doesNotContain("-Xmx");
+
+    checkout.environment().put("MYCELIUM_HEAP", "91%");
+    assertThat(checkout.refused("doctor")).contains("'91%'", "10% to 90%");
+  }
+
+  @Test
   void test_withArguments_runsTheTestScriptOnTheJdk() throws Exception {
     FakeCheckout.script(temp.resolve("tools/mvn"), "exit 9");
     FakeCheckout.script(checkout.home().resolve("scripts/test"), "echo \"$JAVA_HOME|$1|$2\"");

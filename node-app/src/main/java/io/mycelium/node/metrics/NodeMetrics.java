@@ -1,5 +1,6 @@
 package io.mycelium.node.metrics;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.registry.ComponentRegistry;
@@ -42,6 +43,11 @@ public final class NodeMetrics {
     var heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     all.add(gauge("heap_used_bytes", "Java heap in use", heap.getUsed()));
     all.add(gauge("heap_max_bytes", "Maximum Java heap", heap.getMax()));
+    all.add(
+        gauge(
+            "machine_memory_bytes",
+            "Memory limit of the node's container, or else the machine's memory",
+            ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize()));
     all.add(
         gauge(
             "threads_count",
