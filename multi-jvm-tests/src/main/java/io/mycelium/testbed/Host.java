@@ -71,7 +71,7 @@ public final class Host {
     return running != null;
   }
 
-  private Namespaces namespaces() {
+  Namespaces namespaces() {
     Namespaces namespaces = running;
     if (namespaces == null) {
       throw new FleetException("host %s has no power".formatted(name));

@@ -40,7 +40,9 @@ final class LauncherTest {
   @Test
   void heap_asAShare_replacesTheFixedSize_andIsRefusedOutOfRange() throws Exception {
     checkout.environment().put("MYCELIUM_HEAP", "50%");
-    assertThat(checkout.done("doctor")).contains(" -XX:MaxRAMPercentage=50 ").doesNotContain("-Xmx");
+    assertThat(checkout.done("doctor"))
+        .contains(" -XX:MaxRAMPercentage=50 ")
+        .doesNotContain("-Xmx");
 
     checkout.environment().put("MYCELIUM_HEAP", "91%");
     assertThat(checkout.refused("doctor")).contains("'91%'", "10% to 90%");

@@ -38,7 +38,8 @@ public record MemberSettings(
             "pekko.persistence.journal.plugin", "mycelium.persistence.journal",
             "pekko.persistence.snapshot-store.plugin", "mycelium.persistence.snapshot-store");
     Config set = OperatorFile.parse(operator);
-    Config defaults = advertised().withFallback(MemoryDefaults.ofProcess()).withFallback(ConfigFactory.load());
+    Config defaults =
+        advertised().withFallback(MemoryDefaults.ofProcess()).withFallback(ConfigFactory.load());
     KnownSettings.require(set.resolveWith(set.withFallback(defaults).resolve()));
     return ConfigFactory.parseMap(own)
         .withFallback(listening())

@@ -2,8 +2,8 @@ package io.mycelium.node.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.mycelium.runtime.memory.MemoryLimits;
 import io.mycelium.actors.agent.memory.MemorySettings;
+import io.mycelium.runtime.memory.MemoryLimits;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

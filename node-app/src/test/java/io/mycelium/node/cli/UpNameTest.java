@@ -25,7 +25,8 @@ final class UpNameTest {
 
   @Test
   void name_ofAnExistingNode_canNotChange() {
-    FleetDirectory fleet = FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
+    FleetDirectory fleet =
+        FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
     fleet.admit("first", InstantSource.system(), new SecureRandom());
 
     assertThat(refused("--name", "Second", "--advertise", "127.0.0.2"))
@@ -37,7 +38,10 @@ final class UpNameTest {
     List<String> arguments = new ArrayList<>(List.of("up", "--data", data.toString()));
     arguments.addAll(List.of(options));
     StringWriter err = new StringWriter();
-    int code = RootCommand.commandLine().setErr(new PrintWriter(err, true)).execute(arguments.toArray(String[]::new));
+    int code =
+        RootCommand.commandLine()
+            .setErr(new PrintWriter(err, true))
+            .execute(arguments.toArray(String[]::new));
     assertThat(code).as(err.toString()).isOne();
     return err.toString();
   }

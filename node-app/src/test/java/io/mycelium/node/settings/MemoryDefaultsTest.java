@@ -3,8 +3,8 @@ package io.mycelium.node.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.mycelium.runtime.memory.MemoryLimits;
 import io.mycelium.actors.agent.memory.MemorySettings;
+import io.mycelium.runtime.memory.MemoryLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,8 @@ final class MemoryDefaultsTest {
 
   @Test
   void limits_withAFixedHeap_stayAsReleased() {
-    assertThat(List.of(limits(null).hardBytes(), limits("2g").hardBytes())).containsOnly(256L << 20);
+    assertThat(List.of(limits(null).hardBytes(), limits("2g").hardBytes()))
+        .containsOnly(256L << 20);
   }
 
   private static MemoryLimits limits(@Nullable String heap) {

@@ -77,7 +77,8 @@ public final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "The name of the node of a machine with an advertised address (default: as before, or node-1).")
+      description =
+          "The name of the node of a machine with an advertised address (default: as before, or node-1).")
   private @Nullable String name;
 
   @Option(
@@ -111,7 +112,11 @@ public final class UpCommand implements Callable<Integer> {
       CassandraSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
     }
     machine.ifPresent(each -> each.write(data));
-    named.ifPresent(each -> FleetDirectory.open(data).orElseThrow().admit(each, InstantSource.system(), new SecureRandom()));
+    named.ifPresent(
+        each ->
+            FleetDirectory.open(data)
+                .orElseThrow()
+                .admit(each, InstantSource.system(), new SecureRandom()));
     WardenStart.run(settings, detach, before.isPresent(), spec.commandLine());
     return ExitCodes.DONE;
   }
@@ -120,7 +125,8 @@ public final class UpCommand implements Callable<Integer> {
   private Optional<Machine> machine(Optional<Machine> before) {
     if (before.isEmpty() && address.advertise == null) {
       if (name != null) {
-        throw new RefusedException("--name needs --advertise HOST; the nodes of a fleet on loopback are node-1, node-2, ...");
+        throw new RefusedException(
+            "--name needs --advertise HOST; the nodes of a fleet on loopback are node-1, node-2, ...");
       }
       if (address.bind != null || zone != null) {
         throw new RefusedException(

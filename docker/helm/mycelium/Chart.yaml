@@ -1,0 +1,7 @@
+apiVersion: v2
+name: mycelium
+description: A fleet of Mycelium nodes with its journal in an existing Cassandra cluster.
+type: application
+version: 0.1.0
+appVersion: 0.1.0
+kubeVersion: ">=1.25.0-0"

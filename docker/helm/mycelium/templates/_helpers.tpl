@@ -1,0 +1,49 @@
+{{/* The name of the StatefulSet and its headless service, and the prefix of all other names. */}}
+{{- define "mycelium.name" -}}
+{{- .Release.Name -}}
+{{- end }}
+
+{{/* What follows a pod's name in its DNS name. */}}
+{{- define "mycelium.domain" -}}
+{{ include "mycelium.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "mycelium.selector" -}}
+app.kubernetes.io/name: mycelium
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "mycelium.labels" -}}
+{{ include "mycelium.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{/* The kubelet asks the pod's IP address, which is not among the host names that a node allows. */}}
+{{- define "mycelium.probe" -}}
+httpGet:
+  scheme: HTTPS
+  port: api
+  path: /health/{{ . }}
+  httpHeaders:
+    - name: Host
+      value: localhost
+timeoutSeconds: 5
+{{- end }}
+
+{{/* Refuses values that Kubernetes would accept and a node would not. */}}
+{{- define "mycelium.check" -}}
+{{- if not (regexMatch "^cassandra://([^:@/]+@)?[^@/]+/\\w+$" .Values.journal.address) }}
+{{- fail "journal.address must be cassandra://[USER@]HOST[:PORT]/KEYSPACE; put a password into journal.password or journal.existingSecret" }}
+{{- end }}
+{{- if and .Values.journal.password .Values.journal.existingSecret }}
+{{- fail "set journal.password or journal.existingSecret, not both" }}
+{{- end }}
+{{- if not (dig "limits" "memory" "" .Values.resources) }}
+{{- fail "resources.limits.memory is missing, and the heap is sized by it; set it to 1Gi or more" }}
+{{- end }}
+{{- $longest := printf "%s-999.%s" (include "mycelium.name" .) (include "mycelium.domain" .) }}
+{{- if gt (len $longest) 112 }}
+{{- fail (printf "DNS names such as %s have %d characters, and the limit is 112; choose a shorter release name" $longest (len $longest)) }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,53 @@
+image:
+  # Build docker/Dockerfile, and push the image to a registry that the cluster can read.
+  repository: mycelium
+  # Empty for the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The number of nodes. Three survive the loss of one.
+replicas: 3
+
+journal:
+  # cassandra://[USER@]HOST[:PORT][,HOST[:PORT]]/KEYSPACE. A missing keyspace is created.
+  address: cassandra://cassandra:9042/mycelium
+  # The password of USER: either the text, or the name of a Secret with the key "password".
+  password: ""
+  existingSecret: ""
+
+# The text of mycelium.conf for all nodes. A change restarts them one at a time.
+settings: ""
+
+# Half of the memory limit becomes the heap, and a quarter is for components.
+resources:
+  requests:
+    cpu: 250m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+storage:
+  # The bundle cache takes up to 10 GiB, unless the settings say otherwise.
+  size: 12Gi
+  # Empty for the cluster's default.
+  className: ""
+
+# Needs the Prometheus operator.
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+
+clusterDomain: cluster.local
+
+# Further variables, volumes and mounts of the container, in the form that Kubernetes uses.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+# Empty prefers one pod on each machine.
+affinity: {}
