@@ -24,8 +24,8 @@
     <module>components/template</module>
     <module>components/text-search</module>
     <module>node-app</module>
-    <module>benchmarks</module>
     <module>multi-jvm-tests</module>
+    <module>benchmarks</module>
   </modules>
 
   <properties>
@@ -71,6 +71,7 @@
     <slf4j.version>2.0.17</slf4j.version>
 
     <!-- The flags of the shipped node, so that tests run what users run. -->
+    <test.fork.seconds>2700</test.fork.seconds>
     <test.jvm.flags>-Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError -XX:SoftRefLRUPolicyMSPerMB=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED</test.jvm.flags>
     <test.jvm.modules/>
     <!-- Whether the test classes of a module run in one JVM, one after the other. -->
@@ -292,7 +293,7 @@
             <forkCount>${test.jvm.count}</forkCount>
             <reuseForks>${test.jvm.shared}</reuseForks>
             <!-- A test that hangs says where and fails; a JVM that can't even do that is ended. -->
-            <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${test.fork.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 10 m

@@ -36,6 +36,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new TaskBench(program))
         .addSubcommand(new ThroughputBench(program))
         .addSubcommand(new RevokeBench(program))
+        .addSubcommand(new HealBench())
         .addSubcommand(new SwarmSimulationBench())
         .addSubcommand(new TraceCommand());
   }

@@ -148,6 +148,17 @@ final class BenchEndToEnd {
   }
 
   @Test
+  @Tag("faults")
+  void heal_measuresEachFault_andADrainCostsNoAttempt() throws Exception {
+    List<Row> rows = rows("heal");
+
+    assertThat(rows)
+        .extracting(Row::metric)
+        .contains("host lost, worst", "sclerotium replaced after its loss is known, median");
+    assertHold(rows, "attempts lost by a drain");
+  }
+
+  @Test
   @Tag("bench")
   void swarmSimulation_meetsItsTargetsInVirtualTime() throws Exception {
     assertHold(rows("swarm-simulation --nodes 50"), ".*");

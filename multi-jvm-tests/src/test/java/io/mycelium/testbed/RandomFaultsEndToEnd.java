@@ -1,8 +1,10 @@
 package io.mycelium.testbed;
 
 import java.security.SecureRandom;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Random faults under load, on five hosts with Cassandra. */
@@ -15,6 +17,7 @@ final class RandomFaultsEndToEnd {
       HostFleetExtension.of(FleetPlan.aFleet().withNodes(HOSTS));
 
   @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS) // The count is open, and every wait has its own limit.
   void fleet_underRandomFaults_passesAllCheckers() {
     long seed = Long.getLong("faults.seed", new SecureRandom().nextLong());
     int count = Integer.getInteger("faults.count", 2 * FaultKind.values().length);
