@@ -24,9 +24,9 @@ public record FleetPlan(int nodes, Map<String, String> settings, Map<String, Str
     components = Map.copyOf(components);
   }
 
-  /** Short, so that no test waits for the proof of an unload. */
+  /** No test waits for the proof of an unload, or sees a download that it did not cause. */
   private static final Map<String, String> SETTINGS =
-      Map.of("mycelium.unload.collection-interval", "2s");
+      Map.of("mycelium.unload.collection-interval", "2s", "mycelium.cache.heal-after", "0s");
 
   /** A plan for three nodes that publish nothing. */
   public static FleetPlan aFleet() {

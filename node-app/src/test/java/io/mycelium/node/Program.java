@@ -65,6 +65,8 @@ final class Program {
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("MYCELIUM_SKIP_BUILD", "1");
+    // A test that counts downloads or events must not see copies appear in the background.
+    builder.environment().put("MYCELIUM_HEAL_AFTER", "0s");
     builder.environment().put(SECRET, "for a verb");
     return builder.redirectOutput(output.toFile()).start();
   }

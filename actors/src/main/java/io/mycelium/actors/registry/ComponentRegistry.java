@@ -191,7 +191,7 @@ public final class ComponentRegistry implements Releases {
    * Why none of the releases in the range is usable, for people; nothing if one is, or if there are
    * none.
    */
-  Optional<String> whyNone(ComponentId component, VersionRange range) {
+  public Optional<String> whyNone(ComponentId component, VersionRange range) {
     return best(component, range)
         .flatMap(
             best ->
@@ -202,7 +202,8 @@ public final class ComponentRegistry implements Releases {
                                 .formatted(best.verified().manifest().version(), why)));
   }
 
-  static FleetView.ReleaseFacts released(Manifest manifest) {
+  /** What placement needs to know of a manifest. */
+  public static FleetView.ReleaseFacts released(Manifest manifest) {
     return new FleetView.ReleaseFacts(
         manifest.component(),
         manifest.version(),

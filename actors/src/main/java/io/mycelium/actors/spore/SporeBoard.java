@@ -1,5 +1,6 @@
 package io.mycelium.actors.spore;
 
+import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import java.util.List;
@@ -13,6 +14,7 @@ public final class SporeBoard {
   private static final Logger LOG = LoggerFactory.getLogger(SporeBoard.class);
 
   private final Predicate<NodeId> refused;
+  private final CapabilityBoard capabilities = new CapabilityBoard();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile SporeView current = SporeView.EMPTY;
   private volatile WitnessSet witnesses = WitnessSet.NONE;
@@ -34,6 +36,11 @@ public final class SporeBoard {
   /** What is known now. */
   public SporeView current() {
     return current;
+  }
+
+  /** The capabilities of the nodes, for which their cards have no room. */
+  public CapabilityBoard capabilities() {
+    return capabilities;
   }
 
   /** Calls back on the thread that changed the view, until closed; must not block. */

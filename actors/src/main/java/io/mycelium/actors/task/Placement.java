@@ -126,7 +126,8 @@ public sealed interface Placement {
     return best(task, fit, view, lostOn).orElse(nowhere);
   }
 
-  private static String noRelease(Need need, FleetView.ReleaseView releases) {
+  /** Why a need has no release, for people. */
+  static String noRelease(Need need, FleetView.ReleaseView releases) {
     return "component %s has no release in %s as of index %d of the release log%s"
         .formatted(
             need.component(),

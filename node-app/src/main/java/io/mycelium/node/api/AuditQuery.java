@@ -3,6 +3,7 @@ package io.mycelium.node.api;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.agent.memory.MemorySettings;
+import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
@@ -53,6 +54,9 @@ public sealed interface AuditQuery {
 
   /** The causes of an instance's state at a time. */
   record WhyInstance(String node, ComponentId component, Instant time) implements AuditQuery {}
+
+  /** The rule of a resident, and why it started and stopped its tasks, up to a time. */
+  record WhyResident(ResidentName resident, Instant time) implements AuditQuery {}
 
   /**
    * The use up to a time, replayed under other limits. A limit that is null stays as recorded.

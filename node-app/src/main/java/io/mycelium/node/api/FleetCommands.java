@@ -1,5 +1,6 @@
 package io.mycelium.node.api;
 
+import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -17,6 +18,12 @@ public interface FleetCommands {
 
   /** Runs a failed or cancelled task again. */
   Outcome retry(TaskId task, Principal who);
+
+  /** Adds a resident; the same rule again changes nothing. */
+  Outcome addResident(ResidentOrder order, Principal who);
+
+  /** Begins to stop a resident's tasks; the resident is gone when they have ended. */
+  Outcome removeResident(ResidentName name, Principal who);
 
   /** Sets how a component is updated. */
   Outcome policy(PolicyOrder order, Principal who);

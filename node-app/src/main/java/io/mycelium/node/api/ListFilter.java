@@ -24,6 +24,7 @@ public final class ListFilter {
       case RELEASES -> Map.of(STATE, STATE, COMPONENT, COMPONENT, TIME, TIME);
       case STATEMENTS -> Map.of(TIME, TIME);
       case TASKS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, NODE, NODE, TIME, "submitted");
+      case RESIDENTS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, NODE, "nodes");
       case SWARMS -> Map.of(STATE, STATE);
       case KEYS, UPDATES -> Map.of();
     };

@@ -20,6 +20,8 @@ public enum ResourceKind {
   STATEMENTS("statement time signers says"),
   /** The tasks. */
   TASKS("task kind state attempt node progress reason"),
+  /** The rules that keep a task running on each selected node. */
+  RESIDENTS("resident component on state running wanted reason"),
   /** Whose signatures count, and for what. */
   KEYS("key role signs"),
   /** What nodes download, and have downloaded of late; each knows of its own. */

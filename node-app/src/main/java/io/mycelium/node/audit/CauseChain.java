@@ -14,6 +14,8 @@ import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.release.ReleaseEvent;
 import io.mycelium.actors.release.ReleaseState;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.ComponentId;
@@ -23,6 +25,8 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.node.api.AuditException;
+import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.api.actors.RecordedViews;
@@ -99,6 +103,7 @@ final class CauseChain {
     if (!(state instanceof TaskState.Known task)) {
       throw Lookup.missing(ResourceKind.TASKS, id, time);
     }
+    addResident(task.order().task());
     for (InstanceId instance : instances) {
       InstanceTrail trail = new InstanceTrail(task.order().task());
       addAll(
@@ -110,6 +115,32 @@ final class CauseChain {
         task instanceof TaskState.Attempting now ? " on " + Sentences.node(now.node()) : "";
     return "At %s, task %s had the state %s%s, in attempt %d."
         .formatted(time, id, RecordedViews.task(task, "", "").text("state"), where, task.attempt());
+  }
+
+  /** Collects the last steps of a resident, and returns its state in a sentence. */
+  String ofResident(ResidentName name) {
+    ResidentTrail trail = new ResidentTrail(name, null);
+    ResidentState state = history.replay(Kind.RESIDENT, name.value(), time, trail);
+    if (state.equals(ResidentState.EMPTY)) {
+      throw new AuditException(
+          Outcome.Reason.NOT_FOUND,
+          "there was no resident '%s' up to %s; 'mycelium get residents' lists the present ones"
+              .formatted(name, time));
+    }
+    trail.forEach(this::add);
+    trail.omitted().ifPresent(notes::add);
+    return trail.summary(state, time);
+  }
+
+  /** The rule behind a resident's task, and why the resident started and stopped the task. */
+  private void addResident(TaskId task) {
+    ResidentName.ofTask(task)
+        .ifPresent(
+            name -> {
+              ResidentTrail trail = new ResidentTrail(name, task);
+              var _ = history.replay(Kind.RESIDENT, name.value(), time, trail);
+              trail.forEach(this::add);
+            });
   }
 
   /** Collects the steps of an instance, and returns its state in a sentence. */

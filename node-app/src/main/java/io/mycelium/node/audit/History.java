@@ -16,6 +16,9 @@ import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.ReleaseEvent;
 import io.mycelium.actors.release.ReleaseState;
+import io.mycelium.actors.resident.ResidentActor;
+import io.mycelium.actors.resident.ResidentEvent;
+import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
@@ -55,6 +58,9 @@ final class History {
 
     static final Kind<ReleaseEvent, ReleaseState> RELEASE =
         new Kind<>(prefixOf(ReleaseActor.KEY), ReleaseActor.EVENTS, ReleaseState.EMPTY);
+
+    static final Kind<ResidentEvent, ResidentState> RESIDENT =
+        new Kind<>(prefixOf(ResidentActor.KEY), ResidentActor.EVENTS, ResidentState.EMPTY);
 
     static String prefixOf(EntityTypeKey<?> key) {
       return key.name() + "|";

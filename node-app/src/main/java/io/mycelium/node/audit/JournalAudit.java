@@ -3,6 +3,7 @@ package io.mycelium.node.audit;
 import io.mycelium.actors.event.BrokenChainException;
 import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -76,6 +77,10 @@ public final class JournalAudit implements FleetAudit {
               CauseChain chain = chain(history, time, notes);
               InstanceId id = Lookup.instance(history, node, component, time);
               yield why(id.toString(), time, chain.ofInstance(id), chain);
+            }
+            case AuditQuery.WhyResident(ResidentName resident, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              yield why(resident.value(), time, chain.ofResident(resident), chain);
             }
             case AuditQuery.WhatIf whatIf -> {
               history.requireBegun(whatIf.time());

@@ -24,6 +24,9 @@ final class Sentences {
   /** A principal as the subject of a sentence. */
   static String who(Cause cause) {
     String principal = cause.principal();
+    if (principal.startsWith("resident:")) {
+      return "Resident " + principal.substring("resident:".length());
+    }
     return principal.matches("node:[0-9a-f]{64}")
         ? node(new NodeId(principal.substring("node:".length())))
         : principal.startsWith("core:") ? "the fleet" : "'" + principal + "'";

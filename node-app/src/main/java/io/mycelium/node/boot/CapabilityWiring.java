@@ -1,7 +1,6 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.actors.capability.Capability;
-import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.capability.CapabilityExchange;
 import io.mycelium.node.capability.CapabilityProbe;
 import io.mycelium.node.settings.DeclaredCapabilities;
@@ -17,18 +16,16 @@ final class CapabilityWiring {
 
   private CapabilityWiring() {}
 
-  static void start(NodeContext context, CapabilityBoard board) {
+  static void start(NodeContext context) {
     List<String> declared = DeclaredCapabilities.from(context.system().settings().config());
     CapabilityProbe probe =
         new CapabilityProbe(
             Path.of("/"), System.getenv().getOrDefault("PATH", ""), System.getProperty("os.arch"));
     AtomicReference<List<Capability>> latest = new AtomicReference<>(probe.probe(declared));
-    context.repeat(
-        PROBE_EVERY,
-        PROBE_EVERY,
-        () -> context.blocking().execute(() -> latest.set(probe.probe(declared))));
+    context.repeatBlocking("probing", PROBE_EVERY, () -> latest.set(probe.probe(declared)));
     context.spawn(
         "capabilities",
-        CapabilityExchange.create(context.node(), latest::get, board, EXCHANGE_EVERY));
+        CapabilityExchange.create(
+            context.node(), latest::get, context.spores().capabilities(), EXCHANGE_EVERY));
   }
 }

@@ -13,6 +13,8 @@ import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.RolloutWaker;
+import io.mycelium.actors.resident.ResidentActor;
+import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskQueue;
@@ -23,6 +25,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.node.api.actors.ResidentOrders;
 import io.mycelium.node.identity.FleetCertificates;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
@@ -39,6 +42,7 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 final class EntityWiring {
   private static final Duration WAKE_EVERY = Duration.ofSeconds(1);
   private static final Duration ROLLOUTS_EVERY = Duration.ofSeconds(5);
+  private static final Duration RESIDENTS_EVERY = Duration.ofSeconds(5);
 
   private final NodeContext context;
   private final JournalReader journal;
@@ -62,7 +66,7 @@ final class EntityWiring {
             reach,
             Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("fleet-views").factory()));
-    CapabilityWiring.start(context, views.capabilities());
+    CapabilityWiring.start(context);
     FleetEntities.start(
         context.system(),
         new FleetEntities.Ports(
@@ -100,7 +104,7 @@ final class EntityWiring {
     return time;
   }
 
-  /** Starts to wake the fleet supervisor, open tasks and open rollouts. */
+  /** Starts to wake the fleet supervisor, open tasks, open rollouts and residents. */
   void startWakers() {
     Entities entities = context.entities();
     context.spawn("fleet-waker", FleetWaker.create(entities, ClusterMembership::new, WAKE_EVERY));
@@ -110,6 +114,13 @@ final class EntityWiring {
             context.node(), entities, this::openTasks, ClusterMembership::new, WAKE_EVERY));
     context.spawn(
         "rollout-waker", RolloutWaker.create(entities, this::openRollouts, ROLLOUTS_EVERY));
+    context.repeatBlocking("waking residents", RESIDENTS_EVERY, this::wakeResidents);
+  }
+
+  private void wakeResidents() {
+    for (String name : ResidentOrders.names(journal)) {
+      context.entities().tell(ResidentActor.KEY, name, new ResidentCommand.Wake());
+    }
   }
 
   private Set<String> sclerotia() {

@@ -29,6 +29,10 @@ import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
+import io.mycelium.actors.resident.ResidentActor;
+import io.mycelium.actors.resident.ResidentCommand;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.ResidentPorts;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskPorts;
@@ -42,6 +46,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.cluster.FleetShards;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.persistence.plugin.ReadAhead;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -112,6 +117,7 @@ final class FleetEntities {
     FleetEntities started = new FleetEntities(system, ports);
     started.homeBound();
     started.spread();
+    started.residents();
   }
 
   private void homeBound() {
@@ -211,6 +217,25 @@ final class FleetEntities {
                 ports.registry()::log,
                 ports.registry()::verified));
     spread(FleetSupervisor.KEY, context -> FleetSupervisor.create(fleet), new FleetCommand.Stop());
+  }
+
+  private void residents() {
+    ResidentPorts resident =
+        new ResidentPorts(
+            entities,
+            ports.views()::current,
+            component -> ports.policies().rules(component).fresh(),
+            (component, range) ->
+                ComponentVersionRegistry.of(ports.registry().log()).rangeForTask(component, range),
+            ports.clock(),
+            ports.nanos(),
+            Duration.ofSeconds(1));
+    spread(
+        ResidentActor.KEY,
+        context ->
+            ResidentActor.create(
+                new ResidentName(context.getEntityId()), resident, context.getShard()),
+        new ResidentCommand.Stop());
   }
 
   private <M> void home(

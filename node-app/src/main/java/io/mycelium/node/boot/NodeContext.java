@@ -13,6 +13,7 @@ import io.mycelium.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -61,6 +62,29 @@ record NodeContext(
   /** Starts a top-level actor. */
   <T> ActorRef<T> spawn(String name, Behavior<T> behavior) {
     return system.systemActorOf(behavior, name, Props.empty());
+  }
+
+  /** Runs a blocking action periodically, one run at a time. A failure is logged. */
+  void repeatBlocking(String what, Duration interval, Runnable action) {
+    AtomicBoolean running = new AtomicBoolean();
+    Runnable once =
+        () -> {
+          try {
+            action.run();
+          } catch (RuntimeException e) {
+            system.log().info("{} failed, and is repeated: {}", what, e.toString());
+          } finally {
+            running.set(false);
+          }
+        };
+    repeat(
+        interval,
+        interval,
+        () -> {
+          if (running.compareAndSet(false, true)) {
+            Thread.startVirtualThread(once);
+          }
+        });
   }
 
   /** Runs a short action periodically, until the actor system ends. */

@@ -63,6 +63,7 @@ final class NodeFeatures implements AutoCloseable {
         agent.start(facts, bundles, runtime.slots(cache.cache(), facilities), observations);
     peers.start(facts.host(), bundles);
     cache.start(bundles);
+    HealingWiring.start(context, bundles, dataPlane.access());
     runtime.start();
     return started;
   }

@@ -29,6 +29,7 @@ import io.mycelium.node.cli.output.TerminalText;
 import io.mycelium.node.cli.release.ReleaseCommand;
 import io.mycelium.node.cli.release.ReleaseWitnessCommand;
 import io.mycelium.node.cli.release.RolloutCommand;
+import io.mycelium.node.cli.resident.ResidentVerbsCommand;
 import io.mycelium.node.cli.task.TaskCommand;
 import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.OperatorWords;
@@ -68,6 +69,7 @@ public final class RootCommand implements Callable<Integer> {
           AuditCommand.class,
           JournalCommand.class,
           TaskCommand.class,
+          ResidentVerbsCommand.class,
           KeysCommand.class,
           BundleCommand.class,
           ReleaseCommand.class,

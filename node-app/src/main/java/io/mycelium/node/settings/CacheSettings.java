@@ -8,6 +8,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.cache.CacheScrubber;
 import io.mycelium.distribution.cache.RetentionPolicy;
 import io.mycelium.distribution.cache.RetentionRules;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -17,8 +18,10 @@ import java.util.Map;
  * @param maxBytes the most bytes of all bundles on the node
  * @param rules what is kept
  * @param scrub how fast it is read through
+ * @param healAfter how long a bundle has too few copies before others fetch it; zero for never
  */
-public record CacheSettings(long maxBytes, RetentionRules rules, CacheScrubber.Pace scrub) {
+public record CacheSettings(
+    long maxBytes, RetentionRules rules, CacheScrubber.Pace scrub, Duration healAfter) {
   private static final String PATH = "mycelium.cache";
   private static final String RETAIN = PATH + ".retain";
 
@@ -26,6 +29,10 @@ public record CacheSettings(long maxBytes, RetentionRules rules, CacheScrubber.P
     if (maxBytes < 1) {
       throw new IllegalArgumentException(
           "mycelium.cache.max-bytes is %d, the least is 1".formatted(maxBytes));
+    }
+    if (healAfter.isNegative()) {
+      throw new IllegalArgumentException(
+          "mycelium.cache.heal-after is %s, it must be 0 or above".formatted(healAfter));
     }
   }
 
@@ -41,7 +48,11 @@ public record CacheSettings(long maxBytes, RetentionRules rules, CacheScrubber.P
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(PATH + "." + e.getMessage(), e);
     }
-    return new CacheSettings(config.getBytes(PATH + ".max-bytes"), rules, scrub);
+    return new CacheSettings(
+        config.getBytes(PATH + ".max-bytes"),
+        rules,
+        scrub,
+        config.getDuration(PATH + ".heal-after"));
   }
 
   private static RetentionRules rules(Config config) {

@@ -1,5 +1,6 @@
 package io.mycelium.node.api;
 
+import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -132,7 +133,7 @@ public final class FakeFleet
       case UPDATES -> List.of(update());
       case INSTANCES -> instances;
       case KEYS, STATEMENTS, RELEASES -> lists.getOrDefault(kind, List::of).get();
-      case COMPONENTS, SWARMS -> List.of();
+      case COMPONENTS, RESIDENTS, SWARMS -> List.of();
     };
   }
 
@@ -210,6 +211,21 @@ public final class FakeFleet
     return cancelled.remove(task)
         ? Outcome.done(task.value(), Map.of("state", "submitted"))
         : new Outcome.Refused(Outcome.Reason.CONFLICT, "task %s has not failed".formatted(task));
+  }
+
+  @Override
+  public Outcome addResident(ResidentOrder order, Principal who) {
+    return Outcome.done(
+        order.name().value(),
+        Map.of(
+            "on", order.selector().toString(),
+            "options", order.task().options(),
+            "replace", order.replace()));
+  }
+
+  @Override
+  public Outcome removeResident(ResidentName name, Principal who) {
+    return Outcome.done(name.value(), Map.of("state", "removing"));
   }
 
   @Override

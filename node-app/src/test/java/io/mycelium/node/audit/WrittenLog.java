@@ -14,6 +14,7 @@ import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.actors.node.Capacity;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.Work;
@@ -96,6 +97,10 @@ final class WrittenLog implements JournalReader {
 
   void instance(String component, ComponentEvent event) {
     write(Kind.INSTANCE, NODE + "/" + component, BY_NODE, event);
+  }
+
+  void resident(String name, String principal, ResidentEvent event) {
+    write(Kind.RESIDENT, name, Cause.of(principal, "test"), event);
   }
 
   void submit(String id, String component) {

@@ -49,7 +49,8 @@ final class NodeSettingsTest {
             new CacheSettings(
                 10L << 30,
                 RetentionRules.DEFAULT,
-                new CacheScrubber.Pace(4 << 20, Duration.ofDays(1))));
+                new CacheScrubber.Pace(4 << 20, Duration.ofDays(1)),
+                Duration.ofSeconds(30)));
     assertThat(settings.dataPlane())
         .isEqualTo(
             new DataPlaneSettings(
@@ -92,6 +93,7 @@ final class NodeSettingsTest {
                     echo { max-bytes = 0 }
                   }
                 }
+                heal-after = 2h
                 scrub { bytes-per-second = 1 KiB, every = 10m }
               }
               data-plane {
@@ -151,7 +153,8 @@ final class NodeSettingsTest {
                             new ComponentId("echo"),
                             new RetentionPolicy(1, TWO_HOURS, false, RetentionPolicy.UNLIMITED)),
                         3),
-                    new CacheScrubber.Pace(1 << 10, Duration.ofMinutes(10))),
+                    new CacheScrubber.Pace(1 << 10, Duration.ofMinutes(10)),
+                    TWO_HOURS),
                 new DataPlaneSettings(
                     DataPlaneSettings.Protection.TLS,
                     true,

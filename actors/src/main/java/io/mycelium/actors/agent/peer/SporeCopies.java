@@ -6,8 +6,7 @@ import io.mycelium.actors.spore.SporeView;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.Copies;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,21 +96,14 @@ public final class SporeCopies implements Copies {
       return Optional.empty();
     }
     SporeFleetViews.Reach now = reach.get();
-    List<NodeId> holders =
-        view.holdersOf(root, self).stream()
-            .filter(card -> isEnough(card, view.cards().size()) || hasListed(card.node(), root))
-            .map(NodeCard::node)
-            .filter(node -> now.reachable().contains(node))
-            .toList();
-    Digest own = rank(root, self);
-    long before = holders.stream().filter(node -> rank(root, node).compareTo(own) < 0).count();
-    return Optional.of(new Holders(holders.size(), (int) before));
-  }
-
-  /** Another order for each bundle, the same on all nodes. */
-  private static Digest rank(Digest root, NodeId node) {
-    byte[] name = node.value().getBytes(StandardCharsets.US_ASCII);
-    return Digest.of(
-        ByteBuffer.allocate(Digest.BYTES + name.length).put(root.bytes()).put(name).flip());
+    NodeCard own = view.cards().get(self);
+    List<CopyPlacement.Place> holders = new ArrayList<>();
+    holders.add(new CopyPlacement.Place(self, own == null ? "" : own.facts().zone()));
+    view.holdersOf(root, self).stream()
+        .filter(card -> isEnough(card, view.cards().size()) || hasListed(card.node(), root))
+        .filter(card -> now.reachable().contains(card.node()))
+        .forEach(card -> holders.add(new CopyPlacement.Place(card.node(), card.facts().zone())));
+    return Optional.of(
+        new Holders(holders.size() - 1, CopyPlacement.keepers(root, holders).indexOf(self)));
   }
 }

@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.view;
 
-import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.CardCapacity;
 import io.mycelium.actors.spore.CardFacts;
@@ -44,7 +43,6 @@ public final class SporeFleetViews implements FleetViews {
   private final SporeBoard spores;
   private final ComponentRegistry registry;
   private final FleetView.ReleaseView releases;
-  private final CapabilityBoard capabilities = new CapabilityBoard();
   private final Supplier<Reach> reach;
   private final ScheduledExecutorService timer;
   private volatile @Nullable Seen last;
@@ -81,12 +79,7 @@ public final class SporeFleetViews implements FleetViews {
       seen = new Seen(heard, now, nodes(heard, now));
       last = seen;
     }
-    return new FleetView(seen.nodes(), releases, FleetView.Load.NONE, capabilities);
-  }
-
-  /** The capabilities in every view; the caller keeps them up to date. */
-  public CapabilityBoard capabilities() {
-    return capabilities;
+    return new FleetView(seen.nodes(), releases, FleetView.Load.NONE, spores.capabilities());
   }
 
   private static List<FleetView.NodeFacts> nodes(SporeView heard, Reach now) {

@@ -6,6 +6,7 @@ import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeReply;
 import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -22,6 +23,7 @@ import io.mycelium.node.api.PinOrder;
 import io.mycelium.node.api.PolicyOrder;
 import io.mycelium.node.api.PreheatOrder;
 import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.ResidentOrder;
 import io.mycelium.node.api.RolloutOrder;
 import io.mycelium.node.api.TaskSubmission;
 import io.mycelium.node.api.UnavailableException;
@@ -44,19 +46,22 @@ final class ActorFleetCommands implements FleetCommands {
   private final ReleaseOrders releases;
   private final RolloutOrders rollouts;
   private final PreheatOrders preheats;
+  private final ResidentOrders residents;
 
   ActorFleetCommands(
       EntityClient asking,
       ComponentRegistry registry,
       StatementOrders statements,
       RolloutOrders rollouts,
-      PreheatOrders preheats) {
+      PreheatOrders preheats,
+      ResidentOrders residents) {
     this.asking = asking;
     this.registry = registry;
     this.statements = statements;
     this.releases = new ReleaseOrders(asking);
     this.rollouts = rollouts;
     this.preheats = preheats;
+    this.residents = residents;
   }
 
   private static Cause cause(Principal who, String command) {
@@ -163,6 +168,11 @@ final class ActorFleetCommands implements FleetCommands {
 
   @Override
   public Outcome retry(TaskId task, Principal who) {
+    if (ResidentName.ofTask(task).flatMap(residents::describe).isPresent()) {
+      return refused(
+          Outcome.Reason.CONFLICT,
+          "task %s belongs to a resident, which starts a new task by itself".formatted(task));
+    }
     Cause cause = cause(who, "retry");
     return order(task, replyTo -> new TaskCommand.Retry(cause, replyTo));
   }
@@ -198,6 +208,16 @@ final class ActorFleetCommands implements FleetCommands {
       case TaskReply.Description description ->
           throw new IllegalStateException("a command was answered with a description");
     };
+  }
+
+  @Override
+  public Outcome addResident(ResidentOrder order, Principal who) {
+    return residents.add(order, cause(who, "add-resident"));
+  }
+
+  @Override
+  public Outcome removeResident(ResidentName name, Principal who) {
+    return residents.remove(name, cause(who, "remove-resident"));
   }
 
   @Override

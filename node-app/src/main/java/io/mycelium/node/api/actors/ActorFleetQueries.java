@@ -14,6 +14,7 @@ import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.task.TaskActor;
@@ -67,6 +68,7 @@ final class ActorFleetQueries implements FleetQueries {
    * @param registry the releases that were verified here
    * @param reach who is a member and can be reached
    * @param tasks all tasks
+   * @param residents all residents
    * @param times when statements came into the release log
    * @param readiness whether this node takes requests
    * @param metrics what this node measures of itself
@@ -82,6 +84,7 @@ final class ActorFleetQueries implements FleetQueries {
       ComponentRegistry registry,
       Supplier<SporeFleetViews.Reach> reach,
       TaskBoard tasks,
+      ResidentOrders residents,
       StatementTimes times,
       Supplier<Readiness> readiness,
       Supplier<List<Metric>> metrics,
@@ -106,6 +109,7 @@ final class ActorFleetQueries implements FleetQueries {
       case STATEMENTS ->
           StatementView.statements(sources.registry().verified(), sources.times().current());
       case TASKS -> tasks(ListQuery.ALL).items();
+      case RESIDENTS -> sources.residents().list();
       case KEYS -> KeyView.keys(sources.registry().verified());
       case SWARMS -> sources.swarms().all().stream().map(SwarmView::of).toList();
       case UPDATES -> updates();
@@ -159,7 +163,10 @@ final class ActorFleetQueries implements FleetQueries {
       case TASKS -> task(new TaskId(name));
       case INSTANCES -> instance(InstanceId.parse(name));
       case COMPONENTS -> named(kind, name).map(this::withSettings);
-      case NODES, RELEASES, STATEMENTS, KEYS, SWARMS, UPDATES -> named(kind, name);
+      case RESIDENTS -> sources.residents().describe(new ResidentName(name));
+      case NODES ->
+          named(kind, name).map(node -> CapabilityView.with(node, sources.spores().capabilities()));
+      case RELEASES, STATEMENTS, KEYS, SWARMS, UPDATES -> named(kind, name);
     };
   }
 

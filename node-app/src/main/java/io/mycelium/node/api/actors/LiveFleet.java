@@ -78,6 +78,7 @@ public final class LiveFleet {
       Parts parts, ActorRef<NodeAgent.Command> agent, FleetAudit audit, FleetProof proof) {
     EntityClient asking = new EntityClient(parts.entities(), parts.journal());
     ClusterReach reach = new ClusterReach(parts.system());
+    ResidentOrders residents = new ResidentOrders(asking, parts.registry(), parts.journal());
     ActorFleetQueries readings =
         new ActorFleetQueries(
             new ActorFleetQueries.Sources(
@@ -87,6 +88,7 @@ public final class LiveFleet {
                 parts.registry(),
                 reach,
                 parts.tasks(),
+                residents,
                 new StatementTimes(parts.journal()),
                 parts.readiness(),
                 parts.metrics(),
@@ -101,7 +103,8 @@ public final class LiveFleet {
             parts.registry(),
             new StatementOrders(asking, parts.registry(), agent, parts.revoked()),
             new RolloutOrders(asking, readings::instancesOf, readings::dependentsOf),
-            new PreheatOrders(asking, parts.registry(), parts.spores(), reach, parts.access())),
+            new PreheatOrders(asking, parts.registry(), parts.spores(), reach, parts.access()),
+            residents),
         new JournalEventFeed(parts.journal(), asking, parts.nanos()),
         parts.cache(),
         parts.memory(),

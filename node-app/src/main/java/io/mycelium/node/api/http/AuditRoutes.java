@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.api.AuditException;
@@ -34,6 +35,7 @@ final class AuditRoutes {
         query("/v1/audit/why/tasks/{task}", audit, AuditRoutes::whyTask),
         query("/v1/audit/why/nodes/{node}", audit, AuditRoutes::whyNode),
         query("/v1/audit/why/instances/{node}/{component}", audit, AuditRoutes::whyInstance),
+        query("/v1/audit/why/residents/{resident}", audit, AuditRoutes::whyResident),
         query("/v1/audit/what-if", audit, AuditRoutes::whatIf));
   }
 
@@ -59,6 +61,11 @@ final class AuditRoutes {
   private static AuditQuery whyInstance(ApiRequest request) {
     return new AuditQuery.WhyInstance(
         request.path("node"), new ComponentId(request.path("component")), time(request, "at"));
+  }
+
+  private static AuditQuery whyResident(ApiRequest request) {
+    Instant time = time(request, "at");
+    return new AuditQuery.WhyResident(new ResidentName(request.path("resident")), time);
   }
 
   private static AuditQuery whatIf(ApiRequest request) {

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.actors.resident.Selector;
+import io.mycelium.api.NodeId;
 import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.api.TaskSubmission;
@@ -56,7 +58,9 @@ public final class NamedNodeRoutes {
     Map<String, String> path = withIds(request.path());
 
     boolean json =
-        route.template().equals("/v1/tasks") || route.template().startsWith("/v1/components/");
+        route.template().equals("/v1/tasks")
+            || route.template().equals(ResidentRoutes.PATH)
+            || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();
     ApiResponse response =
         route
@@ -102,6 +106,10 @@ public final class NamedNodeRoutes {
       Map<String, String> typed = Map.of("not-on", TaskJson.option(options.get("not-on")));
       List<String> ids = TaskSubmission.items(typed, "not-on").stream().map(this::id).toList();
       options.put("not-on", String.join(",", ids));
+    }
+    if (fields instanceof ObjectNode resident && resident.path("on").isTextual()) {
+      Selector on = Selector.parse(resident.path("on").asText(), node -> new NodeId(id(node)));
+      resident.put("on", on.toString());
     }
     if (fields.path("canaries") instanceof ArrayNode canaries) {
       for (int i = 0; i < canaries.size(); i++) {

@@ -41,6 +41,7 @@ public final class Routes {
     return Stream.of(
             AuditRoutes.over(fleet.audit()),
             ProofRoutes.over(fleet.proof()),
+            ResidentRoutes.over(fleet.commands()),
             RoleRoutes.over(fleet.roles()),
             current(fleet))
         .flatMap(List::stream)

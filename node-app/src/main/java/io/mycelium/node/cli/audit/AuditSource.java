@@ -117,6 +117,8 @@ final class AuditSource implements NameSource {
       case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) ->
           "/v1/audit/why/instances/%s/%s?at=%s"
               .formatted(Names.part(node), Names.part(component.value()), time);
+      case AuditQuery.WhyResident(var resident, Instant time) ->
+          "/v1/audit/why/residents/%s?at=%s".formatted(resident, time);
       case AuditQuery.WhatIf limits ->
           "/v1/audit/what-if?retention=%s&memory-limit=%s&idle-grace=%s&at=%s"
               .formatted(

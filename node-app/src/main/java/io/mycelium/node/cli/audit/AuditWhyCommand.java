@@ -1,6 +1,7 @@
 package io.mycelium.node.cli.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.api.AuditQuery;
@@ -20,12 +21,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Explains the state of an instance, a task or a node's role. */
+/** Explains the state of an instance, a task, a resident or a node's role. */
 @Command(
     name = "why",
-    description = "Shows the chain of causes behind an instance, a task or a node's role.",
+    description =
+        "Shows the chain of causes behind an instance, a task, a resident or a node's role.",
     customSynopsis = {
       "mycelium audit why NODE/COMPONENT [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why resident NAME [--at TIME] [OPTIONS]",
       "   or: mycelium audit why task ID [--at TIME] [OPTIONS]",
       "   or: mycelium audit why node NODE [--at TIME] [OPTIONS]"
     },
@@ -41,7 +44,7 @@ final class AuditWhyCommand implements Callable<Integer> {
       arity = "1..2",
       paramLabel = "SUBJECT",
       description =
-          "An instance such as node-1/counter, 'task' and a task's id, or 'node' and a node.")
+          "An instance such as node-1/counter, or 'task', 'resident' or 'node' and a name.")
   private List<String> subject = new ArrayList<>();
 
   @Option(
@@ -78,6 +81,9 @@ final class AuditWhyCommand implements Callable<Integer> {
         subject.size() == 1
             ? Optional.of(ResourceKind.INSTANCES)
             : ResourceKind.named(subject.getFirst());
+    if (kind.equals(Optional.of(ResourceKind.RESIDENTS))) {
+      return new AuditQuery.WhyResident(new ResidentName(subject.getLast()), time);
+    }
     if (kind.equals(Optional.of(ResourceKind.TASKS))) {
       return new AuditQuery.WhyTask(new TaskId(subject.getLast()), time);
     }
@@ -89,7 +95,7 @@ final class AuditWhyCommand implements Callable<Integer> {
         List.of(source.names().inResource(ResourceKind.INSTANCES, subject.getLast()).split("/", 2));
     if (!kind.equals(Optional.of(ResourceKind.INSTANCES)) || parts.size() != 2) {
       throw new IllegalArgumentException(
-          "'%s' is neither NODE/COMPONENT nor 'task ID' nor 'node NODE'"
+          "'%s' is neither NODE/COMPONENT nor 'task ID', 'resident NAME' or 'node NODE'"
               .formatted(String.join(" ", subject)));
     }
     return new AuditQuery.WhyInstance(parts.getFirst(), new ComponentId(parts.getLast()), time);

@@ -28,6 +28,9 @@ public final class Table {
   /** Facts that keep their line breaks in a description. */
   private static final Set<String> MULTILINE = Set.of("reason", "input", "result");
 
+  /** Lists of objects that are shown as a small table. */
+  private static final Set<String> NESTED = Set.of("tasks", "missing-capabilities");
+
   private Table() {}
 
   /** These facts of each item, with ids for nodes. */
@@ -70,7 +73,7 @@ public final class Table {
         .map(
             fact ->
                 TerminalText.pad(TerminalText.line(fact.getKey()) + ":", indent)
-                    + (MULTILINE.contains(fact.getKey())
+                    + (MULTILINE.contains(fact.getKey()) || NESTED.contains(fact.getKey())
                         ? TerminalText.block(fact.getValue(), indent)
                         : TerminalText.line(fact.getValue())))
         .map(String::stripTrailing)
@@ -82,10 +85,24 @@ public final class Table {
     if (isOwnId(key, facts)) {
       return value.asText();
     }
+    if (NESTED.contains(key) && value.path(0).isObject()) {
+      return nested(value, display);
+    }
     return Display.instant(value)
         .filter(_ -> !Display.isVerbatim(key))
         .map(time -> "%s (%s)".formatted(time, Durations.relative(time, display.now())))
         .orElseGet(() -> display.value(key, value));
+  }
+
+  private static String nested(JsonNode items, Display display) {
+    List<String> keys = items.path(0).propertyStream().map(Map.Entry::getKey).toList();
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(keys.stream().map(key -> key.toUpperCase(Locale.ROOT)).toList());
+    for (JsonNode item : items) {
+      rows.add(
+          keys.stream().map(key -> TerminalText.line(display.value(key, item.path(key)))).toList());
+    }
+    return text(rows);
   }
 
   // A node's own row has its name beside its id.

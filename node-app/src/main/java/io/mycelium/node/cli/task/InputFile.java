@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /** Reads a task's input from a file, which may be text in any encoding or not text at all. */
-final class InputFile {
+public final class InputFile {
   /** An input of the largest size, saved as UTF-32 with a byte order mark. */
   private static final int MAX_FILE_BYTES = 4 * (TaskContext.MAX_INPUT_BYTES + 1);
 
@@ -22,7 +22,7 @@ final class InputFile {
    * The input. Text with a byte order mark, or a file with the extension {@code .json}, becomes
    * UTF-8 without the mark. Other files, and all files if {@code raw} is set, stay as they are.
    */
-  static byte[] read(Path file, boolean raw) {
+  public static byte[] read(Path file, boolean raw) {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MAX_FILE_BYTES + 1);

@@ -41,12 +41,14 @@ final class OpenApiAnswersTest {
           "task", "t1",
           "node", FakeFleet.NODE.value(),
           "bundle", "counter",
+          "resident", "agent",
           "component", "acme.hello",
           "kind", "nodes",
           "name", FakeFleet.NODE.value());
   private static final Map<String, String> BODIES =
       Map.of(
           "/v1/releases", "a statement",
+          "/v1/residents", "{\"name\":\"agent\",\"on\":\"all\"}",
           "/v1/tasks", TASK.formatted("t2"),
           "/v1/components/{component}/policy", "{\"policy\":\"patch\"}",
           "/v1/components/{component}/pin", "{\"version\":\"1.0.0\"}",

@@ -1,0 +1,178 @@
+package io.mycelium.actors.resident;
+
+import io.mycelium.actors.event.AuditedEntity;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
+/**
+ * The event-sourced entity of one resident. {@link ResidentDecisions} says which tasks start and
+ * stop; this class stores that, and {@link ResidentTasks} tells the tasks.
+ */
+public final class ResidentActor
+    extends AuditedEntity<ResidentCommand, ResidentEvent, ResidentState> {
+  /** The type; the entity id is the resident's name. */
+  public static final EntityTypeKey<ResidentCommand> KEY =
+      EntityTypeKey.create(ResidentCommand.class, "Resident");
+
+  /** How events are stored. */
+  public static final EventCodec<ResidentEvent> EVENTS = EventCodec.of(ResidentEvent.class);
+
+  /** The most residents in a fleet. */
+  public static final int MAX_RESIDENTS = 256;
+
+  static final EventCodec<ResidentState> STATES = EventCodec.of(ResidentState.class);
+
+  private final ResidentName name;
+  private final ResidentPorts ports;
+  private final Cause own;
+  private final ResidentTasks tasks;
+  private final Runnable passivate;
+
+  private ResidentActor(
+      ResidentName name,
+      ResidentPorts ports,
+      ActorContext<ResidentCommand> context,
+      ActorRef<ClusterSharding.ShardCommand> shard) {
+    super(PersistenceId.of(KEY.name(), name.value()), EVENTS, ports.clock());
+    this.name = name;
+    this.ports = ports;
+    this.own = Cause.of("resident:" + name, "reconcile");
+    this.tasks =
+        new ResidentTasks(
+            ports.entities(),
+            own,
+            context.messageAdapter(TaskReply.class, ResidentCommand.FromTask::new));
+    ActorRef<ResidentCommand> self = context.getSelf();
+    this.passivate = () -> shard.tell(new ClusterSharding.Passivate<>(self));
+  }
+
+  /** The entity of a resident; {@code shard} is asked to passivate it while it has no rule. */
+  public static Behavior<ResidentCommand> create(
+      ResidentName name, ResidentPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new ResidentActor(name, ports, context, shard)
+                        .repeating(timers, new ResidentCommand.Tick(), ports.tick())));
+  }
+
+  @Override
+  protected ResidentState empty() {
+    return ResidentState.EMPTY;
+  }
+
+  @Override
+  protected ResidentState after(ResidentState state, ResidentEvent event) {
+    return state.after(event);
+  }
+
+  @Override
+  protected Optional<EventCodec<ResidentState>> states() {
+    return Optional.of(STATES);
+  }
+
+  @Override
+  protected Cause causeOf(ResidentCommand command) {
+    return switch (command) {
+      case ResidentCommand.Add add -> add.cause();
+      case ResidentCommand.Remove remove -> remove.cause();
+      default -> own;
+    };
+  }
+
+  @Override
+  protected Decision<ResidentEvent, ResidentState> decide(
+      ResidentState state, ResidentCommand command) {
+    return switch (command) {
+      case ResidentCommand.Add add -> add(state, add);
+      case ResidentCommand.Remove(_, var replyTo) ->
+          storeIf(
+              state.rule() != null && !state.removing(),
+              new ResidentEvent.RemovalRequested(),
+              replyTo);
+      case ResidentCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
+      case ResidentCommand.Tick() -> tick(state);
+      case ResidentCommand.FromTask(var reply) ->
+          tasks.answered(state, reply, now())
+              ? reconcile(state, situation(state))
+              : Decision.none();
+      case ResidentCommand.Wake() -> Decision.none();
+      case ResidentCommand.Stop() -> {
+        if (state.rule() != null) {
+          // Sharding keeps this until the shard has its new home, and so starts the entity there.
+          ports.entities().tell(KEY, name.value(), new ResidentCommand.Wake());
+        }
+        yield Decision.stop();
+      }
+    };
+  }
+
+  private Decision<ResidentEvent, ResidentState> add(ResidentState state, ResidentCommand.Add add) {
+    boolean isFree = state.rule() == null || state.removing();
+    boolean differs = !add.rule().equals(state.rule());
+    return !isFree && differs && !add.replace()
+        ? Decision.reply(add.replyTo()::tell, new ResidentReply.OtherRule())
+        : storeIf(isFree || differs, new ResidentEvent.RuleSet(add.rule()), add.replyTo());
+  }
+
+  private Decision<ResidentEvent, ResidentState> storeIf(
+      boolean changes, ResidentEvent event, ActorRef<ResidentReply> replyTo) {
+    return Decision.<ResidentEvent, ResidentState>persistAll(changes ? List.of(event) : List.of())
+        .thenReply(replyTo::tell, this::described);
+  }
+
+  private Decision<ResidentEvent, ResidentState> tick(ResidentState state) {
+    if (state.rule() == null) {
+      passivate.run();
+      return Decision.none();
+    }
+    Situation situation = situation(state);
+    tasks.poll(state, situation);
+    return reconcile(state, situation);
+  }
+
+  private Decision<ResidentEvent, ResidentState> reconcile(
+      ResidentState state, Situation situation) {
+    List<ResidentEvent> events = ResidentDecisions.reconcile(name, state, situation);
+    return Decision.<ResidentEvent, ResidentState>persistAll(events)
+        .thenRun(after -> tasks.carryOut(events, after));
+  }
+
+  private ResidentReply described(ResidentState state) {
+    return ResidentDescriptions.of(name, state, situation(state));
+  }
+
+  private Situation situation(ResidentState state) {
+    FleetView view = ports.fleet().get();
+    long logIndex = view.releases().logIndex();
+    ResidentRule rule = state.rule();
+    Map<NodeId, Target> targets = Map.of();
+    if (rule != null) {
+      // A node that is behind would choose an older version, or one that the rules forbid.
+      boolean current = ports.rulesKnown().test(rule.component()) && logIndex >= state.logIndex();
+      targets =
+          Target.of(rule, ports.ranges().apply(rule.component(), rule.range()), view, current);
+    }
+    return new Situation(targets, tasks.observations(), logIndex, now());
+  }
+
+  private Duration now() {
+    return Duration.ofNanos(ports.nanos().getAsLong());
+  }
+}

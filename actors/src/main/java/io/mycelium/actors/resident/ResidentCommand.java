@@ -1,0 +1,31 @@
+package io.mycelium.actors.resident;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.task.TaskReply;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** What a resident is told. Every command may be repeated. */
+public sealed interface ResidentCommand extends WireMessage {
+  /** Sets the rule; one that differs from the present one only if {@code replace} is set. */
+  record Add(ResidentRule rule, boolean replace, Cause cause, ActorRef<ResidentReply> replyTo)
+      implements ResidentCommand {}
+
+  /** Stops all tasks, then forgets the rule. */
+  record Remove(Cause cause, ActorRef<ResidentReply> replyTo) implements ResidentCommand {}
+
+  /** Asks for the status. */
+  record Describe(ActorRef<ResidentReply> replyTo) implements ResidentCommand {}
+
+  /** Starts the entity, if it was lost with its node. */
+  record Wake() implements ResidentCommand {}
+
+  /** Stops the entity, not its tasks. */
+  record Stop() implements ResidentCommand {}
+
+  /** Sent by the entity to itself: time to compare the tasks with the rule. */
+  record Tick() implements ResidentCommand {}
+
+  /** Sent by the entity to itself: one of its tasks has answered. */
+  record FromTask(TaskReply reply) implements ResidentCommand {}
+}

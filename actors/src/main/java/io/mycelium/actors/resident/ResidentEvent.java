@@ -1,0 +1,44 @@
+package io.mycelium.actors.resident;
+
+import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Openness;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+
+/** What happens to a resident. */
+public sealed interface ResidentEvent {
+  /** The rule was added, or has replaced another. */
+  @EventType(name = "resident.rule-set", openness = Openness.OPENED)
+  record RuleSet(ResidentRule rule) implements ResidentEvent {}
+
+  /**
+   * A node gets a task.
+   *
+   * @param logIndex how far the release log was known when the version was chosen
+   */
+  @EventType(name = "resident.task-started")
+  record TaskStarted(NodeId node, TaskId task, Version version, long logIndex, String reason)
+      implements ResidentEvent {}
+
+  /** The task on a node is no longer wanted: it is cancelled, or not restarted if it has ended. */
+  @EventType(name = "resident.task-stopping")
+  record TaskStopping(NodeId node, TaskId task, String reason) implements ResidentEvent {}
+
+  /**
+   * The task on a node has ended.
+   *
+   * @param failures how many in a row have ended unasked there; 0 if this one was stopped
+   */
+  @EventType(name = "resident.task-ended")
+  record TaskEnded(NodeId node, TaskId task, int failures, String reason)
+      implements ResidentEvent {}
+
+  /** The resident is to be removed once its tasks have ended. */
+  @EventType(name = "resident.removal-requested")
+  record RemovalRequested() implements ResidentEvent {}
+
+  /** The last task has ended, and the name is free. */
+  @EventType(name = "resident.removed", openness = Openness.CLOSED)
+  record Removed() implements ResidentEvent {}
+}

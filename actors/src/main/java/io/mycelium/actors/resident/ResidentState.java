@@ -1,0 +1,99 @@
+package io.mycelium.actors.resident;
+
+import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Folding;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A resident and its task on each node.
+ *
+ * @param rule null before it is added and after it is removed
+ * @param revision counts the rules whose tasks differ from those of the rule before
+ * @param started how many tasks it has started under its name, also before a removal
+ * @param logIndex the highest index of the release log by which a version was chosen
+ */
+@EventType(name = "resident.state")
+public record ResidentState(
+    @Nullable ResidentRule rule,
+    boolean removing,
+    long revision,
+    long started,
+    long logIndex,
+    Map<NodeId, Run> runs)
+    implements Folding<ResidentEvent, ResidentState> {
+  /** Before the first event. */
+  public static final ResidentState EMPTY = new ResidentState(null, false, 0, 0, 0, Map.of());
+
+  /**
+   * The latest task on one node.
+   *
+   * @param failures how many tasks in a row have ended unasked there
+   * @param failure why the last of them ended
+   */
+  public record Run(
+      TaskId task, Version version, long revision, Stage stage, int failures, String failure) {
+    private Run at(Stage next, int nowFailures, String nowFailure) {
+      return new Run(task, version, revision, next, nowFailures, nowFailure);
+    }
+  }
+
+  /** How far the task on a node is, as the resident has recorded it. */
+  public enum Stage {
+    /** Submitted, or about to be. */
+    STARTED,
+    /** Cancelled, or about to be. */
+    STOPPING,
+    /** Ended unasked; the next task waits for the backoff. */
+    ENDED
+  }
+
+  /** Sorts the runs by node. */
+  public ResidentState {
+    runs = Collections.unmodifiableMap(new TreeMap<>(runs));
+  }
+
+  @Override
+  public ResidentState after(ResidentEvent event) {
+    return switch (event) {
+      case ResidentEvent.RuleSet(var next) -> {
+        boolean sameTasks =
+            rule != null
+                && rule.component().equals(next.component())
+                && rule.work().equals(next.work());
+        yield new ResidentState(
+            next, false, sameTasks ? revision : revision + 1, started, logIndex, runs);
+      }
+      case ResidentEvent.TaskStarted(var node, var task, var version, long index, _) -> {
+        Run last = runs.get(node);
+        Run run = new Run(task, version, revision, Stage.STARTED, 0, "");
+        yield new ResidentState(rule, removing, revision, started + 1, index, runs)
+            .with(node, last == null ? run : run.at(Stage.STARTED, last.failures, last.failure));
+      }
+      case ResidentEvent.TaskStopping(var node, _, _) ->
+          with(node, run(node).stage == Stage.ENDED ? null : run(node).at(Stage.STOPPING, 0, ""));
+      case ResidentEvent.TaskEnded(var node, _, int failures, var reason) ->
+          with(node, failures == 0 ? null : run(node).at(Stage.ENDED, failures, reason));
+      case ResidentEvent.RemovalRequested() ->
+          new ResidentState(rule, true, revision, started, logIndex, runs);
+      case ResidentEvent.Removed() ->
+          new ResidentState(null, false, revision, started, logIndex, runs);
+    };
+  }
+
+  private Run run(NodeId node) {
+    return Objects.requireNonNull(runs.get(node), () -> "no task is recorded on node " + node);
+  }
+
+  private ResidentState with(NodeId node, @Nullable Run run) {
+    Map<NodeId, Run> next = new TreeMap<>(runs);
+    next.compute(node, (_, _) -> run);
+    return new ResidentState(rule, removing, revision, started, logIndex, next);
+  }
+}

@@ -1,0 +1,52 @@
+package io.mycelium.actors.resident;
+
+import io.mycelium.actors.resident.ResidentState.Run;
+import io.mycelium.actors.resident.ResidentState.Stage;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a resident knows besides its state.
+ *
+ * @param targets one for each member of the fleet
+ * @param observations of the tasks that have answered
+ * @param logIndex how far the release log is known
+ * @param now the monotonic clock
+ */
+record Situation(
+    Map<NodeId, Target> targets,
+    Map<TaskId, Observation> observations,
+    long logIndex,
+    Duration now) {
+  /** How long a task must have run before an update goes on to the next node. */
+  static final Duration STEADY_AFTER = Duration.ofSeconds(5);
+
+  Optional<Observation> of(Run run) {
+    return Optional.ofNullable(observations.get(run.task()));
+  }
+
+  boolean isRunning(Run run) {
+    return run.stage() == Stage.STARTED && of(run).filter(Observation::isRunning).isPresent();
+  }
+
+  boolean isSteady(Run run) {
+    return isRunning(run) && of(run).filter(seen -> seen.hasLasted(STEADY_AFTER, now)).isPresent();
+  }
+
+  /** Why the task on a node has to be replaced; empty if it need not. */
+  Optional<String> update(ResidentState state, NodeId node, Run run) {
+    if (!(targets.get(node) instanceof Target.Wanted(Version version))) {
+      return Optional.empty();
+    }
+    if (run.revision() != state.revision()) {
+      return Optional.of("the rule was replaced");
+    }
+    return version.equals(run.version())
+        ? Optional.empty()
+        : Optional.of("version %s replaces %s".formatted(version, run.version()));
+  }
+}

@@ -1,0 +1,75 @@
+package io.mycelium.actors.resident;
+
+import io.mycelium.actors.capability.CapabilityBoard;
+import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.task.NetworkTask.Need;
+import io.mycelium.actors.task.Placement;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** What a rule asks of one node now. */
+sealed interface Target {
+  /** The node runs this version. */
+  record Wanted(Version version) implements Target {}
+
+  /** The selector does not match the node. */
+  record Unselected() implements Target {}
+
+  /** The node is selected, but must not run the resident. */
+  record Skipped(String reason) implements Target {}
+
+  /** The node is selected, and nothing is started or stopped there until more is known. */
+  record Undecided(String reason) implements Target {}
+
+  /**
+   * The targets of all members.
+   *
+   * @param range the rule's range as tasks get it
+   * @param current whether the view has the release log and the update rules as they are now
+   */
+  static Map<NodeId, Target> of(
+      ResidentRule rule, VersionRange range, FleetView view, boolean current) {
+    FleetView.ReleaseView releases = view.releases();
+    Optional<FleetView.ReleaseFacts> newest = releases.resolve(rule.component(), range);
+    Function<NodeId, Target> version =
+        node -> {
+          if (!current) {
+            return new Undecided("waits for the release log and the update rules");
+          }
+          return newest.isEmpty()
+              ? new Undecided(Placement.noRelease(new Need(rule.component(), range), releases))
+              : new Wanted(releases.takenOn(node, newest.get(), range).version());
+        };
+    Map<NodeId, Target> targets = new TreeMap<>();
+    for (FleetView.NodeFacts node : view.nodes()) {
+      targets.put(
+          node.node(),
+          obstacle(rule, node, view.capabilities()).orElseGet(() -> version.apply(node.node())));
+    }
+    return targets;
+  }
+
+  private static Optional<Target> obstacle(
+      ResidentRule rule, FleetView.NodeFacts node, CapabilityBoard capabilities) {
+    Work.Requirements wanted = rule.work().requirements();
+    if (!rule.selector().matches(node) || wanted.notOn().contains(node.node())) {
+      return Optional.of(new Unselected());
+    }
+    if (node.drained()) {
+      return Optional.of(new Skipped("drained"));
+    }
+    if (!node.reachable()) {
+      return Optional.of(new Undecided("unreachable"));
+    }
+    boolean reported = capabilities.of(node.node()).isPresent();
+    return capabilities
+        .lack(node.node(), wanted.capabilities())
+        .map(reason -> reported ? new Skipped(reason) : new Undecided(reason));
+  }
+}

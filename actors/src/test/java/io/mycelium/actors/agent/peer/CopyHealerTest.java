@@ -1,0 +1,179 @@
+package io.mycelium.actors.agent.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.instance.Bundle;
+import io.mycelium.actors.instance.PreheatReply;
+import io.mycelium.actors.spore.CardCodec;
+import io.mycelium.actors.spore.CardFacts;
+import io.mycelium.actors.spore.CardVersion;
+import io.mycelium.actors.spore.Cards;
+import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.actors.task.FleetView.ReleaseFacts;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.Digest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class CopyHealerTest {
+  private static final Duration AFTER = Duration.ofSeconds(30);
+  private static final ReleaseFacts OLD = release("1.0.0", 1);
+  private static final ReleaseFacts NEW = release("2.0.0", 2);
+
+  private final Map<NodeId, NodeCard> cards = new HashMap<>();
+  private final Map<NodeId, Set<Digest>> disks = new HashMap<>();
+  private final Set<NodeId> notEntitled = new HashSet<>();
+  private final List<Map.Entry<NodeId, ReleaseFacts>> orders = new ArrayList<>();
+  private final NodeId self = node("north", NEW);
+  private List<CopyHealer.Held> held = List.of(new CopyHealer.Held(NEW, false));
+  private Bundle.Phase answer = Bundle.Phase.DOWNLOADING;
+  private long nanos;
+  private final CopyHealer healer =
+      new CopyHealer(
+          new CopyHealer.Ports(
+              self,
+              () -> held,
+              () -> List.copyOf(cards.values()),
+              node ->
+                  CompletableFuture.completedStage(
+                      PeerEndpoint.Inventory.of(disks.getOrDefault(node, Set.of()))),
+              (_, node) -> Optional.of("restricted").filter(_ -> notEntitled.contains(node)),
+              (node, release) -> {
+                orders.add(Map.entry(node, release));
+                return CompletableFuture.completedStage(new PreheatReply.Accepted(answer));
+              },
+              () -> nanos),
+          2,
+          AFTER);
+
+  private static ReleaseFacts release(String version, int root) {
+    return new ReleaseFacts(
+        new ComponentId("agent"), Version.parse(version), Cards.root(root), 1_000, 1);
+  }
+
+  private NodeId node(String zone, ReleaseFacts... releases) {
+    Set<Digest> roots = Stream.of(releases).map(ReleaseFacts::root).collect(Collectors.toSet());
+    CardFacts usual = Cards.facts(roots);
+    CardFacts facts =
+        new CardFacts(
+            usual.fleet(),
+            usual.kind(),
+            zone,
+            usual.host(),
+            usual.dataPort(),
+            usual.http(),
+            usual.capacity(),
+            usual.holdings(),
+            false,
+            usual.releases());
+    NodeCard card = CardCodec.sign(Cards.newNode(), new CardVersion(1, 1, 1), facts);
+    cards.put(card.node(), card);
+    disks.put(card.node(), roots);
+    return card.node();
+  }
+
+  /** The nodes that get an order in a round after this time. */
+  private List<NodeId> round(Duration later) {
+    nanos += later.toNanos();
+    orders.clear();
+    healer.round();
+    return orders.stream().map(Map.Entry::getKey).toList();
+  }
+
+  private List<NodeId> roundAfterTheDelay() {
+    assertThat(round(Duration.ZERO)).isEmpty();
+    return round(AFTER);
+  }
+
+  @Test
+  void lostHolder_isReplacedInAnotherZoneAfterTheDelay() {
+    NodeId lost = node("south", NEW);
+    NodeId west = node("west");
+    var _ = List.of(node("north"), node("north"), node("north"));
+    assertThat(roundAfterTheDelay()).isEmpty();
+
+    cards.remove(lost);
+    assertThat(roundAfterTheDelay()).containsExactly(west);
+
+    disks.put(west, Set.of(NEW.root()));
+    assertThat(round(Duration.ZERO)).isEmpty();
+  }
+
+  @Test
+  void enoughCopiesInOneZone_getOneMoreOnlyWhenThereIsAnotherZone() {
+    var _ = List.of(node("north", NEW), node("north"));
+    assertThat(roundAfterTheDelay()).isEmpty();
+
+    NodeId south = node("south");
+    assertThat(roundAfterTheDelay()).containsExactly(south);
+  }
+
+  @Test
+  void card_whoseFilterIsWrong_doesNotCountAsACopy() {
+    NodeId claiming = node("south", NEW);
+    disks.put(claiming, Set.of());
+
+    assertThat(roundAfterTheDelay()).containsExactly(claiming);
+  }
+
+  @Test
+  void node_thatIsNotEntitledOrCannotFetch_isPassedOver() {
+    notEntitled.add(node("west"));
+    NodeId failing = node("south");
+    NodeId last = node("north");
+    answer = Bundle.Phase.DISCOVERING;
+    assertThat(round(Duration.ZERO)).isEmpty();
+
+    for (int i = 0; i < CopyHealer.MAX_ORDERS; i++) {
+      assertThat(round(AFTER)).containsExactly(failing);
+    }
+    assertThat(round(Duration.ZERO)).containsExactly(last);
+    assertThat(round(CopyHealer.PASS_OVER)).containsExactly(failing);
+  }
+
+  @Test
+  void olderVersion_isCopiedOnlyWhileItIsLoaded() {
+    var _ = node("north", NEW);
+    held = List.of(new CopyHealer.Held(OLD, false), new CopyHealer.Held(NEW, false));
+    assertThat(roundAfterTheDelay()).isEmpty();
+
+    held = List.of(new CopyHealer.Held(OLD, true), new CopyHealer.Held(NEW, false));
+    assertThat(roundAfterTheDelay()).hasSize(1);
+    assertThat(orders.getFirst().getValue()).isEqualTo(OLD);
+  }
+
+  @Test
+  void copiesThatEvictionKeeps_neverNeedHealing() {
+    List<CopyPlacement.Place> places =
+        IntStream.range(0, 6)
+            .mapToObj(i -> new CopyPlacement.Place(new NodeId("%064x".formatted(i)), "z" + i / 5))
+            .toList();
+
+    for (int root = 0; root < 20; root++) {
+      List<NodeId> kept = CopyPlacement.keepers(Cards.root(root), places).subList(0, 2);
+      Map<Boolean, List<CopyPlacement.Place>> parts =
+          places.stream().collect(Collectors.partitioningBy(place -> kept.contains(place.node())));
+
+      assertThat(
+              CopyPlacement.missing(
+                  Cards.root(root),
+                  parts.getOrDefault(true, List.of()),
+                  parts.getOrDefault(false, List.of()),
+                  2))
+          .isEmpty();
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.actors.resident;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,132 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.resident.ResidentActor;
+import io.mycelium.actors.resident.ResidentCommand;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.ResidentReply;
+import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.version.ComponentVersionRegistry;
+import io.mycelium.api.VersionRange;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.ResidentOrder;
+import io.mycelium.node.api.Resource;
+import io.mycelium.persistence.JournalReader;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
+/** Adds, removes and shows residents. Calls block, and may throw {@link UnavailableException}. */
+public final class ResidentOrders {
+  private final EntityClient asking;
+  private final ComponentRegistry registry;
+  private final JournalReader journal;
+
+  ResidentOrders(EntityClient asking, ComponentRegistry registry, JournalReader journal) {
+    this.asking = asking;
+    this.registry = registry;
+    this.journal = journal;
+  }
+
+  /** The names of the residents that have not been removed. */
+  public static List<String> names(JournalReader journal) {
+    String prefix = ResidentActor.KEY.name() + PersistenceId.DefaultSeparator();
+    // Twice the limit, because residents that are added at the same moment can pass it.
+    return journal.openIds(prefix, prefix, 2 * ResidentActor.MAX_RESIDENTS).stream()
+        .map(id -> id.substring(prefix.length()))
+        .sorted()
+        .toList();
+  }
+
+  List<Resource> list() {
+    Map<String, CompletableFuture<ResidentReply>> questions = new LinkedHashMap<>();
+    for (String name : EntityClient.reading(() -> names(journal))) {
+      questions.put(name, asking.once(ResidentActor.KEY, name, ResidentCommand.Describe::new));
+    }
+    List<Resource> residents = new ArrayList<>();
+    questions.forEach(
+        (name, question) ->
+            EntityClient.answer(question)
+                .map(ResidentOrders::shown)
+                .orElseGet(() -> Optional.of(ResidentView.silent(name)))
+                .ifPresent(residents::add));
+    return residents;
+  }
+
+  Optional<Resource> describe(ResidentName name) {
+    return shown(
+        asking.untilAnswered(ResidentActor.KEY, name.value(), ResidentCommand.Describe::new));
+  }
+
+  private static Optional<Resource> shown(ResidentReply reply) {
+    return reply instanceof ResidentReply.Description resident
+        ? Optional.of(ResidentView.of(resident))
+        : Optional.empty();
+  }
+
+  Outcome add(ResidentOrder order, Cause cause) {
+    ResidentRule rule;
+    try {
+      NetworkTask body = TaskBodies.of(order.task());
+      NetworkTask.Need need = body.loads().getFirst();
+      rule = new ResidentRule(need.component(), need.range(), body.work(), order.selector());
+    } catch (IllegalArgumentException e) {
+      return new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(e.getMessage()));
+    }
+    // It may have been published a moment ago, through another node.
+    if (!isReleased(rule) && !(KnownLog.await(registry, asking) && isReleased(rule))) {
+      return new Outcome.Refused(
+          Outcome.Reason.NOT_FOUND,
+          "component %s has no release in %s; %s"
+              .formatted(
+                  rule.component(),
+                  rule.range(),
+                  registry
+                      .whyNone(rule.component(), rule.range())
+                      .orElse("'mycelium get releases' lists them")));
+    }
+    List<String> names = EntityClient.reading(() -> names(journal));
+    if (names.size() >= ResidentActor.MAX_RESIDENTS && !names.contains(order.name().value())) {
+      return new Outcome.Refused(
+          Outcome.Reason.CONFLICT,
+          "the fleet has %d residents, the limit is %d; remove one"
+              .formatted(names.size(), ResidentActor.MAX_RESIDENTS));
+    }
+    return order(
+        order.name(), replyTo -> new ResidentCommand.Add(rule, order.replace(), cause, replyTo));
+  }
+
+  private boolean isReleased(ResidentRule rule) {
+    VersionRange range =
+        ComponentVersionRegistry.of(registry.log()).rangeForTask(rule.component(), rule.range());
+    return registry.resolve(rule.component(), range).isPresent();
+  }
+
+  Outcome remove(ResidentName name, Cause cause) {
+    return order(name, replyTo -> new ResidentCommand.Remove(cause, replyTo));
+  }
+
+  private Outcome order(
+      ResidentName name, Function<ActorRef<ResidentReply>, ResidentCommand> command) {
+    return switch (asking.order(ResidentActor.KEY, name.value(), command)) {
+      case ResidentReply.Description resident -> new Outcome.Done(ResidentView.of(resident));
+      case ResidentReply.Unknown() ->
+          new Outcome.Refused(
+              Outcome.Reason.NOT_FOUND,
+              "there is no resident '%s'; 'mycelium get residents' lists them".formatted(name));
+      case ResidentReply.OtherRule() ->
+          new Outcome.Refused(
+              Outcome.Reason.CONFLICT,
+              "resident '%s' exists with another rule; give --replace, or choose another name"
+                  .formatted(name));
+    };
+  }
+}

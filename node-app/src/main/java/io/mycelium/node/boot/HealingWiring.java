@@ -1,0 +1,89 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.peer.CopyHealer;
+import io.mycelium.actors.agent.peer.PeerEndpoints;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.instance.ComponentActor;
+import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.PreheatReply;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.actors.task.FleetView;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.peer.BundleAccess;
+import io.mycelium.node.settings.CacheSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** Wires the healing of copies to the bundles of this node and to the instances of the others. */
+final class HealingWiring {
+  private static final Duration ROUND_EVERY = Duration.ofSeconds(5);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+
+  private final NodeContext context;
+  private final HeldBundles bundles;
+
+  private HealingWiring(NodeContext context, HeldBundles bundles) {
+    this.context = context;
+    this.bundles = bundles;
+  }
+
+  /** Starts the rounds, unless the settings turn them off. */
+  static void start(NodeContext context, HeldBundles bundles, BundleAccess access) {
+    CacheSettings settings = context.settings().cache();
+    if (settings.healAfter().isZero() || settings.rules().minCopies() < 2) {
+      return;
+    }
+    HealingWiring wiring = new HealingWiring(context, bundles);
+    PeerEndpoints peers = new PeerEndpoints(context.system(), context.reach()::home);
+    CopyHealer healer =
+        new CopyHealer(
+            new CopyHealer.Ports(
+                context.node(),
+                wiring::held,
+                wiring::cards,
+                peers::inventoryOf,
+                access,
+                wiring::preheat,
+                System::nanoTime),
+            settings.rules().minCopies(),
+            settings.healAfter());
+    context.repeatBlocking("healing copies", ROUND_EVERY, healer::round);
+  }
+
+  private List<CopyHealer.Held> held() {
+    ComponentRegistry registry = context.registry();
+    return bundles.complete().stream()
+        .flatMap(root -> registry.releases(root).stream())
+        .filter(release -> !release.withdrawn())
+        .flatMap(release -> registry.manifest(release.component(), release.version()).stream())
+        .map(VerifiedManifest::manifest)
+        .map(
+            manifest ->
+                new CopyHealer.Held(
+                    ComponentRegistry.released(manifest), bundles.uses().holds(manifest.root())))
+        .toList();
+  }
+
+  private List<NodeCard> cards() {
+    Set<NodeId> reachable = context.reach().get().reachable();
+    return context.spores().current().cards().values().stream()
+        .filter(card -> reachable.contains(card.node()))
+        .toList();
+  }
+
+  private CompletionStage<PreheatReply> preheat(NodeId node, FleetView.ReleaseFacts release) {
+    Cause cause = Cause.of("core:copies", "heal");
+    return context
+        .entities()
+        .ask(
+            ComponentActor.KEY,
+            new InstanceId(node, release.component()).toString(),
+            replyTo -> new ComponentCommand.Preheat(release.version(), cause, replyTo),
+            ANSWER_LIMIT);
+  }
+}
