@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
@@ -32,6 +37,25 @@ class MutualTlsTest {
     shakeHands(
         new MutualTls(old.newNode(), node -> true).createClientSSLEngine("127.0.0.1", 1),
         new MutualTls(old.newNode(), node -> true).createServerSSLEngine("127.0.0.1", 1));
+  }
+
+  @Test
+  void handshake_afterARenewal_showsTheNewCertificate() throws Exception {
+    FleetAuthority authority = FleetAuthority.create("home", TestFleet.NOW, new SecureRandom());
+    KeyPair keys = FleetAuthority.newKeyPair(new SecureRandom());
+    Function<String, X509Certificate> issue =
+        host -> authority.admit(keys.getPublic(), host, TestFleet.NOW, new SecureRandom());
+    NodeIdentity node =
+        new NodeIdentity(
+            "home", keys.getPrivate(), issue.apply("10.0.0.1"), authority.certificate());
+    MutualTls server = new MutualTls(node, _ -> true);
+
+    for (X509Certificate renewed : List.of(issue.apply("a.example"), issue.apply("2001:db8::1"))) {
+      server.renewed(renewed);
+      SSLEngine client = new MutualTls(node, _ -> true).createClientSSLEngine("127.0.0.1", 1);
+      shakeHands(client, server.createServerSSLEngine("127.0.0.1", 1));
+      assertThat(client.getSession().getPeerCertificates()[0]).isEqualTo(renewed);
+    }
   }
 
   @Test

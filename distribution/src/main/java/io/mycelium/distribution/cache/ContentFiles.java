@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,15 +26,26 @@ final class ContentFiles {
   private final Path folder;
   private final List<Long> lengths;
   private final long[] starts;
+  private final IntFunction<Path> names;
 
   /** The files in this folder. */
   ContentFiles(Path folder, ContentLayout layout) {
     this.folder = folder;
+    this.names = index -> folder.resolve(Integer.toString(index));
     this.lengths = layout.files();
     this.starts = new long[lengths.size()];
     for (int i = 1; i < starts.length; i++) {
       starts[i] = starts[i - 1] + lengths.get(i - 1);
     }
+  }
+
+  /** The content as the end of one file, for reading only. */
+  ContentFiles(Path file, long contentStart, long contentBytes) {
+    this.folder = file.resolveSibling("");
+    this.names = _ -> file;
+    this.lengths = List.of(contentStart + contentBytes);
+    // The file begins before the content.
+    this.starts = new long[] {-contentStart};
   }
 
   /** Does something with a part of a file. */
@@ -51,7 +63,7 @@ final class ContentFiles {
 
   /** The file of an entry. */
   Path file(int index) {
-    return folder.resolve(Integer.toString(index));
+    return names.apply(index);
   }
 
   /** All files in order. */

@@ -7,6 +7,8 @@ import io.mycelium.distribution.delta.OlderContent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +29,32 @@ public final class SharedContent implements OlderContent {
       ContentLayout layout,
       Supplier<ChunkSet> present,
       @Nullable Partial growing) {
+    this(folder.content(layout), layout, present, growing);
+  }
+
+  private SharedContent(
+      ContentFiles files,
+      ContentLayout layout,
+      Supplier<ChunkSet> present,
+      @Nullable Partial growing) {
     this.layout = layout;
-    this.content = folder.content(layout).reader();
+    this.content = files.reader();
     this.present = present;
     this.growing = growing;
+  }
+
+  /** The content of a bundle file, which is the file's end. */
+  public static SharedContent ofBundleFile(Path file, ContentLayout layout) throws IOException {
+    long start = Files.size(file) - layout.contentBytes();
+    if (start < 0) {
+      throw new IOException(
+          "%s is shorter than its content of %d bytes".formatted(file, layout.contentBytes()));
+    }
+    return new SharedContent(
+        new ContentFiles(file, start, layout.contentBytes()),
+        layout,
+        () -> ChunkSet.all(layout.chunkCount()),
+        null);
   }
 
   /** Takes a part of a file. */

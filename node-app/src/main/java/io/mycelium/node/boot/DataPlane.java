@@ -2,6 +2,7 @@ package io.mycelium.node.boot;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.MutualTls;
+import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.peer.PeerLimits;
 import io.mycelium.distribution.peer.PeerServer;
@@ -22,6 +23,7 @@ final class DataPlane implements AutoCloseable {
       new TicketBook(new SecureRandom(), System::nanoTime, TICKET_LIFE);
   private final Transport transport;
   private final BundleAccess access;
+  private final SharedSource source;
   private final PeerServer server;
 
   /** Listens at once. */
@@ -46,11 +48,20 @@ final class DataPlane implements AutoCloseable {
                             ? Optional.of(context.settings().zone())
                             : Optional.ofNullable(context.spores().current().cards().get(asker))
                                 .map(card -> card.facts().zone())));
+    this.source =
+        new SharedSource(
+            setup.source(),
+            setup.address().isAdvertised(),
+            root ->
+                context
+                    .registry()
+                    .firstManifest(root)
+                    .map(known -> ContentLayout.of(known.manifest())));
     this.server =
         new PeerServer(
             new InetSocketAddress(setup.address().bind(), setup.address().dataPort()),
             tickets,
-            cache.disk()::share,
+            root -> cache.disk().share(root).or(() -> source.share(root)),
             new PeerServerSettings(
                 transport,
                 PeerLimits.defaults().withMaxBytesPerSecond(settings.maxBytesPerSecond()),
@@ -70,6 +81,10 @@ final class DataPlane implements AutoCloseable {
 
   int port() {
     return server.address().getPort();
+  }
+
+  SharedSource source() {
+    return source;
   }
 
   TicketBook tickets() {

@@ -11,12 +11,14 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.cache.Holding;
+import io.mycelium.distribution.download.Progress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The bundles of a node, with a list in memory of those that are complete: peers ask for it all the
@@ -27,6 +29,7 @@ final class HeldBundles implements Bundles {
   private final PeerFirstBundles bundles;
   private final Consumer<HoldingsFilter> changed;
   private volatile Set<Digest> complete = Set.of();
+  private Set<Digest> inSource = Set.of();
 
   /**
    * Bundles over a cache.
@@ -53,12 +56,20 @@ final class HeldBundles implements Bundles {
     return complete;
   }
 
+  /** Offers these bundles of the machine's source folder too. */
+  synchronized void inSource(Set<Digest> roots) {
+    if (!roots.equals(inSource)) {
+      inSource = roots;
+      refresh();
+    }
+  }
+
   /** Looks at the disk and tells what is there. */
   synchronized void refresh() {
     Set<Digest> now =
-        cache.holdings().stream()
-            .filter(Holding::complete)
-            .map(Holding::root)
+        Stream.concat(
+                cache.holdings().stream().filter(Holding::complete).map(Holding::root),
+                inSource.stream())
             .collect(Collectors.toUnmodifiableSet());
     complete = now;
     changed.accept(HoldingsFilter.of(now));

@@ -2,9 +2,11 @@ package io.mycelium.node.boot;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.FleetMember;
+import io.mycelium.node.identity.Machine;
 import io.mycelium.node.identity.RevokedNodes;
 import io.mycelium.node.join.Admission;
 import io.mycelium.node.join.CertificateRenewal;
@@ -37,7 +39,7 @@ final class MachineWiring {
   private static final Logger LOG = LoggerFactory.getLogger(MachineWiring.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration ROSTER_EVERY = Duration.ofSeconds(30);
-  private static final Duration RENEWAL_EVERY = Duration.ofMinutes(1);
+  private static final Duration RENEWAL_EVERY = Duration.ofSeconds(15);
 
   private final FleetDirectory fleet;
   private final MemberSettings member;
@@ -46,7 +48,7 @@ final class MachineWiring {
   private final SharedRecords store;
   private final Roster roster;
   private final ScheduledExecutorService timers =
-      Executors.newScheduledThreadPool(3, Thread.ofVirtual().name("machine-", 1).factory());
+      Executors.newScheduledThreadPool(4, Thread.ofVirtual().name("machine-", 1).factory());
   private volatile List<FleetMember> members = List.of();
   private Set<Long> incarnations = Set.of();
   private long ticks;
@@ -76,8 +78,9 @@ final class MachineWiring {
     networking.beforeTermination(timers::shutdownNow);
     ClusterKeeper keeper = new ClusterKeeper(networking, store, member.identity().nodeId(), ended);
     repeat("keep the cluster record", ClusterKeeper.TICK, keeper::tick);
-    repeat("read the roster", RETRY, this::followRoster);
+    repeat("read the roster", RETRY, () -> followRoster(ended));
     repeat("renew the certificate", RENEWAL_EVERY, this::renew);
+    repeat("check the address", ROSTER_EVERY, () -> requireSameAddress(ended));
   }
 
   /** The routes that other machines use. */
@@ -98,6 +101,10 @@ final class MachineWiring {
     String said = "";
     while (true) {
       try {
+        if (isRemoved()) {
+          throw new WardenException(
+              fleet.revocation(member.name()).orElse("this node was removed"));
+        }
         readRoster();
         return;
       } catch (JournalUnavailableException e) {
@@ -114,20 +121,32 @@ final class MachineWiring {
   }
 
   /** Reads the roster when the members have changed or one is revoked, and now and then. */
-  private void followRoster() {
+  private void followRoster(Consumer<String> ended) {
     Set<Long> now = new HashSet<>();
-    Cluster.get(networking.system())
-        .state()
-        .getMembers()
-        .forEach(each -> now.add(each.uniqueAddress().longUid()));
+    var state = Cluster.get(networking.system()).state();
+    state.getMembers().forEach(each -> now.add(each.uniqueAddress().longUid()));
     boolean outdated =
         !now.equals(incarnations)
             || members.stream()
                 .anyMatch(each -> !each.removed() && revoked.has(new NodeId(each.id())));
-    if (++ticks % ROSTER_EVERY.dividedBy(RETRY) == 0 || outdated) {
+    boolean due = ++ticks % ROSTER_EVERY.dividedBy(RETRY) == 0 || outdated;
+    if ((due || !state.getUnreachable().isEmpty()) && isRemoved()) {
+      ended.accept("this node was removed from the fleet");
+    } else if (due) {
       readRoster();
       incarnations = now;
     }
+  }
+
+  /** A removed node may never read that in the release log, because the others refuse it. */
+  private boolean isRemoved() {
+    NodeId self = new NodeId(member.identity().nodeId());
+    boolean removed = roster.hasRemoved(member.name(), self.value());
+    if (removed) {
+      // The warden finds the reason, and keeps the node down.
+      var _ = revoked.keep(List.of(new RevokedNode(self, 0, "it was removed from the fleet")));
+    }
+    return removed;
   }
 
   private void readRoster() {
@@ -143,6 +162,15 @@ final class MachineWiring {
     if (!read.equals(members)) {
       FleetMember.writeCopy(fleet.node(member.name()), read);
       members = read;
+    }
+  }
+
+  /** The only member of a cluster would otherwise keep a record that nobody can join. */
+  private void requireSameAddress(Consumer<String> ended) {
+    String now = Machine.of(fleet.root()).orElseThrow().resolve().getHostAddress();
+    if (!now.equals(member.address().ip())) {
+      ended.accept(
+          "the machine's address has changed from %s to %s".formatted(member.address().ip(), now));
     }
   }
 

@@ -12,6 +12,7 @@ import io.mycelium.distribution.cache.ChunkRecheck;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.distribution.reputation.ReputationFile;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 
 /** Wires the exchange of bundles with other nodes: search, tickets, data plane and reputation. */
@@ -73,6 +74,13 @@ final class PeerWiring {
 
   /** Starts to answer peers that ask for bundles. */
   void start(String host, HeldBundles bundles) {
+    SharedSource source = dataPlane.source();
+    if (source.enabled()) {
+      context.repeat(
+          Duration.ZERO,
+          SharedSource.EVERY,
+          () -> Thread.startVirtualThread(() -> bundles.inSource(source.roots())));
+    }
     context.spawn(
         "peer-door",
         PeerEndpoint.create(

@@ -23,6 +23,7 @@ import io.mycelium.node.cli.fleet.WaitCommand;
 import io.mycelium.node.cli.fleet.WardenProcessCommand;
 import io.mycelium.node.cli.journal.JournalCommand;
 import io.mycelium.node.cli.keys.KeysCommand;
+import io.mycelium.node.cli.keys.NodeRemoveCommand;
 import io.mycelium.node.cli.keys.PrivateKeys;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.TerminalText;
@@ -158,6 +159,9 @@ public final class RootCommand implements Callable<Integer> {
     public <K> K create(Class<K> type) throws Exception {
       if (type.equals(KeysCommand.class)) {
         return type.cast(new KeysCommand(keys));
+      }
+      if (type.equals(NodeRemoveCommand.class)) {
+        return type.cast(new NodeRemoveCommand(keys));
       }
       if (type.equals(BundleCommand.class)) {
         return type.cast(new BundleCommand(keys));

@@ -267,9 +267,13 @@ public final class FleetDirectory {
       Path reason = revoked().resolve(id.value());
       return Files.exists(reason)
           ? Optional.of(
-              ("the key of node %s was revoked (%s); 'mycelium keys renew %s' replaces it"
-                      + " with a new node")
-                  .formatted(id.shortForm(), Files.readString(reason), name))
+              "the key of node %s was revoked (%s); %s"
+                  .formatted(
+                      id.shortForm(),
+                      Files.readString(reason),
+                      Machine.of(root).isPresent() && !IdentityFiles.hasAuthority(authority())
+                          ? "to add this machine again, delete its directory and join with a new token"
+                          : "'mycelium keys renew %s' replaces it with a new node".formatted(name)))
           : Optional.empty();
     } catch (WardenException | IOException e) {
       // The process of the node refuses to run then, and says why.

@@ -8,12 +8,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,16 +130,23 @@ public record Machine(String advertise, String bind, String zone, String peer) {
       return routeToPeer();
     }
     try {
-      // Many systems also list their own name under a loopback address.
-      return Stream.of(InetAddress.getAllByName(advertise))
-          .min(Comparator.comparing(each -> each.isLoopbackAddress() || each.isLinkLocalAddress()))
-          .orElseThrow();
+      return choose(List.of(InetAddress.getAllByName(advertise)));
     } catch (UnknownHostException e) {
       throw new WardenException(
           "the name %s can't be resolved; correct --advertise, or give an IP address"
               .formatted(advertise),
           e);
     }
+  }
+
+  /** One of a name's addresses, whatever their order. Systems often list a loopback one too. */
+  static InetAddress choose(List<InetAddress> addresses) {
+    return Collections.min(
+        addresses,
+        Comparator.comparing(
+                (InetAddress each) -> each.isLoopbackAddress() || each.isLinkLocalAddress())
+            .thenComparing(each -> each instanceof Inet6Address)
+            .thenComparing(InetAddress::getHostAddress));
   }
 
   private InetAddress routeToPeer() {

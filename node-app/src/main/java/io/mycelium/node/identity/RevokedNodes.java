@@ -85,7 +85,7 @@ public final class RevokedNodes {
    *
    * @return those that were not known here
    */
-  synchronized List<RevokedNode> keep(List<RevokedNode> revoked) {
+  public synchronized List<RevokedNode> keep(List<RevokedNode> revoked) {
     List<RevokedNode> fresh = new ArrayList<>();
     for (RevokedNode each : revoked) {
       if (!Files.exists(folder.resolve(each.node().value()))) {

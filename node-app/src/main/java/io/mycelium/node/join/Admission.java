@@ -16,6 +16,7 @@ import io.mycelium.node.settings.NodeAddress;
 import io.mycelium.persistence.SharedRecords;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -213,6 +214,7 @@ public final class Admission {
     }
     String ip = Machine.host(request.ip());
     JoinRules.requireSameScope(InetAddress.ofLiteral(ip), InetAddress.ofLiteral(address.ip()));
+    requireResolves(Machine.host(request.host()), InetAddress.ofLiteral(ip));
     for (int port : request.ports()) {
       Optional<String> failure = PortProbe.failure(ip, port, request.nonce());
       if (failure.isPresent()) {
@@ -222,6 +224,16 @@ public final class Admission {
                 .formatted(NodeAddress.bracketed(ip), port, failure.get(), request.ports()));
       }
     }
+  }
+
+  private static void requireResolves(String host, InetAddress ip) {
+    List<InetAddress> found;
+    try {
+      found = List.of(InetAddress.getAllByName(host));
+    } catch (UnknownHostException e) {
+      found = List.of();
+    }
+    JoinRules.requireAmong(host, ip, found);
   }
 
   private FleetAuthority authority() throws IOException {

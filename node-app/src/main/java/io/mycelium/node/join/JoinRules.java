@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -44,6 +45,19 @@ final class JoinRules {
                   machine.truncatedTo(ChronoUnit.SECONDS),
                   fleet.truncatedTo(ChronoUnit.SECONDS),
                   MAX_SKEW.toSeconds()));
+    }
+  }
+
+  /** The advertised name must mean the same machine to the fleet. */
+  static void requireAmong(String host, InetAddress machine, List<InetAddress> resolved) {
+    if (!resolved.contains(machine)) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the name %s is %s on the machine, but %s for the fleet; correct the DNS, or give --advertise an IP address"
+              .formatted(
+                  host,
+                  machine.getHostAddress(),
+                  resolved.isEmpty() ? "unknown" : resolved.getFirst().getHostAddress()));
     }
   }
 

@@ -53,8 +53,16 @@ public final class Roster {
     return members;
   }
 
-  /** Whether the node was revoked, or is marked so. */
-  boolean isRemoved(FleetMember member) {
+  /** Whether the node is marked as removed. */
+  public boolean hasRemoved(String name, String id) {
+    return records
+        .get(name)
+        .map(Records.Read::value)
+        .filter(known -> known.id().equals(id) && known.removed())
+        .isPresent();
+  }
+
+  private boolean isRemoved(FleetMember member) {
     return member.removed() || revoked.test(member.id());
   }
 

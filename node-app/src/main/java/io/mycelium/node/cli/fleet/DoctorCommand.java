@@ -9,6 +9,7 @@ import io.mycelium.node.cli.client.FleetReleases;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.Machine;
 import io.mycelium.node.journal.CassandraHealth;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
@@ -198,12 +199,16 @@ public final class DoctorCommand implements Callable<Integer> {
               .formatted(
                   first.end(),
                   first.authority().getNotAfter().toInstant(),
-                  due
-                      ? "; a restart renews node certificates: 'mycelium down', 'mycelium up'"
-                      : ""));
+                  due ? renewalAdvice() : ""));
     } catch (WardenException e) {
       return new Check("certificates", false, OperatorWords.of(e));
     }
+  }
+
+  private String renewalAdvice() {
+    return Machine.of(fleet.data()).isPresent()
+        ? "; the node renews it while it runs and reaches a machine with the authority's key"
+        : "; a restart renews node certificates: 'mycelium down', 'mycelium up'";
   }
 
   /** What the running nodes say of themselves; they are not ready without their journal. */

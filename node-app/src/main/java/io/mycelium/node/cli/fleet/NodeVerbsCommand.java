@@ -3,6 +3,7 @@ package io.mycelium.node.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.keys.NodeRemoveCommand;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import java.util.TreeSet;
@@ -16,8 +17,9 @@ import picocli.CommandLine.Spec;
 /** Which nodes of the fleet take tasks. Processes of this machine are another verb's matter. */
 @Command(
     name = "node",
-    description = "Drains, resumes, promotes or demotes a node.",
+    description = "Drains, resumes, promotes, demotes or removes a node.",
     subcommands = {
+      NodeRemoveCommand.class,
       RoleCommands.Promote.class,
       RoleCommands.Demote.class,
       RoleCommands.ShowReadiness.class
