@@ -152,6 +152,8 @@ final class OpenApiAnswersTest {
                                   new Operation(
                                       method.getKey(), path.getKey(), method.getValue(), file))));
     }
+    // These need signed bodies and a second machine; JoinTest sends them.
+    all.removeIf(each -> each.node().at("/tags/0").asText().equals("machines"));
     return all;
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
+import io.mycelium.node.join.JoinRoutes;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Locale;
@@ -41,6 +42,10 @@ final class OpenApiTest {
                                     method.getValue().has("requestBody")))));
     Set<String> served = new TreeSet<>();
     for (Route route : Routes.over(new FakeFleet().api())) {
+      String access = route.access().name().toLowerCase(Locale.ROOT);
+      served.add(line(route.method(), route.template(), access, route.maxBodyBytes() > 0));
+    }
+    for (Route route : JoinRoutes.refusing(true)) {
       String access = route.access().name().toLowerCase(Locale.ROOT);
       served.add(line(route.method(), route.template(), access, route.maxBodyBytes() > 0));
     }
