@@ -38,6 +38,7 @@ final class PromotionEndToEnd {
           FleetPlan.aFleet()
               .withNodes(6)
               .withSetting("mycelium.promotion.settle", "2s")
+              .withSetting("mycelium.promotion.restart-grace", "90s")
               .publishing(SERVICES, "10m"));
 
   private final Fleet fleet = FLEET.fleet();
@@ -79,11 +80,13 @@ final class PromotionEndToEnd {
     }
     assertThat(verbs.refused("node", "demote", last.name())).contains("a majority is 2");
     publish("0.1.2");
+    String data = fleet.directory().toString();
     assertThat(last.api().get("/v1/witnesses").body().at("/facts/waits-for").asText())
         .contains("1 of 3 witnesses");
-    assertThat(verbs.refused("keys", "appoint-witnesses", successors.getLast().name()))
+    assertThat(
+            verbs.refused("keys", "appoint-witnesses", successors.getLast().name(), "--data", data))
         .contains("is not running");
-    verbs.done("keys", "appoint-witnesses");
+    verbs.done("keys", "appoint-witnesses", "--data", data);
     runs("0.1.2", last);
 
     // These have slept through three grants and the appointment.
@@ -97,6 +100,17 @@ final class PromotionEndToEnd {
 
   @Test
   @Order(2)
+  void sclerotium_thatItsWardenRestarts_keepsTheRoleAndItsTerm() {
+    FleetNode holder = nodes(PromotionEndToEnd::isSclerotium).getFirst();
+    long term = role(holder).path("term").asLong();
+    holder.kill();
+    fleet.heal();
+
+    assertThat(role(holder).path("term").asLong()).isEqualTo(term);
+  }
+
+  @Test
+  @Order(3)
   void requests_moveTheRole_orAreRefusedAndChangeNothing() {
     FleetNode holder = nodes(PromotionEndToEnd::isSclerotium).getFirst();
     FleetNode spare = nodes(role -> !isSclerotium(role)).getFirst();

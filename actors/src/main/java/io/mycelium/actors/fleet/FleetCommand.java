@@ -8,6 +8,7 @@ import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.witness.Endorsement;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,7 @@ public sealed interface FleetCommand extends WireMessage {
   /**
    * Every node sends this each second, and is answered only if there is news of the witnesses.
    *
+   * @param restarting the nodes that the warden of its machine is starting
    * @param witnesses the last set that the node has verified
    * @param endorsement its signature on the successors of that set; null for none
    */
@@ -71,6 +73,7 @@ public sealed interface FleetCommand extends WireMessage {
       NodeId node,
       long memberUid,
       Vitals vitals,
+      Set<NodeId> restarting,
       WitnessSet witnesses,
       @Nullable Endorsement endorsement,
       ActorRef<RoleReply> replyTo)

@@ -1,6 +1,7 @@
 package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** The supervisor's memory of what nodes have reported, and of how long sclerotia are lost. */
@@ -81,10 +83,12 @@ final class NodeReports {
           .filter(node -> node.memberUid() == report.memberUid())
           .ifPresent(node -> heard.put(report.node(), report.vitals()));
     }
-    return new Observation(ports.clock().millis(), heard, absent(state), nowMs() - quietSinceMs);
+    Set<NodeId> revoked = WitnessSet.revokedIn(ports.roles().verified().get());
+    return new Observation(
+        ports.clock().millis(), heard, absent(state, revoked), revoked, nowMs() - quietSinceMs);
   }
 
-  private Map<NodeId, Observation.Absence> absent(FleetState state) {
+  private Map<NodeId, Observation.Absence> absent(FleetState state, Set<NodeId> revoked) {
     List<Start> lost = new ArrayList<>();
     for (NodeId id : state.sclerotia()) {
       state
@@ -97,19 +101,16 @@ final class NodeReports {
     Map<NodeId, Observation.Absence> absent = new HashMap<>();
     for (Start start : lost) {
       long since = lostAtMs.computeIfAbsent(start, first -> now);
-      absent.put(start.node(), new Observation.Absence(now - since, isExpectedBack(start)));
+      boolean expectedBack = !revoked.contains(start.node()) && isExpectedBack(start);
+      absent.put(start.node(), new Observation.Absence(now - since, expectedBack));
     }
     return absent;
   }
 
   private boolean isExpectedBack(Start lost) {
-    boolean isRevoked =
-        ports.roles().verified().get().revokedNodes().stream()
-            .anyMatch(revoked -> revoked.node().equals(lost.node()));
-    boolean isStarting =
-        membership.current().stream().anyMatch(member -> member.node().equals(lost.node()));
-    return !isRevoked
-        && (isStarting || !Objects.equals(crashed.get(lost.node()), lost.incarnation()));
+    return !Objects.equals(crashed.get(lost.node()), lost.incarnation())
+        || membership.current().stream().anyMatch(member -> member.node().equals(lost.node()))
+        || recent().stream().anyMatch(report -> report.restarting().contains(lost.node()));
   }
 
   private long nowMs() {

@@ -3,6 +3,7 @@ package io.mycelium.actors.fleet;
 import io.mycelium.api.NodeId;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * What the supervisor sees of the fleet at one moment, beyond its events.
@@ -10,10 +11,15 @@ import java.util.Objects;
  * @param nowMs milliseconds since 1970
  * @param heard the present nodes that have reported in the last seconds
  * @param absent the sclerotia that are lost
+ * @param revoked the nodes that the root has removed from the fleet
  * @param quietMs how long no role has changed, at most since the supervisor recovered
  */
 record Observation(
-    long nowMs, Map<NodeId, Vitals> heard, Map<NodeId, Absence> absent, long quietMs) {
+    long nowMs,
+    Map<NodeId, Vitals> heard,
+    Map<NodeId, Absence> absent,
+    Set<NodeId> revoked,
+    long quietMs) {
 
   /**
    * A lost sclerotium.

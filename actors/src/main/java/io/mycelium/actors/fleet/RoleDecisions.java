@@ -8,6 +8,7 @@ import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -151,16 +152,26 @@ final class RoleDecisions {
   }
 
   private Optional<FleetEvent> loss() {
-    for (NodeId lost : state.sclerotia()) {
-      Observation.Absence absence = seen.absent().get(lost);
-      if (absence != null && isOverdue(absence)) {
-        String detail = "node %s has been lost for %d s".formatted(lost, absence.forMs() / 1000);
-        return candidates
-            .best(candidates.ready(), lost)
-            .map(node -> start(node, lost, RoleReason.LOSS, detail));
-      }
-    }
-    return Optional.empty();
+    return seen.absent().entrySet().stream()
+        .filter(lost -> isOverdue(lost.getValue()))
+        .sorted(Map.Entry.comparingByKey())
+        .flatMap(lost -> replacement(lost.getKey(), lost.getValue()).stream())
+        .findFirst();
+  }
+
+  /** Without a candidate, a lost sclerotium keeps the role, unless it can never return. */
+  private Optional<FleetEvent> replacement(NodeId lost, Observation.Absence absence) {
+    boolean isRemoved = seen.revoked().contains(lost);
+    String detail =
+        isRemoved
+            ? "node %s was removed from the fleet".formatted(lost)
+            : "node %s has been lost for %d s".formatted(lost, absence.forMs() / 1000);
+    FleetEvent vacated =
+        new FleetEvent.SclerotiumDemoted(lost, state.term() + 1, RoleReason.LOSS, detail, 0);
+    return candidates
+        .best(candidates.ready(), lost)
+        .map(node -> start(node, lost, RoleReason.LOSS, detail))
+        .or(() -> isRemoved ? Optional.of(vacated) : Optional.empty());
   }
 
   private boolean isOverdue(Observation.Absence absence) {

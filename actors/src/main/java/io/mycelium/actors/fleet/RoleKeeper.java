@@ -9,11 +9,11 @@ import io.mycelium.actors.witness.WitnessChain;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
@@ -136,19 +136,22 @@ final class RoleKeeper {
   }
 
   /** The valid signatures on the proposal among the witnesses' last reports. */
-  private List<Endorsement> endorsements(WitnessChain chain, ReleaseLog log) {
+  private Map<NodeId, Endorsement> endorsements(WitnessChain chain, ReleaseLog log) {
     if (chain.proposed().isEmpty()) {
-      return List.of();
+      return Map.of();
     }
     byte[] handover = chain.current().handover(log.firstKey().id(), chain.proposed());
-    return reports.recent().stream()
-        .filter(report -> chain.current().nodes().contains(report.node()))
-        .sorted(Comparator.comparing(FleetCommand.Report::node))
-        .flatMap(
-            report ->
-                Stream.ofNullable(report.endorsement())
-                    .filter(each -> each.signerOf(handover).equals(Optional.of(report.node()))))
-        .toList();
+    Map<NodeId, Endorsement> valid = new HashMap<>();
+    for (FleetCommand.Report report : reports.recent()) {
+      Endorsement endorsement = report.endorsement();
+      if (endorsement != null) {
+        endorsement
+            .signerOf(handover)
+            .filter(chain.current().nodes()::contains)
+            .ifPresent(signer -> valid.put(signer, endorsement));
+      }
+    }
+    return valid;
   }
 
   /** Sends a node the grants that it lacks, or a witness the proposal that it has not signed. */

@@ -1,6 +1,7 @@
 package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.fleet.FleetEvent.PromotionStarted;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.witness.WitnessGrant;
 import io.mycelium.actors.witness.WitnessSet;
@@ -25,7 +26,7 @@ public sealed interface RoleReply extends WireMessage {
    */
   record Status(
       int wanted,
-      FleetEvent.@Nullable PromotionStarted promotion,
+      @Nullable PromotionStarted promotion,
       WitnessSet witnesses,
       boolean hasMajority,
       List<NodeRole> nodes)

@@ -50,12 +50,12 @@ final class RoleRequests {
           ? Verdict.accepted(new FleetEvent.SclerotiumDesignated(node, state.term() + 1))
           : Verdict.accepted();
     }
-    if (promotion != null) {
-      return promotion.node().equals(node) ? Verdict.accepted() : busy(promotion);
-    }
     Optional<String> notReady = candidates.whyNotReady(node);
     if (notReady.isPresent()) {
       return Verdict.refused("node %s is not ready: %s".formatted(node, notReady.get()));
+    }
+    if (promotion != null) {
+      return promotion.node().equals(node) ? Verdict.accepted() : busy(promotion);
     }
     if (replaces != null && !sclerotia.contains(replaces)) {
       return Verdict.refused(
@@ -90,8 +90,8 @@ final class RoleRequests {
         state.sclerotia().stream().filter(other -> !other.equals(node) && seen.hears(other)).count()
             + (successor.isPresent() ? 1 : 0);
     int majority = state.roles().wanted() / 2 + 1;
-    // A lost sclerotium is no part of any majority.
-    if (left < (seen.absent().containsKey(node) ? 1 : majority)) {
+    // A sclerotium that does not run is no part of any majority.
+    if (left < (seen.hears(node) ? majority : 1)) {
       return Verdict.refused(
           ("without node %s, %d of %d sclerotia would be running, and a majority is %d; start or"
                   + " promote another node first")
@@ -114,7 +114,7 @@ final class RoleRequests {
         state.roles().wanted(),
         state.roles().promotion(),
         witnesses,
-        witnesses.hasMajorityIn(seen.heard().keySet()),
+        witnesses.hasMajorityIn(seen.heard().keySet(), seen.revoked()),
         state.nodes().keySet().stream().sorted().map(this::line).toList());
   }
 

@@ -1,5 +1,6 @@
 package io.mycelium.actors.fleet;
 
+import io.mycelium.actors.fleet.FleetEvent.PromotionStarted;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.witness.WitnessChain;
 import io.mycelium.api.NodeId;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Roles(
     int wanted,
-    FleetEvent.@Nullable PromotionStarted promotion,
+    @Nullable PromotionStarted promotion,
     Map<NodeId, Candidacy> candidacies,
     WitnessChain witnesses) {
   /** With the term of a promotion, the task id under which it holds leases. No such task exists. */
@@ -67,7 +68,7 @@ public record Roles(
     return new Roles(count, promotion, candidacies, witnesses);
   }
 
-  Roles promoting(FleetEvent.@Nullable PromotionStarted next) {
+  Roles promoting(@Nullable PromotionStarted next) {
     return new Roles(wanted, next, candidacies, witnesses);
   }
 

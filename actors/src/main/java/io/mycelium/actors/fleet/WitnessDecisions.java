@@ -7,7 +7,9 @@ import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.Appointment;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** How the witnesses of the release log follow the sclerotia. */
 final class WitnessDecisions {
@@ -17,14 +19,14 @@ final class WitnessDecisions {
    * The next step.
    *
    * @param root the last appointment in the release log
-   * @param endorsements the verified signatures on the current proposal, one for each witness
+   * @param endorsements the verified signatures on the current proposal, by witness
    */
   static List<FleetEvent> next(
       FleetState state,
       Observation seen,
       PromotionSettings settings,
       Appointment root,
-      List<Endorsement> endorsements) {
+      Map<NodeId, Endorsement> endorsements) {
     WitnessChain chain = state.roles().witnesses();
     WitnessSet current = chain.current();
     if (root.index() > current.appointment()) {
@@ -34,16 +36,17 @@ final class WitnessDecisions {
       return first(state, seen, settings);
     }
     if (!chain.proposed().isEmpty()) {
-      return endorsements.size() < current.majority()
-          ? List.of()
-          : List.of(
-              new FleetEvent.WitnessesGranted(new WitnessGrant(chain.proposed(), endorsements)));
+      WitnessGrant grant =
+          new WitnessGrant(chain.proposed(), List.copyOf(new TreeMap<>(endorsements).values()));
+      return current.hasMajorityIn(endorsements.keySet(), seen.revoked())
+          ? List.of(new FleetEvent.WitnessesGranted(grant))
+          : List.of();
     }
     // A proposal can't be taken back, so it is made only if both sets can sign now.
-    WitnessSet next = current.next(state.sclerotia());
+    WitnessSet next = current.next(state.sclerotia()).without(seen.revoked());
     Set<NodeId> heard = seen.heard().keySet();
     return !next.nodes().equals(current.nodes())
-            && current.hasMajorityIn(heard)
+            && current.hasMajorityIn(heard, seen.revoked())
             && next.hasMajorityIn(heard)
         ? List.of(new FleetEvent.WitnessesProposed(next.nodes()))
         : List.of();
@@ -55,7 +58,7 @@ final class WitnessDecisions {
    */
   private static List<FleetEvent> first(
       FleetState state, Observation seen, PromotionSettings settings) {
-    WitnessSet all = WitnessSet.NONE.next(state.sclerotia());
+    WitnessSet all = WitnessSet.NONE.next(state.sclerotia()).without(seen.revoked());
     if (all.hasMajorityIn(seen.heard().keySet())) {
       return List.of(new FleetEvent.WitnessesAdopted(all));
     }

@@ -12,10 +12,12 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.witness.Endorsement;
 import io.mycelium.actors.witness.WitnessLedger;
+import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -37,6 +39,7 @@ public final class RoleReporter {
    *
    * @param board has the node's card, and is given the verified witnesses
    * @param verified the release log, for the root's appointments
+   * @param restarting the nodes that the warden of this machine is starting; may block
    * @param memberUid this process in the cluster
    * @param uptimeMs how long this process has run
    */
@@ -47,6 +50,7 @@ public final class RoleReporter {
       LedgerStore store,
       Supplier<ReleaseLog> verified,
       PromotionSettings settings,
+      Supplier<Set<NodeId>> restarting,
       long memberUid,
       LongSupplier uptimeMs) {}
 
@@ -108,7 +112,8 @@ public final class RoleReporter {
     WitnessLedger next =
         ledger
             .obeying(log.appointment())
-            .following(news.current(), news.grants(), log.firstKey().id())
+            .following(
+                news.current(), news.grants(), log.firstKey().id(), WitnessSet.revokedIn(log))
             .signing(node, news.current(), news.proposed());
     if (!next.equals(ledger)) {
       advance(next);
@@ -147,7 +152,13 @@ public final class RoleReporter {
     Vitals vitals = meter.read(card == null ? null : card.facts(), ports.uptimeMs().getAsLong());
     tell(
         new FleetCommand.Report(
-            node, ports.memberUid(), vitals, ledger.set(), endorsement(), answers));
+            node,
+            ports.memberUid(),
+            vitals,
+            ports.restarting().get(),
+            ledger.set(),
+            endorsement(),
+            answers));
   }
 
   private @Nullable Endorsement endorsement() {

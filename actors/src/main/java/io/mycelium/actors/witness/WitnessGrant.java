@@ -3,6 +3,7 @@ package io.mycelium.actors.witness;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.trust.KeyId;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The step from one set of witnesses to the next.
@@ -18,12 +19,12 @@ public record WitnessGrant(List<NodeId> nodes, List<Endorsement> endorsements) {
   }
 
   /** Whether a majority of that set has signed this handover. */
-  public boolean follows(WitnessSet previous, KeyId fleet) {
+  public boolean follows(WitnessSet previous, KeyId fleet, Set<NodeId> revoked) {
     if (nodes.isEmpty() || endorsements.size() > previous.nodes().size()) {
       return false;
     }
     byte[] handover = previous.handover(fleet, nodes);
     return previous.hasMajorityIn(
-        endorsements.stream().flatMap(each -> each.signerOf(handover).stream()).toList());
+        endorsements.stream().flatMap(each -> each.signerOf(handover).stream()).toList(), revoked);
   }
 }

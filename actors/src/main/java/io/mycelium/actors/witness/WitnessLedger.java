@@ -4,6 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.Appointment;
 import io.mycelium.distribution.trust.KeyId;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What one node has verified and signed of the witnesses.
@@ -32,13 +33,14 @@ public record WitnessLedger(WitnessSet set, List<NodeId> signed) {
    * @param claimed the set that the supervisor says is in force
    * @param grants those that are not valid are ignored
    */
-  public WitnessLedger following(WitnessSet claimed, List<WitnessGrant> grants, KeyId fleet) {
+  public WitnessLedger following(
+      WitnessSet claimed, List<WitnessGrant> grants, KeyId fleet, Set<NodeId> revoked) {
     if (set.equals(WitnessSet.NONE)) {
       return claimed.appointment() == 0 && !claimed.nodes().isEmpty() ? with(claimed) : this;
     }
     WitnessSet reached = set;
     for (WitnessGrant grant : grants) {
-      if (grant.follows(reached, fleet)) {
+      if (grant.follows(reached, fleet, revoked)) {
         reached = reached.next(grant.nodes());
       }
     }

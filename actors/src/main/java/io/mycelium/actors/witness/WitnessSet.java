@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.Appointment;
+import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.trust.KeyId;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -39,6 +42,22 @@ public record WitnessSet(long appointment, long serial, List<NodeId> nodes) {
   /** Whether a majority of the witnesses is among these nodes. */
   public boolean hasMajorityIn(Collection<NodeId> some) {
     return nodes.stream().filter(some::contains).count() >= majority();
+  }
+
+  /** The same, or a majority of those whose keys the root has not revoked. */
+  public boolean hasMajorityIn(Collection<NodeId> some, Set<NodeId> revoked) {
+    return hasMajorityIn(some) || without(revoked).hasMajorityIn(some);
+  }
+
+  /** The witnesses that are left, to count them; the result is no set that a grant follows. */
+  public WitnessSet without(Set<NodeId> revoked) {
+    return new WitnessSet(
+        appointment, serial, nodes.stream().filter(node -> !revoked.contains(node)).toList());
+  }
+
+  /** The ids of the nodes whose keys a log has revoked. */
+  public static Set<NodeId> revokedIn(ReleaseLog log) {
+    return log.revokedNodes().stream().map(RevokedNode::node).collect(Collectors.toSet());
   }
 
   /** The set that a grant to these nodes makes of this one. */

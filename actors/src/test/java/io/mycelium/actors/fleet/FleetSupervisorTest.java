@@ -191,6 +191,7 @@ class FleetSupervisorTest {
                 NODE,
                 11,
                 new Vitals("a", "m", 1, false, "", "", 1),
+                Set.of(NODE),
                 witnesses,
                 RoleFleet.GRANT.endorsements().getFirst(),
                 roles),

@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.witness.Endorsement;
 import io.mycelium.actors.witness.WitnessSet;
+import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.Appointment;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -178,7 +181,7 @@ class RoleDecisionsTest {
     Supplier<List<FleetEvent>> step =
         () ->
             WitnessDecisions.next(
-                fleet.state, fleet.seen(), RoleFleet.SETTINGS, Appointment.NONE, List.of());
+                fleet.state, fleet.seen(), RoleFleet.SETTINGS, Appointment.NONE, Map.of());
     fleet.store(step.get());
     fleet.lose(1, false);
     fleet.lose(2, false);
@@ -191,6 +194,25 @@ class RoleDecisionsTest {
   }
 
   @Test
+  void removedSclerotium_leavesAVacancy_andNeedNotSignItsHandover() {
+    RoleFleet fleet = new RoleFleet("a1", "a2");
+    Function<Map<NodeId, Endorsement>, List<FleetEvent>> step =
+        signed ->
+            WitnessDecisions.next(
+                fleet.state, fleet.seen(), RoleFleet.SETTINGS, Appointment.NONE, signed);
+    fleet.store(step.apply(Map.of()));
+    fleet.lose(2, false);
+    assertThat(fleet.run(60).sclerotia()).containsExactly(1, 2);
+
+    fleet.revoked.add(node(2));
+    fleet.run(1).store(step.apply(Map.of()));
+    fleet.store(step.apply(Map.of(node(1), RoleFleet.GRANT.endorsements().getFirst())));
+    assertThat(fleet.state.roles().witnesses().current().nodes()).containsExactly(node(1));
+    fleet.start(3, "a3");
+    assertThat(fleet.sclerotia()).containsExactly(1, 3);
+  }
+
+  @Test
   void firstWitnesses_ofAFleetThatLostMostSclerotiaLongAgo_areThoseThatRun() {
     RoleFleet fleet = new RoleFleet("a1", "a2", "a3");
     fleet.lose(1, false);
@@ -198,7 +220,7 @@ class RoleDecisionsTest {
     Supplier<List<FleetEvent>> step =
         () ->
             WitnessDecisions.next(
-                fleet.state, fleet.seen(), RoleFleet.SETTINGS, Appointment.NONE, List.of());
+                fleet.state, fleet.seen(), RoleFleet.SETTINGS, Appointment.NONE, Map.of());
 
     assertThat(step.get()).isEmpty();
     fleet.run(30);

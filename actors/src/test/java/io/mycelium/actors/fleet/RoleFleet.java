@@ -7,8 +7,10 @@ import io.mycelium.actors.witness.WitnessGrant;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 
@@ -26,6 +28,7 @@ final class RoleFleet {
       new WitnessGrant(List.of(node(2)), List.of(new Endorsement("a2V5", "c2ln")));
 
   final List<FleetEvent> log = new ArrayList<>();
+  final Set<NodeId> revoked = new HashSet<>();
   FleetState state = FleetState.EMPTY;
 
   private final Map<NodeId, Running> running = new HashMap<>();
@@ -140,6 +143,6 @@ final class RoleFleet {
     losses.forEach(
         (id, loss) -> absent.put(id, new Observation.Absence(nowMs - loss.atMs(), loss.orderly())));
     absent.keySet().retainAll(state.sclerotia());
-    return new Observation(nowMs, heard, absent, nowMs - changedAtMs);
+    return new Observation(nowMs, heard, absent, revoked, nowMs - changedAtMs);
   }
 }

@@ -134,7 +134,7 @@ final class RootJudge {
     }
     if (appoint.after() > log.history().lastIndex()) {
       return refused(
-          Reason.OUTDATED,
+          Reason.FROM_THE_FUTURE,
           "the appointment was signed after entry %d, but this log ends at %d; sign a new one"
               .formatted(appoint.after(), log.history().lastIndex()));
     }

@@ -36,7 +36,8 @@ class AppointmentTest {
     ReleaseLog later = log.replayed(appointing(ROOT, 1, TWO));
     assertThat(later.appointment()).isEqualTo(new Appointment(2, List.of(TWO)));
     assertThat(refusal(later, appointing(ROOT, 1, ONE))).isEqualTo(AppendResult.Reason.OUTDATED);
-    assertThat(refusal(later, appointing(ROOT, 9, ONE))).isEqualTo(AppendResult.Reason.OUTDATED);
+    assertThat(refusal(later, appointing(ROOT, 9, ONE)))
+        .isEqualTo(AppendResult.Reason.FROM_THE_FUTURE);
   }
 
   @Test

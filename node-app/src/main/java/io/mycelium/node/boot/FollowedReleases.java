@@ -10,6 +10,7 @@ import io.mycelium.actors.registry.SeenHead;
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyGroup;
@@ -116,7 +117,7 @@ final class FollowedReleases {
 
   private HeadWitnesses members(ReleaseLog log) {
     return HeadWitnesses.among(
-        spores.witnesses().orLater(log.appointment()),
+        spores.witnesses().orLater(log.appointment()).without(WitnessSet.revokedIn(log)),
         reach.get().members(),
         spores.current().cards());
   }

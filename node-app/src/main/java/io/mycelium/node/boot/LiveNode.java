@@ -68,7 +68,7 @@ final class LiveNode implements AutoCloseable {
     EntityWiring entities = new EntityWiring(context, journal);
     entities.start(features.agent(), identity, setup.root(), observations);
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
-    RoleWiring.start(context, signer);
+    RoleWiring.start(context, signer, setup.names());
     this.proof = new ProofWiring(context, setup, journal);
     LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness, proof);
     FleetApi api = LiveFleet.api(parts, agent, proof.audit(), proof.proof());

@@ -3,16 +3,29 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.fleet.PromotionSettings;
 import io.mycelium.actors.role.RoleReporter;
 import io.mycelium.actors.spore.CardSigner;
+import io.mycelium.api.NodeId;
+import io.mycelium.node.api.NodeNames;
+import io.mycelium.node.operator.WardenException;
+import io.mycelium.node.warden.WardenState;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Wires this node's reports to the fleet supervisor, and its ledger of witnesses. */
 final class RoleWiring {
+  private static final Logger LOG = LoggerFactory.getLogger(RoleWiring.class);
+
   private RoleWiring() {}
 
   /** Starts to report; the shard regions must be running. */
-  static void start(NodeContext context, CardSigner signer) {
+  static void start(NodeContext context, CardSigner signer, Supplier<NodeNames> names) {
     RoleReporter.Ports ports =
         new RoleReporter.Ports(
             context.entities(),
@@ -21,11 +34,34 @@ final class RoleWiring {
             WitnessFile.open(context.folders().root()),
             context.registry()::verified,
             PromotionSettings.from(context.system().settings().config()),
+            () -> lacksAWitness(context) ? restarting(context.folders().root(), names) : Set.of(),
             Cluster.get(context.system()).selfMember().uniqueAddress().longUid(),
             ManagementFactory.getRuntimeMXBean()::getUptime);
     var _ =
         context
             .system()
             .systemActorOf(RoleReporter.create(ports), "role", DispatcherSelector.blocking());
+  }
+
+  private static boolean lacksAWitness(NodeContext context) {
+    return !context.reach().get().members().containsAll(context.spores().witnesses().nodes());
+  }
+
+  /** A JVM on a busy machine can take longer to join the cluster than a loss is tolerated. */
+  private static Set<NodeId> restarting(Path nodeDirectory, Supplier<NodeNames> names) {
+    try {
+      NodeNames known = names.get();
+      return WardenState.read(nodeDirectory.resolve("../..").normalize())
+          .filter(WardenState::isRunning)
+          .stream()
+          .flatMap(warden -> warden.nodes().stream())
+          .filter(node -> !node.isReady() && !node.isHeld())
+          .flatMap(node -> known.find(node.name()).stream())
+          .map(NodeId::new)
+          .collect(Collectors.toSet());
+    } catch (WardenException | UncheckedIOException e) {
+      LOG.debug("the state of the warden can't be read", e);
+      return Set.of();
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.mycelium.node.cli.client.SecondsConverter;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.UndecidedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ final class RoleCommands {
       String id = fleet.nodeId(node);
       RoleClient client = new RoleClient(fleet.client());
       JsonNode before = client.roles();
-      if (!Names.fact(start(client, id), "change").isEmpty()) {
+      if (!Names.fact(started(client, id), "change").isEmpty()) {
         note("waiting for the new sclerotium to load the components of the role");
       }
       JsonNode after = client.awaitChange(id, limit);
@@ -74,6 +75,16 @@ final class RoleCommands {
                 + " them, or run 'mycelium keys appoint-witnesses'");
       }
       return ExitCodes.DONE;
+    }
+
+    private JsonNode started(RoleClient client, String id) {
+      try {
+        return start(client, id);
+      } catch (UndecidedException e) {
+        throw e;
+      } catch (RefusedException e) {
+        throw new RefusedException(output.display().message(String.valueOf(e.getMessage())), e);
+      }
     }
 
     private static String changes(JsonNode before, JsonNode after, JsonNode asked) {
