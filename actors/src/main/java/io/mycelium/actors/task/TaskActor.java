@@ -135,6 +135,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
               : Decision.reply(replyTo::tell, new TaskReply.Unknown(task));
       case TaskCommand.NodeEnded ended ->
           carry(state, TaskDecisions.nodeEnded(state, ended, queue.view()));
+      case TaskCommand.Move(var from, _, var replyTo) ->
+          carry(state, TaskMoves.move(state, from, queue.view()))
+              .thenReply(replyTo::tell, this::described);
       case TaskCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case TaskCommand.AwaitEnd(var replyTo) -> awaitEnd(state, replyTo);
       case TaskCommand.LeaseLost lost ->

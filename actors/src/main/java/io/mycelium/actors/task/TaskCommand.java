@@ -5,6 +5,7 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.api.NodeId;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a task is told. */
@@ -19,6 +20,9 @@ public sealed interface TaskCommand extends WireMessage {
 
   /** Runs a failed or cancelled task again; a repetition with the same cause changes nothing. */
   record Retry(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
+
+  /** Leaves a drained node if another can run it; the answer is a description. May be repeated. */
+  record Move(NodeId from, Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
   /** How is it, and why? */
   record Describe(ActorRef<TaskReply> replyTo) implements TaskCommand {}

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,9 +61,25 @@ public final class RoundTrips {
           .usingRecursiveComparison()
           .withEqualsForType(Object::equals, ActorRef.class)
           .isEqualTo(sample);
-      forms.putIfAbsent(sample.getClass().getSimpleName(), form(wire));
+      if (forms.putIfAbsent(sample.getClass().getSimpleName(), form(wire)) == null) {
+        keep(serializer.manifest(sample), wire);
+      }
     }
     compare(root, forms);
+  }
+
+  /** With {@code -Dwire.write=FILE}, appends a line for {@code StoredMessagesTest}. */
+  private static void keep(String name, byte[] wire) {
+    String file = System.getProperty("wire.write");
+    if (file != null) {
+      String line = name + " " + Base64.getEncoder().encodeToString(wire) + "\n";
+      try {
+        Files.writeString(
+            Path.of(file), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
   }
 
   private static JsonNode form(byte[] wire) {

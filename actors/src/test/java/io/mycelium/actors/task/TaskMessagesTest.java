@@ -42,6 +42,7 @@ class TaskMessagesTest {
             new TaskCommand.Describe(replyTo),
             new TaskCommand.AwaitEnd(replyTo),
             new TaskCommand.Retry(CAUSE, replyTo),
+            new TaskCommand.Move(node(1), CAUSE, replyTo),
             new TaskCommand.NodeEnded(1, "lost", true),
             new TaskCommand.Wake(),
             new TaskCommand.LeaseLost(lease(1, node(1), SEARCH), "lost"),

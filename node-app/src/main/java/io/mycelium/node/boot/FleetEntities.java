@@ -38,6 +38,8 @@ import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskPorts;
 import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskSettings;
+import io.mycelium.actors.token.TokenActor;
+import io.mycelium.actors.token.TokenCommand;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.FleetKeys;
 import io.mycelium.api.ComponentId;
@@ -205,6 +207,7 @@ final class FleetEntities {
             KeyValueActor.create(
                 new ComponentId(context.getEntityId()), ports.clock(), ports.nanos()),
         new KeyValueCommand.Stop());
+    spread(TokenActor.KEY, _ -> TokenActor.create(ports.clock()), new TokenCommand.Stop());
     FleetPorts fleet =
         new FleetPorts(
             entities,

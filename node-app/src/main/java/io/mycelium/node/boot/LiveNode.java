@@ -72,11 +72,13 @@ final class LiveNode implements AutoCloseable {
     this.proof = new ProofWiring(context, setup, journal);
     LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness, proof);
     FleetApi api = LiveFleet.api(parts, agent, proof.audit(), proof.proof());
+    RemoteWiring remote = new RemoteWiring(context, setup, parts, features.disk());
     List<Route> routes = new ArrayList<>(setup.machineRoutes());
     routes.addAll(
-        NamedNodeRoutes.over(Routes.over(api), setup.names(), new JournalCreationTimes(journal)));
+        NamedNodeRoutes.over(
+            remote.start(Routes.over(api)), setup.names(), new JournalCreationTimes(journal)));
     this.http =
-        ApiWiring.start(ApiWiring.settings(setup), setup.keptPort(), setup.tokens(), routes);
+        ApiWiring.start(ApiWiring.settings(setup), setup.keptPort(), remote.tokens(), routes);
     long incarnation = join(agent, observations);
     OrderlyStop.install(context, incarnation, agent);
     entities.startWakers();

@@ -7,6 +7,7 @@ import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
+import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.actors.LiveFleet;
@@ -116,6 +117,11 @@ final class NodeFeatures implements AutoCloseable {
             .flatMap(List::stream)
             .toList();
     return Stream.concat(own.stream(), componentMetrics.beside(own).stream()).toList();
+  }
+
+  /** The node's cache of bundles. */
+  ComponentDiskCache disk() {
+    return cache.cache().disk();
   }
 
   /** The port to the agent; it can be used before {@link #start}. */

@@ -25,6 +25,9 @@ import io.mycelium.node.cli.journal.JournalCommand;
 import io.mycelium.node.cli.keys.KeysCommand;
 import io.mycelium.node.cli.keys.NodeRemoveCommand;
 import io.mycelium.node.cli.keys.PrivateKeys;
+import io.mycelium.node.cli.login.ContextCommand;
+import io.mycelium.node.cli.login.LoginCommand;
+import io.mycelium.node.cli.login.LogoutCommand;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.TerminalText;
 import io.mycelium.node.cli.release.ReleaseCommand;
@@ -80,6 +83,9 @@ public final class RootCommand implements Callable<Integer> {
           MemoryCommand.class,
           NodeCommand.class,
           TokenCommand.class,
+          LoginCommand.class,
+          LogoutCommand.class,
+          ContextCommand.class,
           BackupCommand.class,
           RestoreCommand.class,
           DoctorCommand.class,
@@ -108,6 +114,8 @@ public final class RootCommand implements Callable<Integer> {
     line.setCaseInsensitiveEnumValuesAllowed(true);
     // A verb reads @FILE itself: what is in the file is no part of the command line.
     line.setExpandAtFiles(false);
+    LocalCommands.describe(line);
+    line.setExecutionStrategy(LocalCommands::execute);
     line.setExecutionExceptionHandler(RootCommand::failed);
     return line;
   }

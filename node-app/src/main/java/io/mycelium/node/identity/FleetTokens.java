@@ -1,45 +1,86 @@
 package io.mycelium.node.identity;
 
+import io.mycelium.actors.token.TokenState;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.operator.WardenException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
- * The API's tokens of a fleet, in a file of its directory. The nodes of this machine read it with
- * every request, so a change counts at once.
+ * A machine's copy of the API's tokens, in a file of its directory. The nodes of the machine read
+ * it with every request, so a change counts at once, and merge it with the fleet's list.
  */
 public final class FleetTokens {
   /** The most tokens of a fleet. */
-  public static final int MAX_TOKENS = 64;
+  public static final int MAX_TOKENS = TokenState.MAX_TOKENS;
 
   static final String FILE = "tokens.json";
   static final String LOCK_FILE = "tokens.lock";
 
+  /** Marks a hash until the fleet knows of its revocation. No token has such a hash. */
+  private static final String REVOKED = "revoked:";
+
   private static final int BYTES = 32;
   private static final int MAX_NAME_LENGTH = 32;
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*");
+  private static final int LOCK_TRIES = 20;
+  private static final Duration LOCK_PAUSE = Duration.ofMillis(25);
 
   private final Path root;
 
-  FleetTokens(Path root) {
+  /** The copy in a fleet directory. */
+  public FleetTokens(Path root) {
     this.root = root;
   }
 
-  /** All of them, hashed, in the order in which they were made. */
-  public List<Tokens.Token> all() {
-    return List.of(
+  /** The content of the file. */
+  public record Copy(List<Tokens.Token> entries) {
+    /** The tokens that count. */
+    public List<Tokens.Token> valid() {
+      return entries.stream().filter(each -> !each.sha256().startsWith(REVOKED)).toList();
+    }
+
+    /** The hashes that were revoked here since the last merge. */
+    public List<String> revoked() {
+      return entries.stream()
+          .map(Tokens.Token::sha256)
+          .filter(hash -> hash.startsWith(REVOKED))
+          .map(hash -> hash.substring(REVOKED.length()))
+          .toList();
+    }
+  }
+
+  /** Reads the file; a machine that has just joined has none. */
+  public Copy copy() {
+    return new Copy(
         PrivateFiles.read(root.resolve(FILE), Tokens.Token[].class)
-            .orElseThrow(
-                () ->
-                    new WardenException(
-                        "%s has no %s; restore it from a backup".formatted(root, FILE))));
+            .map(List::of)
+            .orElse(List.of()));
+  }
+
+  /** The valid tokens, hashed, in the order in which they were made. */
+  public List<Tokens.Token> all() {
+    return copy().valid();
+  }
+
+  /** Stores the result of a merge, unless the file has changed since it was read. */
+  public void replace(Copy read, List<Tokens.Token> merged) {
+    if (!read.entries().equals(merged)) {
+      try (LockFile _ = lock()) {
+        if (copy().equals(read)) {
+          PrivateFiles.write(root.resolve(FILE), merged);
+        }
+      }
+    }
   }
 
   /**
@@ -49,58 +90,78 @@ public final class FleetTokens {
    *     starting with a letter
    */
   public String create(String name, Role role, SecureRandom random) {
+    try (LockFile _ = lock()) {
+      Copy copy = copy();
+      requireNew(copy.valid(), name);
+      String text = newText(random);
+      List<Tokens.Token> entries = new ArrayList<>(copy.entries());
+      entries.add(new Tokens.Token(new Principal(name, role), Tokens.hash(text)));
+      PrivateFiles.write(root.resolve(FILE), entries);
+      return text;
+    }
+  }
+
+  /** Refuses a name that is malformed or taken, and a token beyond the limit. */
+  public static void requireNew(List<Tokens.Token> tokens, String name) {
     if (name.length() > MAX_NAME_LENGTH || !NAME.matcher(name).matches()) {
       throw new WardenException(
           "token name '%s' is not 1 to %d characters of a-z, 0-9 and '-', starting with a letter"
               .formatted(name, MAX_NAME_LENGTH));
     }
-    try (LockFile _ = lock()) {
-      List<Tokens.Token> tokens = new ArrayList<>(all());
-      if (tokens.stream().anyMatch(each -> each.principal().name().equals(name))) {
-        throw new WardenException(
-            "there is a token '%s' already; revoke it first or choose another name"
-                .formatted(name));
-      }
-      if (tokens.size() >= MAX_TOKENS) {
-        throw new WardenException(
-            "the fleet has %d tokens, the limit is %d; revoke one first"
-                .formatted(tokens.size(), MAX_TOKENS));
-      }
-      String text = newText(random);
-      tokens.add(new Tokens.Token(new Principal(name, role), Tokens.hash(text)));
-      PrivateFiles.write(root.resolve(FILE), tokens);
-      return text;
+    if (tokens.stream().anyMatch(each -> each.principal().name().equals(name))) {
+      throw new WardenException(
+          "there is a token '%s' already; revoke it first or choose another name".formatted(name));
+    }
+    if (tokens.size() >= MAX_TOKENS) {
+      throw new WardenException(
+          "the fleet has %d tokens, the limit is %d; revoke one first"
+              .formatted(tokens.size(), MAX_TOKENS));
     }
   }
 
   /** Takes a token back; refuses to take the last one that may do everything. */
   public void revoke(String name) {
     try (LockFile _ = lock()) {
-      List<Tokens.Token> tokens = all();
-      List<Tokens.Token> left =
-          tokens.stream().filter(each -> !each.principal().name().equals(name)).toList();
-      if (left.size() == tokens.size()) {
-        throw new WardenException("there is no token '%s'".formatted(name));
-      }
-      if (left.stream().noneMatch(each -> each.principal().role() == Role.ADMIN)) {
-        throw new WardenException(
-            "'%s' is the last token with the role admin; create another one first".formatted(name));
-      }
-      PrivateFiles.write(root.resolve(FILE), left);
+      Copy copy = copy();
+      Tokens.Token token = revocable(copy.valid(), name);
+      List<Tokens.Token> entries = new ArrayList<>(copy.entries());
+      entries.remove(token);
+      entries.add(new Tokens.Token(token.principal(), REVOKED + token.sha256()));
+      PrivateFiles.write(root.resolve(FILE), entries);
     }
   }
 
-  private LockFile lock() {
-    Path file = root.resolve(LOCK_FILE);
-    return LockFile.take(file)
-        .orElseThrow(
-            () ->
-                new WardenException(
-                    "process %s is changing the tokens; try again"
-                        .formatted(LockFile.holder(file))));
+  /** The token of this name; refuses the last one with the role admin. */
+  public static Tokens.Token revocable(List<Tokens.Token> tokens, String name) {
+    Tokens.Token token =
+        tokens.stream()
+            .filter(each -> each.principal().name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> new WardenException("there is no token '%s'".formatted(name)));
+    if (tokens.stream()
+        .noneMatch(each -> !each.equals(token) && each.principal().role() == Role.ADMIN)) {
+      throw new WardenException(
+          "'%s' is the last token with the role admin; create another one first".formatted(name));
+    }
+    return token;
   }
 
-  static String newText(SecureRandom random) {
+  /** Nodes hold the lock for a moment after each change, so it is tried for a while. */
+  private LockFile lock() {
+    Path file = root.resolve(LOCK_FILE);
+    for (int tries = 0; tries < LOCK_TRIES; tries++) {
+      Optional<LockFile> lock = LockFile.take(file);
+      if (lock.isPresent()) {
+        return lock.get();
+      }
+      LockSupport.parkNanos(LOCK_PAUSE.toNanos());
+    }
+    throw new WardenException(
+        "process %s is changing the tokens; try again".formatted(LockFile.holder(file)));
+  }
+
+  /** The text of a new token. */
+  public static String newText(SecureRandom random) {
     byte[] bytes = new byte[BYTES];
     random.nextBytes(bytes);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);

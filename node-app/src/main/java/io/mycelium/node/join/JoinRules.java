@@ -1,5 +1,6 @@
 package io.mycelium.node.join;
 
+import io.mycelium.cluster.NeighbouringVersions;
 import io.mycelium.node.api.http.ApiError;
 import io.mycelium.node.api.http.ApiException;
 import java.net.InetAddress;
@@ -7,27 +8,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** What a joining machine must satisfy, whatever its token. Refusals are {@link ApiException}s. */
 final class JoinRules {
   /** Beyond this, nodes would not accept the time stamps of each other's messages. */
   static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
-  private static final Pattern VERSION =
-      Pattern.compile("([0-9]{1,6})\\.([0-9]{1,6})\\.[\\w.+-]{1,40}");
-
   private JoinRules() {}
 
   /** Only neighbouring minor versions run side by side. */
   static void requireVersion(String machine, String fleet) {
-    Matcher theirs = VERSION.matcher(machine);
-    Matcher ours = VERSION.matcher(fleet);
-    if (!theirs.matches()
-        || !ours.matches()
-        || !theirs.group(1).equals(ours.group(1))
-        || Math.abs(Integer.parseInt(theirs.group(2)) - Integer.parseInt(ours.group(2))) > 1) {
+    if (!NeighbouringVersions.areNeighbours(machine, fleet)) {
       throw new ApiException(
           ApiError.CONFLICT,
           "the machine runs version '%.50s' and the fleet %s; they may be one minor version apart, so install %s on the machine"

@@ -3,7 +3,9 @@ package io.mycelium.node.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import io.mycelium.api.Component;
 import io.mycelium.cluster.ClusterProfile;
+import io.mycelium.cluster.NeighbouringVersions;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.node.identity.Machine;
 import java.nio.file.Path;
@@ -34,9 +36,14 @@ public record MemberSettings(
   public Config config() {
     Map<String, Object> own =
         Map.of(
-            "mycelium.journal.connection-file", journalConnection.toString(),
-            "pekko.persistence.journal.plugin", "mycelium.persistence.journal",
-            "pekko.persistence.snapshot-store.plugin", "mycelium.persistence.snapshot-store");
+            NeighbouringVersions.KEY,
+            Component.API_VERSION.toString(),
+            "mycelium.journal.connection-file",
+            journalConnection.toString(),
+            "pekko.persistence.journal.plugin",
+            "mycelium.persistence.journal",
+            "pekko.persistence.snapshot-store.plugin",
+            "mycelium.persistence.snapshot-store");
     Config set = OperatorFile.parse(operator);
     Config defaults =
         advertised().withFallback(MemoryDefaults.ofProcess()).withFallback(ConfigFactory.load());

@@ -52,6 +52,16 @@ public final class ClusterReach implements Supplier<SporeFleetViews.Reach> {
     return Optional.empty();
   }
 
+  /** The version of the program that a node runs, if it is a member. */
+  public Optional<String> version(NodeId node) {
+    for (Member member : cluster.state().getMembers()) {
+      if (nodeOf(member).equals(Optional.of(node))) {
+        return Optional.of(member.appVersion().version());
+      }
+    }
+    return Optional.empty();
+  }
+
   private static SporeFleetViews.Reach reach(CurrentClusterState state) {
     Set<NodeId> members = new HashSet<>();
     Set<NodeId> reachable = new HashSet<>();

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetReply;
@@ -82,7 +83,7 @@ final class ActorFleetQueries implements FleetQueries {
       SporeBoard spores,
       Reputation opinions,
       ComponentRegistry registry,
-      Supplier<SporeFleetViews.Reach> reach,
+      ClusterReach reach,
       TaskBoard tasks,
       ResidentOrders residents,
       StatementTimes times,
@@ -235,6 +236,9 @@ final class ActorFleetQueries implements FleetQueries {
                         reach.reachable().contains(line.node()),
                         source),
                     sources.opinions().of(line.node())))
+        .map(
+            node ->
+                NodeFactsView.withVersion(node, sources.reach().version(new NodeId(node.name()))))
         .toList();
   }
 

@@ -11,6 +11,7 @@ import io.mycelium.node.api.Resource;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes as they are shown: what the supervisor, the node's own memory and its card say. */
@@ -77,6 +78,13 @@ final class NodeFactsView {
     }
     facts.put("honesty", Math.round(100 * opinion.honesty()) / 100.0);
     facts.put("complaints", opinion.reporters());
+    return new Resource(node.name(), facts);
+  }
+
+  /** The same with the version of its program, which only a member has. */
+  static Resource withVersion(Resource node, Optional<String> version) {
+    Map<String, Object> facts = new LinkedHashMap<>(node.facts());
+    version.ifPresent(known -> facts.put("version", known));
     return new Resource(node.name(), facts);
   }
 

@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
@@ -14,7 +15,12 @@ import java.util.function.Supplier;
  * plain SHA-256 can't be searched.
  */
 public final class Tokens {
+  /** The most requests that wait for a refresh, so that wrong tokens can't use up the server. */
+  private static final int MAX_REFRESHING = 8;
+
   private final Supplier<List<Token>> known;
+  private final Runnable refresh;
+  private final Semaphore refreshing = new Semaphore(MAX_REFRESHING);
 
   /**
    * One token.
@@ -26,7 +32,17 @@ public final class Tokens {
 
   /** Those that are known at the time of a request. */
   public Tokens(Supplier<List<Token>> known) {
+    this(known, () -> {});
+  }
+
+  private Tokens(Supplier<List<Token>> known, Runnable refresh) {
     this.known = known;
+    this.refresh = refresh;
+  }
+
+  /** The same tokens, refreshed before an unknown one is refused; {@code action} may block. */
+  public Tokens refreshedBy(Runnable action) {
+    return new Tokens(known, action);
   }
 
   /** The hash that is stored instead of a token. */
@@ -41,6 +57,19 @@ public final class Tokens {
 
   /** Whom a token stands for. */
   Optional<Principal> principal(String token) {
+    Optional<Principal> found = find(token);
+    if (found.isPresent() || !refreshing.tryAcquire()) {
+      return found;
+    }
+    try {
+      refresh.run();
+    } finally {
+      refreshing.release();
+    }
+    return find(token);
+  }
+
+  private Optional<Principal> find(String token) {
     byte[] given = hash(token).getBytes(StandardCharsets.US_ASCII);
     Optional<Principal> found = Optional.empty();
     // All are compared, each in constant time, so that the time tells nothing of what is known.

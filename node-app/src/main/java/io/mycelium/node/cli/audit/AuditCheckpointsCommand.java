@@ -51,7 +51,7 @@ final class AuditCheckpointsCommand implements Callable<Integer> {
     if (sign) {
       return fleet.client().post(PATH, "application/json", new byte[0]);
     }
-    return LocalLog.isNeeded(spec, fleet)
+    return LocalLog.isNeeded(fleet)
         ? LocalLog.with(fleet.data(), (log, _) -> Json.MAPPER.valueToTree(log.checkpoints(false)))
         : fleet.client().get(PATH);
   }

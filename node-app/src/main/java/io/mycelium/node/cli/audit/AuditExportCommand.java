@@ -131,7 +131,7 @@ final class AuditExportCommand implements Callable<Integer> {
   }
 
   private void fetch(ExportOrder order, OutputStream out) throws IOException {
-    if (LocalLog.isNeeded(spec, fleet)) {
+    if (LocalLog.isNeeded(fleet)) {
       var _ =
           LocalLog.with(
               fleet.data(),

@@ -108,7 +108,7 @@ final class AuditVerifyCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--root and --authority apply to a file; name an export");
     }
-    if (LocalLog.isNeeded(spec, fleet)) {
+    if (LocalLog.isNeeded(fleet)) {
       return LocalLog.with(
           fleet.data(), (log, _) -> withProgress(read -> log.verdict(skipArchives, read)));
     }

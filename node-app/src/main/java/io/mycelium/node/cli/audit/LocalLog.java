@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Opens a fleet's event log in this process, with the checkpoints of this machine's nodes. A log
@@ -33,9 +32,9 @@ public final class LocalLog {
     T on(JournalProof log, EventStore events) throws IOException;
   }
 
-  /** Whether a command has no node to ask: no URL was given, and none is ready. */
-  static boolean isNeeded(CommandSpec command, FleetOptions fleet) {
-    return command.findOption("--url").getValue() == null
+  /** Whether a command has no node to ask: the fleet is not remote, and none is ready. */
+  static boolean isNeeded(FleetOptions fleet) {
+    return !fleet.isRemote()
         && WardenState.read(fleet.data()).stream()
             .flatMap(state -> state.nodes().stream())
             .noneMatch(node -> node.isRunning() && node.isReady());

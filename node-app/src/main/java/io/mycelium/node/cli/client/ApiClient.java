@@ -3,6 +3,7 @@ package io.mycelium.node.cli.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.http.Json;
+import io.mycelium.node.api.http.RelayRoutes;
 import io.mycelium.node.identity.AuthorityPin;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.UndecidedException;
@@ -62,6 +63,7 @@ public final class ApiClient {
   private final Endpoints nodes;
   private final String token;
   private final Duration answerLimit;
+  private final String target;
 
   public ApiClient(URI base, String token) {
     this(base, token, ANSWER_LIMIT);
@@ -83,6 +85,28 @@ public final class ApiClient {
     this.nodes = new Endpoints(http, bases, patience);
     this.token = token;
     this.answerLimit = answerLimit;
+    this.target = "";
+  }
+
+  private ApiClient(ApiClient like, Endpoints nodes, String target) {
+    this.http = like.http;
+    this.nodes = nodes;
+    this.token = like.token;
+    this.answerLimit = like.answerLimit;
+    this.target = target;
+  }
+
+  /** A client whose requests about a cache, memory or downloads are relayed to this node. */
+  ApiClient about(String node) {
+    return new ApiClient(this, nodes, node);
+  }
+
+  /**
+   * A client that stays with one node which is alive now, for requests that build on each other.
+   */
+  ApiClient ofOneNode() {
+    URI live = call(false, node -> node);
+    return new ApiClient(this, new Endpoints(http, List.of(live), PATIENCE), target);
   }
 
   /** A client that asks the first of these nodes that is alive. */
@@ -115,7 +139,12 @@ public final class ApiClient {
 
   /** Sends JSON whose repetition changes nothing, such as a task with its id. */
   public JsonNode postIdempotent(String path, byte[] body) {
-    return call(true, node -> answer(node, posting(node, path, "application/json", body), true));
+    return postIdempotent(path, "application/json", body);
+  }
+
+  /** The same for any type of body. */
+  JsonNode postIdempotent(String path, String contentType, byte[] body) {
+    return call(true, node -> answer(node, posting(node, path, contentType, body), true));
   }
 
   /**
@@ -199,7 +228,11 @@ public final class ApiClient {
                   || e instanceof SSLHandshakeException
                   || e instanceof HttpConnectTimeoutException);
           if ((sent && !idempotent) || !nodes.giveUp(node)) {
-            String message = "%s does not answer: %s".formatted(node, RefusedException.reason(e));
+            String message =
+                e instanceof SSLHandshakeException
+                    ? "%s is not trusted: %s; see 'mycelium login --help'"
+                        .formatted(node, e.getMessage())
+                    : "%s does not answer: %s".formatted(node, RefusedException.reason(e));
             throw sent ? new UndecidedException(message, e) : new RefusedException(message, e);
           }
         }
@@ -210,7 +243,9 @@ public final class ApiClient {
   }
 
   private HttpRequest.Builder request(URI node, String path) {
-    return HttpRequest.newBuilder(node.resolve(path)).header("Authorization", "Bearer " + token);
+    String relay = (path.contains("?") ? "&" : "?") + RelayRoutes.TARGET + "=" + target;
+    return HttpRequest.newBuilder(node.resolve(target.isEmpty() ? path : path + relay))
+        .header("Authorization", "Bearer " + token);
   }
 
   private HttpRequest.Builder posting(URI node, String path, String contentType, byte[] body) {

@@ -1,42 +1,60 @@
 package io.mycelium.node.cli.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.mycelium.distribution.TextFile;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.cli.output.NameSource;
+import io.mycelium.node.identity.AuthorityPin;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.NodeNameFiles;
 import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.OrphanNodes;
 import io.mycelium.node.warden.WardenClient;
 import io.mycelium.node.warden.WardenState;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** Which fleet a verb is for: a directory on this machine, or an address with a token. */
+/**
+ * Which fleet a command is for. The first that is given counts: {@code --context}, a URL, a
+ * directory, {@code MYCELIUM_CONTEXT}, the current context, the default directory.
+ */
 public final class FleetOptions implements NameSource {
+  private static final int MAX_PORT = 65_535;
+
   /** How long a command that asks every node waits for a frozen one. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "The fleet's directory (default: ${DEFAULT-VALUE}).",
-      defaultValue = "${env:MYCELIUM_DATA:-${sys:user.home}/.mycelium/fleet}")
-  private Path data = Path.of("");
+      description = "The fleet's directory (default: MYCELIUM_DATA, or ~/.mycelium/fleet).",
+      defaultValue = "${env:MYCELIUM_DATA}")
+  private @Nullable Path data;
+
+  @Option(
+      names = "--context",
+      paramLabel = "NAME",
+      description = "A context that 'login' has stored, instead of the current one.")
+  private @Nullable String contextName;
 
   @Option(
       names = "--url",
@@ -58,8 +76,6 @@ public final class FleetOptions implements NameSource {
    * Reads the address of a node's API; an empty one, as of a variable that was cleared, is none.
    */
   static final class AddressConverter implements ITypeConverter<URI> {
-    private static final int MAX_PORT = 65_535;
-
     @Override
     public @Nullable URI convert(String value) {
       if (value.isBlank()) {
@@ -71,25 +87,98 @@ public final class FleetOptions implements NameSource {
       }
       return URI.create(value);
     }
+  }
 
-    private static boolean isAddress(String value) {
-      try {
-        URI address = HttpRequest.newBuilder(URI.create(value)).build().uri();
-        return address.getPort() <= MAX_PORT;
-      } catch (IllegalArgumentException e) {
-        return false;
-      }
+  /** Whether a text is an HTTP or HTTPS URL. */
+  public static boolean isAddress(String value) {
+    try {
+      return HttpRequest.newBuilder(URI.create(value)).build().uri().getPort() <= MAX_PORT;
+    } catch (IllegalArgumentException e) {
+      return false;
     }
   }
 
   /** The fleet's directory, absolute. */
   public Path data() {
-    return data.toAbsolutePath().normalize();
+    Path usual = Path.of(System.getProperty("user.home"), ".mycelium", "fleet");
+    return (data == null ? usual : data).toAbsolutePath().normalize();
   }
 
-  /** Whether the fleet is given by a URL, so that the directory says nothing about it. */
+  /** Whether the fleet is given by a URL or a context, so that no warden here knows its nodes. */
   public boolean isRemote() {
-    return url != null;
+    return url != null || context().isPresent();
+  }
+
+  /** The context in use. A URL that a context lists brings that context's token and authority. */
+  public Optional<Context> context() {
+    Contexts stored = Contexts.ofUser();
+    if (contextName == null && url != null) {
+      URI asked = url.resolve("/");
+      return stored.all().stream()
+          .filter(each -> each.urls().stream().anyMatch(is -> is.resolve("/").equals(asked)))
+          .max(Comparator.comparing(each -> each.name().equals(stored.current())));
+    }
+    String name =
+        contextName != null
+            ? contextName
+            : data != null
+                ? Contexts.LOCAL
+                : Optional.ofNullable(System.getenv("MYCELIUM_CONTEXT"))
+                    .filter(set -> !set.isBlank())
+                    .orElseGet(stored::current);
+    return Contexts.isLocal(name) ? Optional.empty() : Optional.of(stored.named(name));
+  }
+
+  /** The directory, if it exists and no context names the fleet. */
+  public Optional<FleetDirectory> directory() {
+    return context().isPresent() ? Optional.empty() : FleetDirectory.open(data());
+  }
+
+  /** The directory, if the node that is asked is one of its own and so shares its files. */
+  public Optional<FleetDirectory> sharedDirectory() {
+    return isSecure() ? Optional.empty() : directory();
+  }
+
+  private boolean isSecure() {
+    return url != null && "https".equalsIgnoreCase(url.getScheme());
+  }
+
+  /** Whether the directory knows of nodes on other machines. */
+  public boolean hasOtherMachines() {
+    return directory()
+        .filter(
+            here -> !here.nodeNames().containsAll(NodeNameFiles.read(data()).nameOfId().values()))
+        .isPresent();
+  }
+
+  /** The fleet's first root key, if the context or the directory has it. */
+  public Optional<PublicKeySet> storedRoot() {
+    return context().map(Context::root).or(() -> directory().map(FleetDirectory::rootPublicKey));
+  }
+
+  /** The same, or else the key that the node names. */
+  public PublicKeySet root() {
+    return storedRoot().orElseGet(this::rootOverHttp);
+  }
+
+  private PublicKeySet rootOverHttp() {
+    if (url == null) {
+      throw noFleet();
+    }
+    String key = Names.fact(client().get("/v1/identity"), "root-key");
+    return PublicKeySet.decode(Base64.getDecoder().decode(key));
+  }
+
+  /** The refusal of a command that has neither a directory nor a context. */
+  public RefusedException noFleet() {
+    return new RefusedException(
+        "there is no fleet in %s; for a fleet elsewhere, run 'mycelium login URL'"
+            .formatted(data()));
+  }
+
+  /** The directory's private root key; null without a directory, where --key must name it. */
+  public @Nullable Path rootKeyFile() {
+    return directory().map(FleetDirectory::rootKey).orElse(null);
   }
 
   /** The warden that looks after the nodes of the directory. */
@@ -104,9 +193,57 @@ public final class FleetOptions implements NameSource {
                             .formatted(data())));
   }
 
-  /** A client of the API; the token comes from MYCELIUM_TOKEN or the directory. */
+  /** A client of the API; the token comes from MYCELIUM_TOKEN, the context or the directory. */
   public ApiClient client() {
-    return ApiClient.ofAny(addresses(), token());
+    ApiClient any = anyNode();
+    return node == null || isLocalNode() ? any : any.about(Names.encode(node));
+  }
+
+  private ApiClient anyNode() {
+    String authority = context().map(Context::caDigest).orElseGet(this::authorityWithoutContext);
+    return ApiClient.ofAny(addresses(), token(), authority);
+  }
+
+  /** A fleet on one machine may be behind a proxy, whose certificate the system verifies. */
+  private String authorityWithoutContext() {
+    URI asked = url;
+    return isSecure() && asked != null
+        ? directory()
+            .flatMap(FleetOptions::caDigest)
+            .filter(pin -> isServedBy(asked, pin))
+            .orElse("")
+        : "";
+  }
+
+  private static boolean isServedBy(URI url, String authority) {
+    try {
+      return ApiClient.ofAny(List.of(url), "none", authority).get("/health/live").isObject();
+    } catch (RefusedException e) {
+      return !(e.getCause() instanceof SSLHandshakeException);
+    }
+  }
+
+  /** The digest of a directory's certificate authority. */
+  public static Optional<String> caDigest(FleetDirectory directory) {
+    try {
+      return Optional.of(
+          AuthorityPin.digestOf(
+              IdentityFiles.loadAuthorityCertificate(directory.root().resolve("authority"))));
+    } catch (IOException e) {
+      // 'doctor' reports a damaged directory.
+      return Optional.empty();
+    }
+  }
+
+  /** Whether --node, if given, is left to the directory: it is not a node of another machine. */
+  private boolean isLocalNode() {
+    return !isRemote()
+        && (node == null
+            || names()
+                .find(node)
+                .map(names().nameOfId()::get)
+                .filter(name -> Files.notExists(directory().orElseThrow().node(name)))
+                .isEmpty());
   }
 
   /** A client of one node of the directory. */
@@ -120,8 +257,13 @@ public final class FleetOptions implements NameSource {
    * @param what for the refusal
    */
   public ApiClient clientOfOneNode(String what) {
-    List<String> names = running().stream().map(WardenState.NodeState::name).toList();
-    if (url == null && node == null && names.size() > 1) {
+    List<String> names =
+        url != null || node != null
+            ? List.of()
+            : isRemote()
+                ? List.copyOf(liveNodes().keySet())
+                : running().stream().map(WardenState.NodeState::name).toList();
+    if (names.size() > 1) {
       throw new RefusedException(
           "%s is specific to a node: choose one with --node, one of %s"
               .formatted(what, String.join(", ", names)));
@@ -129,10 +271,16 @@ public final class FleetOptions implements NameSource {
     return client();
   }
 
-  /** Clients of all nodes of the directory that are ready, by name, or of the one that is meant. */
+  /** Clients of all nodes that are ready, by name, or of the one that is meant. */
   public Map<String, ApiClient> clientsOfEachNode() {
     Map<String, ApiClient> clients = new TreeMap<>();
-    if (url == null) {
+    if (node != null && !isLocalNode()) {
+      return Map.of(node, client());
+    }
+    if (url == null && node == null && (isRemote() || hasOtherMachines())) {
+      ApiClient any = anyNode();
+      liveNodes().forEach((name, id) -> clients.put(name, any.about(id)));
+    } else if (url == null) {
       running().stream()
           .filter(this::isMeant)
           .forEach(each -> clients.put(each.name(), clientOf(each)));
@@ -140,30 +288,51 @@ public final class FleetOptions implements NameSource {
     return clients.isEmpty() ? Map.of(addresses().getFirst().toString(), client()) : clients;
   }
 
-  /** The names in the fleet directory; with a URL, which may be another fleet's, the node's. */
+  /** The ids of the nodes that are not lost, by name. */
+  private Map<String, String> liveNodes() {
+    Map<String, String> ids = new TreeMap<>();
+    for (JsonNode each : nodesOverHttp()) {
+      String id = each.path("name").asText();
+      if (!Names.fact(each, "state").equals("lost")) {
+        ids.put(each.path("facts").path("name").asText(id), id);
+      }
+    }
+    return ids;
+  }
+
+  /** The names in the fleet directory; for a remote fleet, those that its node has. */
   @Override
   public NodeNames names() {
     if (names == null) {
-      names = url == null ? NodeNameFiles.read(data()) : namesOverHttp();
+      names = isRemote() ? namesOverHttp() : NodeNameFiles.read(data());
     }
     return names;
   }
 
   private NodeNames namesOverHttp() {
     try {
-      return new NodeNames(
-          client()
-              .get("/v1/nodes")
-              .path("items")
-              .valueStream()
-              .filter(each -> !Names.fact(each, "name").isEmpty())
-              .collect(
-                  Collectors.toMap(
-                      each -> each.path("name").asText(), each -> Names.fact(each, "name"))));
+      return namesOf(nodesOverHttp());
     } catch (RefusedException e) {
       // A command that has succeeded must not fail for want of names; it shows ids.
       return NodeNames.NONE;
     }
+  }
+
+  private static NodeNames namesOf(JsonNode nodes) {
+    return new NodeNames(
+        nodes
+            .valueStream()
+            .filter(each -> !Names.fact(each, "name").isEmpty())
+            .collect(
+                Collectors.toMap(
+                    each -> each.path("name").asText(), each -> Names.fact(each, "name"))));
+  }
+
+  /** The list of nodes; the context learns their addresses from it. */
+  private JsonNode nodesOverHttp() {
+    JsonNode nodes = anyNode().get("/v1/nodes").path("items");
+    context().ifPresent(known -> Contexts.ofUser().learn(known, nodes));
+    return nodes;
   }
 
   /** The name of a resource with a node's id in place of the node's name. */
@@ -173,7 +342,14 @@ public final class FleetOptions implements NameSource {
 
   /** The id of the node with this name, id or id prefix. */
   public String nodeId(String typed) {
-    return NodeNames.ID.matcher(typed).matches() ? typed : LocalNames.id(names(), typed);
+    if (NodeNames.ID.matcher(typed).matches()) {
+      return typed;
+    }
+    if (names == null && isRemote()) {
+      // A fleet that does not answer must not be reported as a node that does not exist.
+      names = namesOf(nodesOverHttp());
+    }
+    return LocalNames.id(names(), typed);
   }
 
   /** If --node was given, a hint that --on is the option for this purpose. */
@@ -202,36 +378,42 @@ public final class FleetOptions implements NameSource {
   }
 
   private String token() {
-    String fromEnvironment = System.getenv("MYCELIUM_TOKEN");
-    if (fromEnvironment != null && !fromEnvironment.isBlank()) {
-      // A token that was read from a file may begin with that file's byte order mark.
-      String token = TextFile.lenient(fromEnvironment.getBytes(UTF_8)).strip();
-      if (token.chars().anyMatch(Character::isWhitespace)) {
-        throw new RefusedException(
-            ("MYCELIUM_TOKEN (%d characters) contains spaces or line breaks, which a token"
-                    + " never has")
-                .formatted(token.length()));
-      }
-      if (token.chars().anyMatch(each -> each < ' ' || each > '~')) {
-        throw new RefusedException(
-            "MYCELIUM_TOKEN has characters that a token never has; if it comes from a file saved"
-                + " as UTF-16, save that as UTF-8");
-      }
-      return token;
+    return TokenText.ofEnvironment()
+        .or(() -> context().map(Context::token))
+        .orElseGet(this::tokenOfDirectory);
+  }
+
+  /** A machine that has joined has no token of its own; a login to its fleet supplies one. */
+  private String tokenOfDirectory() {
+    FleetDirectory here =
+        directory()
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        "a token is needed: set MYCELIUM_TOKEN; there is no fleet in %s to take one from"
+                            .formatted(data())));
+    try {
+      return here.client().token();
+    } catch (WardenException e) {
+      return Contexts.ofUser().all().stream()
+          .filter(each -> each.root().equals(here.rootPublicKey()))
+          .map(Context::token)
+          .findFirst()
+          .orElseThrow(() -> e);
     }
-    return FleetDirectory.open(data())
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    "a token is needed: set MYCELIUM_TOKEN; there is no fleet in %s to take one from"
-                        .formatted(data())))
-        .client()
-        .token();
+  }
+
+  /** MYCELIUM_URL must not send the token of a named context to another server. */
+  private boolean urlWasTyped() {
+    return !String.valueOf(url).equals(System.getenv("MYCELIUM_URL"));
   }
 
   private List<URI> addresses() {
-    if (url != null) {
+    if (url != null && (contextName == null || Contexts.isLocal(contextName) || urlWasTyped())) {
       return List.of(url);
+    }
+    if (context().isPresent()) {
+      return context().get().urls();
     }
     // Nodes answer without their warden too, so what counts is the nodes.
     List<WardenState.NodeState> running = running();
@@ -240,7 +422,10 @@ public final class FleetOptions implements NameSource {
           "no fleet runs in %s; start one with 'mycelium up --data %s'".formatted(data(), data()));
     }
     List<URI> ready =
-        running.stream().filter(this::isMeant).map(each -> URI.create(each.http())).toList();
+        running.stream()
+            .filter(each -> isLocalNode() ? isMeant(each) : each.isReady())
+            .map(each -> URI.create(each.http()))
+            .toList();
     if (ready.isEmpty()) {
       throw new RefusedException(
           (node == null ? "no node" : "no node named " + node) + " is ready in " + data());

@@ -5,7 +5,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.BundleCopy;
 import io.mycelium.distribution.bundle.ContentLayout;
-import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.LogEntry;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -13,7 +13,6 @@ import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.source.BundleTarget;
 import io.mycelium.distribution.source.DirectorySource;
-import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.distribution.trust.PublicKeySet;
@@ -34,27 +33,36 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The releases of a fleet with their bundles, to be copied in and out. */
 public final class FleetReleases {
   private final ApiClient client;
-  private final FleetDirectory directory;
+  private final PublicKeySet root;
+
+  /** The folder with all bundles of the fleet; empty if they are on other machines too. */
+  private final Optional<Path> folder;
+
+  private final BundleTransfer transfer;
   private final Consumer<String> status;
 
   /**
    * @param status is told what is being done
    */
-  public FleetReleases(ApiClient client, FleetDirectory directory, Consumer<String> status) {
-    this.client = client;
-    this.directory = directory;
+  public FleetReleases(FleetOptions fleet, Consumer<String> status) {
+    this.client = fleet.client();
+    this.root = fleet.root();
+    this.folder =
+        fleet.sharedDirectory().filter(_ -> !fleet.hasOtherMachines()).map(FleetDirectory::source);
+    this.transfer = new BundleTransfer(client, status);
     this.status = status;
   }
 
   /** The release log as a node has it, judged again here. */
   public ReleaseLog log() {
     status.accept("reading the release log");
-    return log(client, directory.rootPublicKey());
+    return log(client, root);
   }
 
   /** The release log as a node has it, judged again from the first root key of the fleet on. */
@@ -85,7 +93,7 @@ public final class FleetReleases {
   }
 
   /**
-   * The first root key of a fleet, from a file or the directory of the fleet.
+   * The first root key of a fleet, from a file, the context or the directory.
    *
    * @param file null for the directory
    */
@@ -93,13 +101,13 @@ public final class FleetReleases {
     if (file != null) {
       return PublicKeys.read(file);
     }
-    return FleetDirectory.open(fleet.data())
+    return fleet
+        .storedRoot()
         .orElseThrow(
             () ->
                 new RefusedException(
                     "there is no fleet in %s; name its first root key with --root"
-                        .formatted(fleet.data())))
-        .rootPublicKey();
+                        .formatted(fleet.data())));
   }
 
   /**
@@ -123,21 +131,24 @@ public final class FleetReleases {
 
   /** Whether a folder has the bundle of a release. */
   public static boolean isIn(Path folder, Release release) {
-    return Files.exists(
-        folder.resolve(ContentLayout.of(release.verified().manifest()).name() + ".bundle"));
+    return Files.exists(fileIn(folder, release));
+  }
+
+  private static Path fileIn(Path folder, Release release) {
+    return folder.resolve(ContentLayout.of(release.verified().manifest()).name() + ".bundle");
   }
 
   /**
-   * Whether the fleet's own folder has the bundle of a release; an import may have brought none.
+   * Whether the fleet has the bundle of a release; an import may have brought none.
    *
    * @param why hears the reason if not
    */
   public boolean has(Release release, Consumer<String> why) {
     ContentLayout layout = ContentLayout.of(release.verified().manifest());
-    try (SourceSession session = new DirectorySource(directory.source()).session(layout)) {
-      session.available();
+    try {
+      var _ = chunks(release);
       return true;
-    } catch (SourceException e) {
+    } catch (SourceException | RefusedException e) {
       why.accept(
           "%s is skipped: %s; import its bundle, or name only the components you need"
               .formatted(layout.name(), e.getMessage()));
@@ -146,19 +157,53 @@ public final class FleetReleases {
   }
 
   /**
-   * Copies bundles from the fleet's own folder, each checked against its release.
+   * Copies bundles from the fleet, each checked against its release.
    *
    * @return how many were not there yet
    */
   public int copyTo(BundleTarget target, List<Release> releases) {
-    return copy(new DirectorySource(directory.source()), releases, target::put);
+    return copy(this::chunks, releases, target::put);
   }
 
-  /** Copies bundles into the fleet's own folder, each checked against its release. */
-  public void copyFrom(Source source, List<Release> releases) {
-    FleetSource own = new FleetSource(directory.source());
+  private BundleCopy.Chunks chunks(Release release) {
+    return folder
+        .map(own -> chunks(new DirectorySource(own), release))
+        .orElseGet(() -> transfer.chunks(release.verified().manifest()));
+  }
+
+  /** A session with a folder holds no file open, and so needs no closing. */
+  private static BundleCopy.Chunks chunks(DirectorySource source, Release release) {
+    SourceSession session = source.session(ContentLayout.of(release.verified().manifest()));
+    session.available();
+    return session::fetch;
+  }
+
+  /**
+   * Uploads bundles whose statements the fleet has taken; does nothing after {@link #copyFrom} has
+   * stored them.
+   */
+  public void upload(Path source, List<Release> releases, Consumer<String> failed) {
+    for (Release release : folder.isPresent() ? List.<Release>of() : releases) {
+      Manifest manifest = release.verified().manifest();
+      try {
+        transfer.put(fileIn(source, release), manifest);
+      } catch (IOException | RefusedException e) {
+        failed.accept("%s is not uploaded: %s".formatted(fileIn(source, release), e.getMessage()));
+      }
+    }
+  }
+
+  /**
+   * Checks bundles against their releases, and copies them into the fleet's folder if it is here.
+   */
+  public void copyFrom(DirectorySource source, List<Release> releases) {
     try {
-      copy(source, releases, (layout, bundle) -> own.put(bundle, layout.root()).added());
+      copy(
+          release -> chunks(source, release),
+          releases,
+          (layout, bundle) ->
+              folder.isPresent()
+                  && new FleetSource(folder.get()).put(bundle, layout.root()).added());
     } catch (RefusedException e) {
       throw new RefusedException(
           e.getMessage()
@@ -173,7 +218,7 @@ public final class FleetReleases {
     boolean put(ContentLayout layout, Path bundle) throws IOException;
   }
 
-  private int copy(Source source, List<Release> releases, Sink sink) {
+  private int copy(Function<Release, BundleCopy.Chunks> source, List<Release> releases, Sink sink) {
     int done = 0;
     int added = 0;
     for (Release release : releases) {
@@ -184,20 +229,22 @@ public final class FleetReleases {
                   ProgressBar.of((double) done / releases.size()),
                   layout.name(),
                   layout.contentBytes()));
-      added += copy(source, release.verified(), layout, sink) ? 1 : 0;
+      added += copy(source, release, layout, sink) ? 1 : 0;
       done++;
     }
     return added;
   }
 
   private static boolean copy(
-      Source source, VerifiedManifest manifest, ContentLayout layout, Sink sink) {
+      Function<Release, BundleCopy.Chunks> source,
+      Release release,
+      ContentLayout layout,
+      Sink sink) {
     try {
       Path folder = Files.createTempDirectory("mycelium-copy");
       Path bundle = folder.resolve(layout.name() + ".bundle");
-      try (SourceSession session = source.session(layout)) {
-        session.available();
-        BundleCopy.write(manifest, session::fetch, bundle);
+      try {
+        BundleCopy.write(release.verified(), source.apply(release), bundle);
         return sink.put(layout, bundle);
       } finally {
         FileTree.delete(folder);

@@ -2,7 +2,6 @@ package io.mycelium.node.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mycelium.api.NodeId;
 import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.identity.NodeNameFiles;
@@ -28,11 +27,6 @@ public final class LocalNames {
   /** What the fleet calls a thing for which a name of this machine may have been given. */
   public static String inTheFleet(Path fleet, ResourceKind kind, String name) {
     return NodeNameFiles.read(fleet).inResource(kind, name);
-  }
-
-  /** The node that was meant, by a name of this machine or by its id. */
-  public static NodeId node(Path fleet, String typed) {
-    return new NodeId(id(NodeNameFiles.read(fleet), typed));
   }
 
   static String id(NodeNames names, String typed) {

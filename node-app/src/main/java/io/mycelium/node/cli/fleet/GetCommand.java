@@ -86,7 +86,7 @@ public final class GetCommand implements Callable<Integer> {
             items.add(item);
           }
         });
-    if (what.kind() == ResourceKind.NODES) {
+    if (what.kind() == ResourceKind.NODES && fleet.context().isEmpty()) {
       LocalNames.of(fleet.data()).addTo(items);
     }
     return items;

@@ -39,13 +39,21 @@ public final class NodeVerbsCommand implements Runnable {
 
   @Command(
       name = "drain",
-      description = "Stops placing new tasks on a node; running tasks continue.",
+      description =
+          "Stops placing new tasks on a node; running tasks continue unless they are moved.",
       mixinStandardHelpOptions = true)
   int drain(
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node) {
-    return tell(fleet, output, node, "drain");
+      @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
+      @Mixin DrainOptions running) {
+    int code = tell(fleet, output, node, "drain");
+    spec.commandLine().getOut().flush();
+    running.empty(
+        fleet.client(),
+        fleet.nodeId(node),
+        line -> spec.commandLine().getErr().printf("%s%n", line).flush());
+    return code;
   }
 
   @Command(

@@ -63,6 +63,7 @@ public final class StatusCommand implements Callable<Integer> {
         answers.put(path, ask(fleet.client(), "/v1/" + path));
       }
     }
+    fleet.context().ifPresent(context -> status.fact("context", context.name()));
     if (fleet.isRemote()) {
       failure(ask(fleet.client(), "/health/ready")).ifPresent(status::problem);
     }
@@ -74,6 +75,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   private List<WardenState.NodeState> localNodes() {
     status.fact("directory", fleet.data().toString());
+    fleet.directory().flatMap(FleetOptions::caDigest).ifPresent(ca -> status.fact("ca-digest", ca));
     Optional<WardenState> state =
         WardenState.read(fleet.data())
             .filter(

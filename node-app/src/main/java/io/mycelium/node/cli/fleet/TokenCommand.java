@@ -1,20 +1,24 @@
 package io.mycelium.node.cli.fleet;
 
-import io.mycelium.node.api.Principal;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.http.Json;
-import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.api.http.RemoteRoutes;
+import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.FleetTokens;
 import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.warden.WardenState;
+import java.net.URI;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,7 +59,11 @@ public final class TokenCommand implements Runnable {
               paramLabel = "ROLE",
               description = "One of: ${COMPLETION-CANDIDATES}; each includes those before it.")
           Role role) {
-    String token = tokens(fleet).create(name, role, new SecureRandom());
+    String token =
+        file(fleet)
+            .map(file -> file.create(name, role, new SecureRandom()))
+            .orElseGet(() -> Names.fact(post(fleet, name, "create?role=" + role), "token"));
+    publishChange(fleet);
     return done(output, new Resource(name, Map.of("token", token)), token);
   }
 
@@ -64,26 +72,25 @@ public final class TokenCommand implements Runnable {
       description = "Lists the names and roles of the tokens.",
       mixinStandardHelpOptions = true)
   int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    List<Resource> items =
-        tokens(fleet).all().stream()
-            .map(Tokens.Token::principal)
-            .map(who -> new Resource(who.name(), Map.of("name", who.name(), "role", roleOf(who))))
-            .toList();
-    spec.commandLine()
-        .getOut()
-        .println(output.list(Json.MAPPER.valueToTree(items), List.of("name", "role")));
+    JsonNode items =
+        file(fleet)
+            .map(file -> file.all().stream().map(each -> RemoteRoutes.shown(each.principal())))
+            .<JsonNode>map(tokens -> Json.MAPPER.valueToTree(tokens.toList()))
+            .orElseGet(() -> fleet.client().get("/v1/tokens").path("items"));
+    spec.commandLine().getOut().println(output.list(items, List.of("name", "role")));
     return ExitCodes.DONE;
   }
 
   @Command(
       name = "revoke",
-      description = "Revokes a token with immediate effect.",
+      description = "Revokes a token: at once on the machine that is asked, in seconds on others.",
       mixinStandardHelpOptions = true)
   int revoke(
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME") String name) {
-    tokens(fleet).revoke(name);
+    file(fleet).ifPresentOrElse(file -> file.revoke(name), () -> post(fleet, name, "revoke"));
+    publishChange(fleet);
     return done(output, new Resource(name, Map.of("revoked", true)), "revoked " + name);
   }
 
@@ -92,13 +99,40 @@ public final class TokenCommand implements Runnable {
     return ExitCodes.DONE;
   }
 
-  private static String roleOf(Principal who) {
-    return who.role().name().toLowerCase(Locale.ROOT);
+  /** The machine's copy, which needs no token and no running node; empty for a remote fleet. */
+  private static Optional<FleetTokens> file(FleetOptions fleet) {
+    if (!fleet.isRemote() && fleet.directory().isEmpty()) {
+      throw fleet.noFleet();
+    }
+    return fleet.sharedDirectory().map(FleetDirectory::tokens);
   }
 
-  private static FleetTokens tokens(FleetOptions fleet) {
-    return FleetDirectory.open(fleet.data())
-        .orElseThrow(() -> new RefusedException("there is no fleet in " + fleet.data()))
-        .tokens();
+  private static JsonNode post(FleetOptions fleet, String name, String verb) {
+    String path = "/v1/tokens/%s/%s".formatted(Names.part(name), verb);
+    return fleet.client().post(path, "application/json", new byte[0]);
+  }
+
+  /** Has a node of this machine merge its changed copy now, so that other machines know of it. */
+  private void publishChange(FleetOptions fleet) {
+    if (fleet.sharedDirectory().isEmpty() || !fleet.hasOtherMachines()) {
+      return;
+    }
+    Optional<WardenState.NodeState> ready =
+        WardenState.read(fleet.data()).stream()
+            .flatMap(state -> state.nodes().stream())
+            .filter(node -> node.isRunning() && node.isReady())
+            .findFirst();
+    if (ready.isEmpty()) {
+      spec.commandLine()
+          .getErr()
+          .println("note: other machines learn of this when a node runs here again");
+      return;
+    }
+    try {
+      // A node merges before it refuses an unknown token, and this machine may have no valid one.
+      new ApiClient(URI.create(ready.get().http()), "none").get("/v1/whoami");
+    } catch (RefusedException expected) {
+      // If the merge has failed too, the node repeats it.
+    }
   }
 }

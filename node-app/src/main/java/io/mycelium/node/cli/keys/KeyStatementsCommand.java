@@ -8,11 +8,9 @@ import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.node.cli.client.FleetOptions;
-import io.mycelium.node.cli.client.LocalNames;
 import io.mycelium.node.cli.client.PublicKeys;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
-import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.release.StatementWords;
 import java.io.PrintWriter;
@@ -123,7 +121,7 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
       @Option(names = "--reason", required = true) String reason) {
     try {
-      NodeId id = LocalNames.node(fleet.data(), node);
+      NodeId id = new NodeId(fleet.nodeId(node));
       var statement = new ReleaseStatement.RevokeNode(id, reason);
       return print(by.tell(fleet, output, statement, keys, rootKey(fleet)));
     } catch (IllegalArgumentException e) {
@@ -195,7 +193,7 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
   }
 
   static @Nullable Path rootKey(FleetOptions fleet) {
-    return FleetDirectory.open(fleet.data()).map(FleetDirectory::rootKey).orElse(null);
+    return fleet.rootKeyFile();
   }
 
   final int print(String text) {

@@ -9,7 +9,6 @@ import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.FleetReleases;
-import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,13 +61,10 @@ public final class Statements {
 
   /** The release log as a node has it, judged again here: it says who has to sign. */
   public static ReleaseLog log(FleetOptions fleet) {
-    return FleetReleases.log(fleet.client(), FleetReleases.firstKey(fleet, null));
+    return FleetReleases.log(fleet.client(), fleet.root());
   }
 
   public static KeyId fleetOf(FleetOptions fleet) {
-    return FleetDirectory.open(fleet.data())
-        .orElseThrow(() -> new RefusedException("there is no fleet in " + fleet.data()))
-        .rootPublicKey()
-        .id();
+    return fleet.root().id();
   }
 }

@@ -26,7 +26,17 @@ import picocli.CommandLine.Model.CommandSpec;
 public record Display(NameSource names, Instant now) {
   /** Facts whose text is a user's, and so is never reworded. */
   private static final Set<String> VERBATIM =
-      Set.of("input", "result", "line", "operation", "task", "key", "value", "file", "name");
+      Set.of(
+          "input",
+          "result",
+          "line",
+          "operation",
+          "task",
+          "key",
+          "value",
+          "file",
+          "name",
+          "ca-digest");
 
   private static final Pattern FRAME =
       Pattern.compile("\\R[ \\t]+(at \\S+\\(.*|\\.\\.\\. \\d+ more)");

@@ -12,6 +12,7 @@ import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.node.cli.bundle.SignedBy;
+import io.mycelium.node.cli.client.BundleTransfer;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.PublicKeys;
 import io.mycelium.node.cli.keys.PrivateKeys;
@@ -19,7 +20,6 @@ import io.mycelium.node.cli.keys.SigningOptions;
 import io.mycelium.node.cli.keys.Statements;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
-import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import io.mycelium.node.operator.UndecidedException;
@@ -90,7 +90,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
         fleet,
         output,
         by,
-        directory(fleet).rootKey(),
+        fleet.rootKeyFile(),
         () ->
             new ReleaseStatement.Delegate(
                 new NamePattern(pattern), PublicKeys.read(publisher), threshold));
@@ -115,7 +115,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
         fleet,
         output,
         by,
-        directory(fleet).rootKey(),
+        fleet.rootKeyFile(),
         () ->
             new ReleaseStatement.Bound(
                 // Not what nodes say of it: a number that is too high would come true one day.
@@ -126,7 +126,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
 
   @Command(
       name = "publish",
-      description = "Publishes a bundle and copies it to the fleet's source.",
+      description = "Publishes a bundle and copies or uploads it to the fleet.",
       mixinStandardHelpOptions = true)
   int publish(
       @Mixin FleetOptions fleet,
@@ -156,7 +156,14 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
       SignedStatement signed =
           SignedStatement.sign(
               ReleaseStatement.Publish.of(manifest), Statements.fleetOf(fleet), publisher);
-      return publish(fleet, file, manifest.manifest().root(), signed, status);
+      if (fleet.sharedDirectory().isEmpty()) {
+        return new BundleTransfer(fleet.client(), status)
+            .publish(file, manifest.manifest(), signed);
+      }
+      JsonNode answer = publish(fleet, file, manifest.manifest().root(), signed, status);
+      return fleet.hasOtherMachines()
+          ? new BundleTransfer(fleet.client(), status).withSecondCopy(manifest.manifest(), answer)
+          : answer;
     } catch (IOException e) {
       throw new RefusedException(
           "%s can't be published: %s".formatted(file, RefusedException.reason(e)), e);
@@ -222,7 +229,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
   private static JsonNode publish(
       FleetOptions fleet, Path file, Digest root, SignedStatement signed, Consumer<String> status)
       throws IOException {
-    FleetSource source = new FleetSource(directory(fleet).source());
+    FleetSource source = new FleetSource(fleet.directory().orElseThrow().source());
     status.accept("copying it to the fleet's source");
     // The bytes are there before anybody can ask for them, and go when nobody ever will.
     FleetSource.Place place = source.put(file, root);
@@ -241,11 +248,6 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
       place.giveBack();
       throw e;
     }
-  }
-
-  private static FleetDirectory directory(FleetOptions fleet) {
-    return FleetDirectory.open(fleet.data())
-        .orElseThrow(() -> new RefusedException("there is no fleet in " + fleet.data()));
   }
 
   private int print(String text) {

@@ -12,6 +12,7 @@ import io.mycelium.distribution.source.MavenCoordinates;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.distribution.source.Sources;
 import io.mycelium.distribution.source.StatementFile;
+import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.http.Json;
@@ -22,7 +23,6 @@ import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.cli.task.TaskWaiting;
-import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import io.mycelium.node.release.MavenTarget;
@@ -147,7 +147,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
             fleet,
             output,
             releases -> {
-              ReleaseLog log = read(folder, directory(fleet));
+              ReleaseLog log = read(folder, fleet.root());
               List<Release> brought =
                   FleetReleases.usable(log, Set.of()).stream()
                       .filter(release -> FleetReleases.isIn(folder, release))
@@ -159,6 +159,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
                       log,
                       (index, why) ->
                           refused.add("statement %d is refused: %s".formatted(index, why)));
+              releases.upload(folder, brought, refused::add);
               return Map.of(
                   "from",
                   folder.toString(),
@@ -253,10 +254,10 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
     return false;
   }
 
-  private static ReleaseLog read(Path folder, FleetDirectory directory) {
+  private static ReleaseLog read(Path folder, PublicKeySet root) {
     Path file = folder.resolve(StatementFile.NAME);
     try {
-      return StatementFile.read(file, directory.rootPublicKey().id());
+      return StatementFile.read(file, root.id());
     } catch (VerificationException e) {
       throw new RefusedException(
           ("%s is not from this fleet: %s; publish another fleet's releases again here, with"
@@ -273,17 +274,12 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
     return components == null ? Set.of() : components;
   }
 
-  private static FleetDirectory directory(FleetOptions fleet) {
-    return FleetDirectory.open(fleet.data())
-        .orElseThrow(() -> new RefusedException("there is no fleet in " + fleet.data()));
-  }
-
   private int with(
       FleetOptions fleet, OutputOptions output, Function<FleetReleases, Map<String, Object>> work) {
     PrintWriter err = copiesSpec.commandLine().getErr();
     Map<String, Object> done =
         Ticker.during(
-            status -> work.apply(new FleetReleases(fleet.client(), directory(fleet), status)),
+            status -> work.apply(new FleetReleases(fleet, status)),
             text -> {
               err.println(text);
               err.flush();

@@ -41,6 +41,9 @@ final class OpenApiAnswersTest {
           "task", "t1",
           "node", FakeFleet.NODE.value(),
           "bundle", "counter",
+          "version", "1.0.0",
+          "offset", "0",
+          "chunk", "0",
           "resident", "agent",
           "component", "acme.hello",
           "kind", "nodes",
@@ -107,7 +110,7 @@ final class OpenApiAnswersTest {
     String uri(Map<String, String> names) {
       String uri = path;
       for (String name : parameters("path")) {
-        uri = uri.replace("{" + name + "}", names.getOrDefault(name, ""));
+        uri = uri.replace("{" + name + "}", names.getOrDefault(name, "any"));
       }
       return uri;
     }
@@ -125,9 +128,15 @@ final class OpenApiAnswersTest {
 
   private HttpApi serve(FleetApi api) {
     Tokens tokens =
-        new Tokens(() -> List.of(token("vic", Role.VIEWER), token("olga", Role.OPERATOR)));
+        new Tokens(
+            () ->
+                List.of(
+                    token("vic", Role.VIEWER),
+                    token("olga", Role.OPERATOR),
+                    token("ada", Role.ADMIN)));
     HttpApi server =
-        HttpApi.start(new HttpSettings("127.0.0.1", 0, Set.of(), 8, 8), tokens, Routes.over(api));
+        HttpApi.start(
+            new HttpSettings("127.0.0.1", 0, Set.of(), 8, 8), tokens, FakeRemote.routes(api));
     servers.add(server);
     return server;
   }
@@ -227,7 +236,7 @@ final class OpenApiAnswersTest {
     if (guarded) {
       note(each, send(server, each, uri, "", body(each)), seen);
     }
-    if (each.post()) {
+    if (each.post() || (guarded && !each.node().path("x-access").asText().equals("viewer"))) {
       note(each, send(server, each, uri, VIEWER, body(each)), seen);
     }
     for (String name : each.parameters("query")) {
@@ -255,7 +264,7 @@ final class OpenApiAnswersTest {
   }
 
   private int limit(Operation each) {
-    return Routes.over(fleet.api()).stream()
+    return FakeRemote.routes(fleet.api()).stream()
         .filter(route -> route.template().equals(each.path()) && route.maxBodyBytes() > 0)
         .mapToInt(Route::maxBodyBytes)
         .findFirst()
@@ -291,7 +300,8 @@ final class OpenApiAnswersTest {
       HttpApi server, Operation each, String uri, String who, String body) throws Exception {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(server.address() + uri));
     if (!who.isEmpty()) {
-      request.header("Authorization", "Bearer secret-of-" + who);
+      boolean admin = who.equals(OPERATOR) && each.node().path("x-access").asText().equals("admin");
+      request.header("Authorization", "Bearer secret-of-" + (admin ? "ada" : who));
     }
     request.method(
         each.method().toUpperCase(Locale.ROOT),

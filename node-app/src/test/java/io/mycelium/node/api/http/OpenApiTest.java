@@ -41,7 +41,7 @@ final class OpenApiTest {
                                     method.getValue().path("x-access").asText(),
                                     method.getValue().has("requestBody")))));
     Set<String> served = new TreeSet<>();
-    for (Route route : Routes.over(new FakeFleet().api())) {
+    for (Route route : FakeRemote.routes(new FakeFleet().api())) {
       String access = route.access().name().toLowerCase(Locale.ROOT);
       served.add(line(route.method(), route.template(), access, route.maxBodyBytes() > 0));
     }
@@ -60,7 +60,7 @@ final class OpenApiTest {
     try (InputStream in = Routes.class.getResourceAsStream("openapi.json")) {
       file = Json.MAPPER.readTree(in);
     }
-    for (Route route : Routes.over(new FakeFleet().api())) {
+    for (Route route : FakeRemote.routes(new FakeFleet().api())) {
       JsonNode operation =
           file.path("paths").path(route.template()).path(route.method().toLowerCase(Locale.ROOT));
       Set<String> documented = new TreeSet<>();

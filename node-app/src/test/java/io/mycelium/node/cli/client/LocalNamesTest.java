@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.NodeNameFiles;
 import io.mycelium.node.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,8 +42,8 @@ final class LocalNamesTest {
   void node_thatDoesNotRun_keepsItsName() throws IOException {
     String id = fleet.identity("node-2").nodeId();
 
-    assertThat(LocalNames.node(directory, "node-2").value()).isEqualTo(id);
-    assertThat(LocalNames.node(directory, id).value()).isEqualTo(id);
+    assertThat(LocalNames.id(NodeNameFiles.read(directory), "node-2")).isEqualTo(id);
+    assertThat(LocalNames.id(NodeNameFiles.read(directory), id)).isEqualTo(id);
     assertThat(nameOf(id)).isEqualTo("node-2");
     assertThat(nameOf("ab".repeat(32))).as("of another machine").isEmpty();
   }
@@ -53,7 +54,7 @@ final class LocalNamesTest {
     Files.writeString(fleet.node("node-1").resolve("node.crt"), "nothing");
 
     assertThat(nameOf(id)).isEqualTo("node-2");
-    assertThatThrownBy(() -> LocalNames.node(directory, "node-1"))
+    assertThatThrownBy(() -> LocalNames.id(NodeNameFiles.read(directory), "node-1"))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("there is no node 'node-1' here");
   }

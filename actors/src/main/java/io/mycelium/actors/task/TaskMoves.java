@@ -1,0 +1,32 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.api.NodeId;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Takes a task off a node that is being drained. */
+final class TaskMoves {
+  private TaskMoves() {}
+
+  /**
+   * Ends the attempt on a node, which does not count as a loss. Nothing happens unless another node
+   * could run the task, and so the request may be repeated until the drain is known here.
+   */
+  static List<TaskEvent> move(TaskState state, NodeId from, FleetView view) {
+    if (!(state instanceof TaskState.Attempting current)
+        || !current.node().equals(from)
+        || (current instanceof TaskState.Running running && running.cancelling())) {
+      return List.of();
+    }
+    TaskEvent moved =
+        new TaskEvent.AttemptLost(
+            current.attempt(), "moved off a drained node; the attempt does not count", true);
+    if (!(state.after(moved) instanceof TaskState.Waiting waiting)
+        || !(TaskDecisions.placement(waiting, view.with(FleetView.Load.NONE))
+            instanceof Placement.Here next)
+        || next.node().equals(from)) {
+      return List.of();
+    }
+    return Stream.concat(Stream.of(moved), TaskDecisions.place(waiting, view).stream()).toList();
+  }
+}

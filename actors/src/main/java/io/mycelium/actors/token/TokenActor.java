@@ -1,0 +1,67 @@
+package io.mycelium.actors.token;
+
+import io.mycelium.actors.event.AuditedEntity;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.EventCodec;
+import java.time.InstantSource;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
+/** The event-sourced list of API tokens. It has few events, so it takes no snapshots. */
+public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, TokenState> {
+  /** The type; the one entity id is {@link #ID}. */
+  public static final EntityTypeKey<TokenCommand> KEY =
+      EntityTypeKey.create(TokenCommand.class, "Tokens");
+
+  /** The entity id. */
+  public static final String ID = "api";
+
+  /** How events are stored. */
+  public static final EventCodec<TokenEvent> EVENTS = EventCodec.of(TokenEvent.class);
+
+  /** The cause of changes that were made in a machine's directory. */
+  public static final Cause FROM_DIRECTORY = Cause.of("core:tokens", "merge");
+
+  private TokenActor(InstantSource clock) {
+    super(PersistenceId.of(KEY.name(), ID), EVENTS, clock);
+  }
+
+  /** The entity. */
+  public static Behavior<TokenCommand> create(InstantSource clock) {
+    return Behaviors.setup(_ -> new TokenActor(clock));
+  }
+
+  @Override
+  protected TokenState empty() {
+    return TokenState.EMPTY;
+  }
+
+  @Override
+  protected TokenState after(TokenState state, TokenEvent event) {
+    return state.after(event);
+  }
+
+  @Override
+  protected Cause causeOf(TokenCommand command) {
+    return command instanceof TokenCommand.Merge merge ? merge.cause() : FROM_DIRECTORY;
+  }
+
+  @Override
+  protected Decision<TokenEvent, TokenState> decide(TokenState state, TokenCommand command) {
+    return switch (command) {
+      case TokenCommand.Merge(var tokens, var revoked, long revision, _, var replyTo) ->
+          Decision.<TokenEvent, TokenState>persistAll(TokenDecisions.merge(state, tokens, revoked))
+              .thenReply(replyTo::tell, after -> reply(after, revision));
+      case TokenCommand.Stop() -> Decision.stop();
+    };
+  }
+
+  private static TokenReply reply(TokenState state, long known) {
+    return state.revision() == known
+        ? new TokenReply.Unchanged()
+        : new TokenReply.Current(state.valid(), state.revision());
+  }
+}

@@ -1,0 +1,107 @@
+package io.mycelium.actors.token;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.Golden;
+import io.mycelium.actors.event.RoundTrips;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class TokenActorTest {
+  private static final ActorTestKit ACTORS = AuditedKit.system();
+  private static final Cause CAUSE = Cause.of("ada", "token-create");
+  private static final TokenHash OPERATOR = new TokenHash("operator", "ADMIN", "a1");
+  private static final TokenHash CI = new TokenHash("ci", "OPERATOR", "b2");
+
+  private final EventSourcedBehaviorTestKit<TokenCommand, Envelope, Audited<TokenState>> entity =
+      AuditedKit.run(ACTORS, TokenActor.create(InstantSource.fixed(Instant.ofEpochMilli(1_000))));
+
+  @AfterAll
+  static void stop() {
+    ACTORS.shutdownTestKit();
+  }
+
+  @BeforeEach
+  void clear() {
+    entity.clear();
+  }
+
+  private TokenReply merge(List<TokenHash> tokens, List<String> revoked, long revision) {
+    return entity
+        .<TokenReply>runCommand(
+            replyTo -> new TokenCommand.Merge(tokens, revoked, revision, CAUSE, replyTo))
+        .reply();
+  }
+
+  private TokenReply.Current merge(List<TokenHash> tokens, String... revoked) {
+    return (TokenReply.Current) merge(tokens, List.of(revoked), -1);
+  }
+
+  @Test
+  void merge_ofAStaleCopy_bringsNoRevokedTokenBack_alsoAfterARecovery() {
+    assertThat(merge(List.of(OPERATOR, CI)).tokens()).containsExactly(OPERATOR, CI);
+    merge(List.of(), CI.sha256());
+    entity.restart();
+
+    assertThat(merge(List.of(OPERATOR, CI), CI.sha256()).tokens()).containsExactly(OPERATOR);
+    assertThat(entity.getState().sequenceNr()).isEqualTo(3);
+  }
+
+  @Test
+  void merge_ofATakenName_countsOnlyWithTheRevocationOfItsToken() {
+    TokenHash again = new TokenHash("ci", "ADMIN", "c3");
+    merge(List.of(CI));
+
+    assertThat(merge(List.of(again)).tokens()).containsExactly(CI);
+    assertThat(merge(List.of(again), CI.sha256()).tokens()).containsExactly(again);
+  }
+
+  @Test
+  void merge_beyondTheLimit_leavesTheRestOut() {
+    List<TokenHash> many =
+        IntStream.range(0, 70).mapToObj(i -> new TokenHash("t" + i, "VIEWER", "h" + i)).toList();
+
+    assertThat(merge(many).tokens()).isEqualTo(many.subList(0, TokenState.MAX_TOKENS));
+  }
+
+  @Test
+  void reply_hasTheListOnlyIfItChanged() {
+    long revision = merge(List.of(OPERATOR, CI)).revision();
+    assertThat(merge(List.of(), List.of(), revision)).isEqualTo(new TokenReply.Unchanged());
+
+    merge(List.of(), CI.sha256());
+    assertThat(merge(List.of(), List.of(), revision)).isInstanceOf(TokenReply.Current.class);
+  }
+
+  @Test
+  void eventsAndMessages_keepTheirForm() {
+    ActorRef<TokenReply> replyTo = ACTORS.<TokenReply>createTestProbe().getRef();
+    Golden.verify(
+        TokenEvent.class,
+        TokenActor.EVENTS,
+        List.of(
+            new TokenEvent.Created("ci", "OPERATOR", "b2"), new TokenEvent.Revoked("ci", "b2")));
+    RoundTrips.verify(
+        ACTORS.system(),
+        TokenCommand.class,
+        List.of(
+            new TokenCommand.Merge(List.of(CI), List.of("a1"), 2, CAUSE, replyTo),
+            new TokenCommand.Stop()));
+    RoundTrips.verify(
+        ACTORS.system(),
+        TokenReply.class,
+        List.of(new TokenReply.Current(List.of(CI), 1), new TokenReply.Unchanged()));
+  }
+}

@@ -1,0 +1,161 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.token.TokenActor;
+import io.mycelium.actors.token.TokenCommand;
+import io.mycelium.actors.token.TokenHash;
+import io.mycelium.actors.token.TokenReply;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.RemoteApi;
+import io.mycelium.node.api.Role;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.identity.FleetTokens;
+import io.mycelium.node.operator.WardenException;
+import io.mycelium.persistence.JournalReader;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Changes the fleet's tokens, and keeps this machine's copy of them current. */
+public final class TokenOrders implements RemoteApi.TokenControl {
+  private static final Logger LOG = LoggerFactory.getLogger(TokenOrders.class);
+  private static final long NO_REVISION = -1;
+
+  private final EntityClient asking;
+  private final FleetTokens file;
+  private final SecureRandom random;
+  private final ReentrantLock refreshing = new ReentrantLock();
+  private volatile TokenReply.Current last = new TokenReply.Current(List.of(), NO_REVISION);
+
+  /** Orders of a node whose machine has this copy. */
+  public TokenOrders(
+      Entities entities, JournalReader journal, FleetTokens file, SecureRandom random) {
+    this.asking = new EntityClient(entities, journal);
+    this.file = file;
+    this.random = random;
+  }
+
+  /**
+   * Merges the copy with the fleet's list, in one try and with one request at a time. The copy
+   * stays in use while the fleet can't be asked. Blocks.
+   */
+  public void refresh() {
+    try {
+      if (!refreshing.tryLock(EntityClient.ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+        return;
+      }
+      try {
+        var _ =
+            synchronise(
+                merge ->
+                    EntityClient.answer(asking.once(TokenActor.KEY, TokenActor.ID, merge))
+                        .orElseThrow(() -> new WardenException("their entity did not answer")));
+      } finally {
+        refreshing.unlock();
+      }
+    } catch (WardenException e) {
+      LOG.debug("the API's tokens were not refreshed", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private List<Tokens.Token> synchronise(
+      Function<Function<ActorRef<TokenReply>, TokenCommand>, TokenReply> ask) {
+    FleetTokens.Copy copy = file.copy();
+    TokenReply.Current known = last;
+    // An idle node sends and receives no list.
+    boolean same = copy.revoked().isEmpty() && copy.valid().equals(tokens(known));
+    List<TokenHash> own = same ? List.of() : copy.valid().stream().map(TokenOrders::hash).toList();
+    long revision = same ? known.revision() : NO_REVISION;
+    TokenReply reply =
+        ask.apply(
+            replyTo ->
+                new TokenCommand.Merge(
+                    own, copy.revoked(), revision, TokenActor.FROM_DIRECTORY, replyTo));
+    if (!(reply instanceof TokenReply.Current current)) {
+      return copy.valid();
+    }
+    last = current;
+    file.replace(copy, tokens(current));
+    return tokens(current);
+  }
+
+  private List<Tokens.Token> current() {
+    return synchronise(merge -> asking.untilAnswered(TokenActor.KEY, TokenActor.ID, merge));
+  }
+
+  @Override
+  public List<Principal> list() {
+    return current().stream().map(Tokens.Token::principal).toList();
+  }
+
+  @Override
+  public Outcome create(Principal owner, Principal who) {
+    List<Tokens.Token> before = current();
+    try {
+      FleetTokens.requireNew(before, owner.name());
+    } catch (WardenException e) {
+      boolean taken = before.stream().anyMatch(is -> is.principal().name().equals(owner.name()));
+      return refused(taken ? Outcome.Reason.CONFLICT : Outcome.Reason.INVALID, e);
+    }
+    String text = FleetTokens.newText(random);
+    Tokens.Token token = new Tokens.Token(owner, Tokens.hash(text));
+    return order(List.of(hash(token)), List.of(), Cause.of(who.name(), "token-create"))
+            .contains(token)
+        ? Outcome.done(owner.name(), Map.of("token", text))
+        : new Outcome.Refused(
+            Outcome.Reason.CONFLICT, "another token was created at the same time; try again");
+  }
+
+  @Override
+  public Outcome revoke(String name, Principal who) {
+    List<Tokens.Token> before = current();
+    Tokens.Token token;
+    try {
+      token = FleetTokens.revocable(before, name);
+    } catch (WardenException e) {
+      boolean known = before.stream().anyMatch(is -> is.principal().name().equals(name));
+      return refused(known ? Outcome.Reason.CONFLICT : Outcome.Reason.NOT_FOUND, e);
+    }
+    var _ = order(List.of(), List.of(token.sha256()), Cause.of(who.name(), "token-revoke"));
+    return Outcome.done(name, Map.of("revoked", true));
+  }
+
+  /** The list after the change; the copy has it too, unless the fleet has stopped answering. */
+  private List<Tokens.Token> order(List<TokenHash> added, List<String> revoked, Cause cause) {
+    TokenReply reply =
+        asking.order(
+            TokenActor.KEY,
+            TokenActor.ID,
+            (ActorRef<TokenReply> replyTo) ->
+                new TokenCommand.Merge(added, revoked, NO_REVISION, cause, replyTo));
+    refresh();
+    return tokens((TokenReply.Current) reply);
+  }
+
+  private static Outcome refused(Outcome.Reason reason, WardenException why) {
+    return new Outcome.Refused(reason, String.valueOf(why.getMessage()));
+  }
+
+  private static TokenHash hash(Tokens.Token token) {
+    return new TokenHash(token.principal().name(), token.principal().role().name(), token.sha256());
+  }
+
+  private static List<Tokens.Token> tokens(TokenReply.Current list) {
+    return list.tokens().stream()
+        .map(
+            each ->
+                new Tokens.Token(
+                    new Principal(each.name(), Role.valueOf(each.role())), each.sha256()))
+        .toList();
+  }
+}

@@ -1,0 +1,102 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.cache.ComponentDiskCache;
+import io.mycelium.node.api.RemoteApi;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.actors.BundleOrders;
+import io.mycelium.node.api.actors.LiveFleet;
+import io.mycelium.node.api.actors.MoveOrders;
+import io.mycelium.node.api.actors.TokenOrders;
+import io.mycelium.node.api.http.ApiError;
+import io.mycelium.node.api.http.ApiException;
+import io.mycelium.node.api.http.RelayRoutes;
+import io.mycelium.node.api.http.RemoteRoutes;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.identity.AuthorityPin;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.FleetTokens;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Wires what clients without a fleet directory need: tokens, uploads and the relay. */
+final class RemoteWiring {
+  /** Also the longest time for which another machine accepts a revoked token. */
+  private static final Duration TOKENS_EVERY = Duration.ofSeconds(2);
+
+  private final NodeContext context;
+  private final NodeSetup setup;
+  private final TokenOrders tokens;
+  private final RemoteApi api;
+
+  RemoteWiring(
+      NodeContext context, NodeSetup setup, LiveFleet.Parts parts, ComponentDiskCache cache) {
+    this.context = context;
+    this.setup = setup;
+    Path directory = setup.keptPort().root();
+    this.tokens =
+        new TokenOrders(
+            parts.entities(), parts.journal(), new FleetTokens(directory), new SecureRandom());
+    BundleOrders.Machine machine =
+        new BundleOrders.Machine(
+            context.node(),
+            context.settings().zone(),
+            setup.source(),
+            cache,
+            () -> Set.copyOf(FleetDirectory.open(directory).orElseThrow().nodeIds().values()));
+    this.api =
+        new RemoteApi(
+            identity(setup),
+            tokens,
+            new BundleOrders(parts, machine),
+            new MoveOrders(parts.entities(), parts.journal()));
+  }
+
+  private static Resource identity(NodeSetup setup) {
+    return new Resource(
+        setup.identity().fleet(),
+        Map.of(
+            "root", setup.root().id().hex(),
+            "root-key", Base64.getEncoder().encodeToString(setup.root().encoded()),
+            "ca-digest", AuthorityPin.digestOf(setup.identity().authority())));
+  }
+
+  /** This machine's tokens. An unknown one may have been created on another machine just now. */
+  Tokens tokens() {
+    return setup.tokens().refreshedBy(tokens::refresh);
+  }
+
+  /** Starts the relay and the refreshing of tokens; returns all routes. */
+  List<Route> start(List<Route> routes) {
+    RelayRoutes relay = new RelayRoutes(routes);
+    context.spawn("api-relay", RelayEndpoint.create(relay::serve, context.blocking()));
+    context.repeat(Duration.ZERO, TOKENS_EVERY, () -> Thread.startVirtualThread(tokens::refresh));
+    return RemoteRoutes.before(api, relay.through(this::call));
+  }
+
+  private RelayEndpoint.Answer call(String target, RelayEndpoint.Request request) {
+    NodeId node = new NodeId(setup.names().get().id(target));
+    ClusterReach reach = context.reach();
+    if (!reach.get().reachable().contains(node)) {
+      throw new ApiException(
+          ApiError.UNAVAILABLE,
+          "node %s is not a reachable member; see 'mycelium get nodes'".formatted(target));
+    }
+    return RelayEndpoint.call(
+            context.system(), endpoint -> reach.home(endpoint).equals(Optional.of(node)), request)
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ApiError.UNAVAILABLE,
+                    "node %s did not answer; it may be starting or frozen".formatted(target)));
+  }
+}

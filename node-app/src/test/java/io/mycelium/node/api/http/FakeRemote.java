@@ -1,0 +1,53 @@
+package io.mycelium.node.api.http;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.node.api.FakeFleet;
+import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.RemoteApi;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.Role;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** All routes of a node, over ports that give every order the same outcome. */
+public final class FakeRemote {
+  private FakeRemote() {}
+
+  /** Every order is done, or refused if the fleet refuses to drain a node. */
+  static List<Route> routes(FleetApi fleet) {
+    return routes(fleet, new Resource("fleet", Map.of()));
+  }
+
+  /** The same with this identity. */
+  public static List<Route> routes(FleetApi fleet, Resource identity) {
+    RemoteApi api =
+        new RemoteApi(
+            identity,
+            port(RemoteApi.TokenControl.class, fleet),
+            port(RemoteApi.BundleControl.class, fleet),
+            port(RemoteApi.Mover.class, fleet));
+    RelayRoutes relay = new RelayRoutes(Routes.over(fleet));
+    return RemoteRoutes.before(api, relay.through((_, request) -> relay.serve(request)));
+  }
+
+  private static <T> T port(Class<T> type, FleetApi fleet) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) ->
+                switch (method.getName()) {
+                  case "list" -> List.of(new Principal("ci", Role.OPERATOR));
+                  case "chunk" ->
+                      Optional.of(new byte[1])
+                          .filter(_ -> arguments[0].equals(new ComponentId("acme.hello")));
+                  default ->
+                      fleet
+                          .commands()
+                          .drain(FakeFleet.NODE, false, new Principal("test", Role.ADMIN));
+                }));
+  }
+}
