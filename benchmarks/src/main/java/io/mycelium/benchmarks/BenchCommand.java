@@ -35,6 +35,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new TaskListBench(program))
         .addSubcommand(new TaskBench(program))
         .addSubcommand(new ThroughputBench(program))
+        .addSubcommand(new JoinBench())
         .addSubcommand(new RevokeBench(program))
         .addSubcommand(new HealBench())
         .addSubcommand(new SwarmSimulationBench())

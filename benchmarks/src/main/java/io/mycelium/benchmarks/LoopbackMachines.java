@@ -1,0 +1,110 @@
+package io.mycelium.benchmarks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.node.warden.OwnProgram;
+import io.mycelium.node.warden.WardenClient;
+import io.mycelium.node.warden.WardenState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/** A fleet of machines that each have a loopback address, a directory and a warden. */
+final class LoopbackMachines implements AutoCloseable {
+  private static final String SUBNET = "127.74.80.";
+  private static final Duration END_LIMIT = Duration.ofSeconds(30);
+
+  private final Path folder;
+  private final List<Path> directories = new CopyOnWriteArrayList<>();
+  private final Thread ending = Thread.ofPlatform().unstarted(this::kill);
+
+  LoopbackMachines(Path folder) {
+    this.folder = folder;
+    // Ctrl-C must not leave a fleet behind.
+    Runtime.getRuntime().addShutdownHook(ending);
+  }
+
+  /** Starts the first machine, and creates the token for the others. */
+  void found(String journal) throws IOException, InterruptedException {
+    start("up", "--journal", journal);
+    String data = directories.getFirst().toString();
+    Files.writeString(token(), run(List.of("join-token", "create", "--uses", "100", "--data", data)));
+  }
+
+  /** Adds a machine; returns the time from the start of the command until its node is ready. */
+  Duration join() throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    start("join", "https://" + SUBNET + "1:7480", "--token-file", token().toString());
+    return Duration.ofNanos(System.nanoTime() - begun);
+  }
+
+  private Path token() {
+    return folder.resolve("token");
+  }
+
+  private void start(String... command) throws IOException, InterruptedException {
+    Path data = folder.resolve("machine-" + (size() + 1));
+    directories.add(data);
+    List<String> arguments = new ArrayList<>(List.of(command));
+    arguments.addAll(List.of("--advertise", SUBNET + size(), "--data", data.toString(), "--detach"));
+    String _ = run(arguments);
+  }
+
+  private String run(List<String> arguments) throws IOException, InterruptedException {
+    Path errors = folder.resolve("errors");
+    ProcessBuilder builder = OwnProgram.process(OwnProgram.command(arguments));
+    // The user's own fleet must stay out of this.
+    builder.environment().remove("MYCELIUM_URL");
+    builder.environment().put("MYCELIUM_CONFIG", folder.resolve("config").toString());
+    Process process = builder.redirectError(errors.toFile()).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    if (process.waitFor() != 0) {
+      throw new RunFailedException(
+          "'%s' failed: %s".formatted(String.join(" ", arguments), Files.readString(errors)));
+    }
+    return output;
+  }
+
+  int size() {
+    return directories.size();
+  }
+
+  /** The process ids of the nodes. */
+  List<Long> nodes() {
+    return states().flatMap(state -> state.nodes().stream()).map(WardenState.NodeState::pid).toList();
+  }
+
+  /** The process ids of the wardens. */
+  List<Long> wardens() {
+    return states().map(WardenState::pid).toList();
+  }
+
+  private Stream<WardenState> states() {
+    return directories.stream().flatMap(data -> WardenState.read(data).stream());
+  }
+
+  // Wardens first, since they restart their nodes.
+  private void kill() {
+    List<WardenState> running =
+        directories.stream().flatMap(data -> WardenClient.find(data).stream()).map(WardenClient::state).toList();
+    for (WardenState state : running) {
+      ProcessHandle.of(state.pid()).stream()
+          .flatMap(warden -> Stream.concat(Stream.of(warden), warden.descendants()))
+          .toList()
+          .forEach(ProcessHandle::destroyForcibly);
+    }
+    running.stream().flatMap(state -> state.nodes().stream()).forEach(node -> node.process().awaitEnd(END_LIMIT));
+  }
+
+  @Override
+  public void close() {
+    kill();
+    Runtime.getRuntime().removeShutdownHook(ending);
+  }
+}
