@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
 /** How long a machine takes to join, and what it costs while the fleet is idle. */
 @Command(
     name = "join",
-    description = "Measures joining, and the memory, processor time and traffic of idle machines. Needs Linux and JDK 17.",
+    description =
+        "Measures joining, and the memory, processor time and traffic of idle machines. Needs Linux and JDK 17.",
     mixinStandardHelpOptions = true)
 final class JoinBench implements Callable<Integer> {
   private static final String BENCH = "join";
@@ -48,7 +49,8 @@ final class JoinBench implements Callable<Integer> {
   @Option(
       names = "--idle",
       paramLabel = "SECONDS",
-      description = "How long the fleet settles at each size, and then is measured (default: ${DEFAULT-VALUE}).",
+      description =
+          "How long the fleet settles at each size, and then is measured (default: ${DEFAULT-VALUE}).",
       defaultValue = "60")
   private int idleSeconds;
 
@@ -69,18 +71,25 @@ final class JoinBench implements Callable<Integer> {
   private List<Row> measure(PrintWriter progress) throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("mycelium-bench-join");
     say(progress, "starting Cassandra and the founder");
-    try (BareStore store = BareCassandra.start(options.home(), Files.createDirectory(folder.resolve("cassandra")));
+    try (BareStore store =
+            BareCassandra.start(
+                options.home(), Files.createDirectory(folder.resolve("cassandra")));
         LoopbackMachines machines = new LoopbackMachines(folder)) {
-      machines.found(CassandraSettings.read(store.connectionFile()).orElseThrow().address().toString());
+      machines.found(
+          CassandraSettings.read(store.connectionFile()).orElseThrow().address().toString());
       List<Row> rows = new ArrayList<>();
       for (int size : sizes.stream().sorted().distinct().toList()) {
         List<Double> joins = new ArrayList<>();
         while (machines.size() < size) {
           joins.add(machines.join().toMillis() / 1000.0);
-          say(progress, "node %d was ready after %.1f s".formatted(machines.size(), joins.getLast()));
+          say(
+              progress,
+              "node %d was ready after %.1f s".formatted(machines.size(), joins.getLast()));
         }
         String at = "%d nodes: ".formatted(size);
-        rows.add(Row.limited(BENCH, at + "join to ready", "s", Samples.of(joins).median(), MAX_JOIN_SECONDS));
+        rows.add(
+            Row.limited(
+                BENCH, at + "join to ready", "s", Samples.of(joins).median(), MAX_JOIN_SECONDS));
         say(progress, "leaving %d nodes idle for %d s".formatted(size, 2 * idleSeconds));
         rows.addAll(idle(at, machines));
         if (size < Collections.max(sizes)) {
@@ -109,13 +118,33 @@ final class JoinBench implements Callable<Integer> {
     double compiling = node.compilerSeconds() - before.compilerSeconds();
     double wardenBusy = warden.processorSeconds() - wardenBefore.processorSeconds();
     return List.of(
-        Row.limited(BENCH, at + "resident memory of a node", "MB", node.residentBytes() / MEGA, MAX_NODE_MB),
-        Row.information(BENCH, at + "the same, proportional share", "MB", node.proportionalBytes() / MEGA),
-        Row.limited(BENCH, at + "resident memory of a warden", "MB", warden.residentBytes() / MEGA, MAX_WARDEN_MB),
+        Row.limited(
+            BENCH,
+            at + "resident memory of a node",
+            "MB",
+            node.residentBytes() / MEGA,
+            MAX_NODE_MB),
+        Row.information(
+            BENCH, at + "the same, proportional share", "MB", node.proportionalBytes() / MEGA),
+        Row.limited(
+            BENCH,
+            at + "resident memory of a warden",
+            "MB",
+            warden.residentBytes() / MEGA,
+            MAX_WARDEN_MB),
         Row.information(BENCH, at + "processor time of a node", "% of one", 100 * busy / seconds),
-        Row.information(BENCH, at + "the same, without the JIT compiler", "% of one", 100 * (busy - compiling) / seconds),
-        Row.information(BENCH, at + "processor time of a warden", "% of one", 100 * wardenBusy / seconds),
-        Row.information(BENCH, at + "bytes written by a node", "B/s", (node.writtenBytes() - before.writtenBytes()) / seconds));
+        Row.information(
+            BENCH,
+            at + "the same, without the JIT compiler",
+            "% of one",
+            100 * (busy - compiling) / seconds),
+        Row.information(
+            BENCH, at + "processor time of a warden", "% of one", 100 * wardenBusy / seconds),
+        Row.information(
+            BENCH,
+            at + "bytes written by a node",
+            "B/s",
+            (node.writtenBytes() - before.writtenBytes()) / seconds));
   }
 
   private static void say(PrintWriter progress, String line) {

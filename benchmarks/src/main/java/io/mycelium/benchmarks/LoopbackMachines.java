@@ -34,7 +34,8 @@ final class LoopbackMachines implements AutoCloseable {
   void found(String journal) throws IOException, InterruptedException {
     start("up", "--journal", journal);
     String data = directories.getFirst().toString();
-    Files.writeString(token(), run(List.of("join-token", "create", "--uses", "100", "--data", data)));
+    Files.writeString(
+        token(), run(List.of("join-token", "create", "--uses", "100", "--data", data)));
   }
 
   /** Adds a machine; returns the time from the start of the command until its node is ready. */
@@ -52,7 +53,8 @@ final class LoopbackMachines implements AutoCloseable {
     Path data = folder.resolve("machine-" + (size() + 1));
     directories.add(data);
     List<String> arguments = new ArrayList<>(List.of(command));
-    arguments.addAll(List.of("--advertise", SUBNET + size(), "--data", data.toString(), "--detach"));
+    arguments.addAll(
+        List.of("--advertise", SUBNET + size(), "--data", data.toString(), "--detach"));
     String _ = run(arguments);
   }
 
@@ -77,7 +79,10 @@ final class LoopbackMachines implements AutoCloseable {
 
   /** The process ids of the nodes. */
   List<Long> nodes() {
-    return states().flatMap(state -> state.nodes().stream()).map(WardenState.NodeState::pid).toList();
+    return states()
+        .flatMap(state -> state.nodes().stream())
+        .map(WardenState.NodeState::pid)
+        .toList();
   }
 
   /** The process ids of the wardens. */
@@ -92,14 +97,19 @@ final class LoopbackMachines implements AutoCloseable {
   // Wardens first, since they restart their nodes.
   private void kill() {
     List<WardenState> running =
-        directories.stream().flatMap(data -> WardenClient.find(data).stream()).map(WardenClient::state).toList();
+        directories.stream()
+            .flatMap(data -> WardenClient.find(data).stream())
+            .map(WardenClient::state)
+            .toList();
     for (WardenState state : running) {
       ProcessHandle.of(state.pid()).stream()
           .flatMap(warden -> Stream.concat(Stream.of(warden), warden.descendants()))
           .toList()
           .forEach(ProcessHandle::destroyForcibly);
     }
-    running.stream().flatMap(state -> state.nodes().stream()).forEach(node -> node.process().awaitEnd(END_LIMIT));
+    running.stream()
+        .flatMap(state -> state.nodes().stream())
+        .forEach(node -> node.process().awaitEnd(END_LIMIT));
   }
 
   @Override

@@ -34,16 +34,22 @@ record ProcessUsage(
       Path process = Path.of("/proc", Long.toString(pid));
       processor +=
           ProcessHandle.of(pid)
-              .flatMap(handle -> handle.info().totalCpuDuration())
-              .orElseThrow(() -> new RunFailedException("process %d has ended".formatted(pid)))
-              .toNanos() / 1e9;
+                  .flatMap(handle -> handle.info().totalCpuDuration())
+                  .orElseThrow(() -> new RunFailedException("process %d has ended".formatted(pid)))
+                  .toNanos()
+              / 1e9;
       compiler += compilerNanos(process) / 1e9;
       resident += KIB * field(process.resolve("smaps_rollup"), "Rss:");
       proportional += KIB * field(process.resolve("smaps_rollup"), "Pss:");
       written += field(process.resolve("io"), "wchar:");
     }
     int count = pids.size();
-    return new ProcessUsage(resident / count, proportional / count, processor / count, compiler / count, written / count);
+    return new ProcessUsage(
+        resident / count,
+        proportional / count,
+        processor / count,
+        compiler / count,
+        written / count);
   }
 
   private static long compilerNanos(Path process) throws IOException {

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("bench")
 final class JoinBenchEndToEnd {
   @Test
-  void join_reportsTimeMemoryAndIdleCost_andLeavesNothingBehind(@TempDir Path temp) throws Exception {
+  void join_reportsTimeMemoryAndIdleCost_andLeavesNothingBehind(@TempDir Path temp)
+      throws Exception {
     assertThat(new BenchRun(temp).rows("join --nodes 2 --idle 5"))
         .extracting(Row::metric)
         .contains(
