@@ -94,7 +94,12 @@ final class LoginTest {
   private static String run(int expected, String... arguments) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
-    int code = RootCommand.commandLine().setOut(out).setErr(out).execute(arguments);
+    int code =
+        RootCommand.commandLineOf(arguments[0])
+            .orElseThrow()
+            .setOut(out)
+            .setErr(out)
+            .execute(arguments);
     assertThat(code).as(text.toString()).isEqualTo(expected);
     assertThat(text.toString()).doesNotContain(TOKEN);
     return text.toString();
