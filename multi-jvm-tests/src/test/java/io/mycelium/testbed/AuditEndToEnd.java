@@ -28,7 +28,8 @@ final class AuditEndToEnd {
     Files.createSymbolicLink(work.resolve("components"), HOME.resolve("components"));
     Shell.program(
         work.resolve("mycelium"),
-        "MYCELIUM_SKIP_BUILD=1 exec %s \"$@\"".formatted(HOME.resolve("mycelium")));
+        "MYCELIUM_SKIP_BUILD=1 MYCELIUM_HEAL_AFTER=0s exec %s \"$@\""
+            .formatted(HOME.resolve("mycelium")));
   }
 
   @AfterEach

@@ -140,7 +140,7 @@ final class ResidentsEndToEnd {
               "task-started");
     }
 
-    done("node drain node-3");
+    done("node drain node-3 --wait --timeout 60");
     awaitRunning("daemon", "1.1.0", 3);
     assertThat(done("get residents")).contains("node-3: drained");
     await(
