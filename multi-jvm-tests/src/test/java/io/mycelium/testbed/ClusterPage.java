@@ -1,0 +1,64 @@
+package io.mycelium.testbed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.testbed.Tutorial.Block;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs {@code docs/operating/cluster.md} on bare hosts. The word after {@code sh} names a block's
+ * host. The test does the installation and {@code scp} in its own way.
+ */
+final class ClusterPage {
+  private static final Pattern SCP = Pattern.compile("(?m)^scp ([\\w-]+):(\\S+) \\.\n");
+  private static final String INSTALLATION = "mycelium-0.1.0";
+
+  private final HostFleet fleet;
+
+  ClusterPage(HostFleet fleet) {
+    this.fleet = fleet;
+  }
+
+  void run() throws IOException {
+    String output = "";
+    for (Block block : Tutorial.read(Fleet.home().resolve("docs/operating/cluster.md")).blocks()) {
+      if (block.language().equals("text")) {
+        assertThat(Tutorial.missing(block.text(), output))
+            .as("line %d: %s", block.line(), output)
+            .isEmpty();
+      } else if (block.argument().equals("install")) {
+        assertThat(block.text()).contains(INSTALLATION + "/bin");
+        for (Host host : fleet.network().hosts()) {
+          Files.createSymbolicLink(host.file(INSTALLATION), Fleet.home());
+        }
+      } else {
+        output = run(host(block.argument()), block.text());
+        System.out.println(block.text() + output);
+      }
+    }
+  }
+
+  private String run(Host host, String commands) throws IOException {
+    Matcher copy = SCP.matcher(commands);
+    while (copy.find()) {
+      Path file = host(copy.group(1)).file(copy.group(2));
+      Files.copy(file, host.file(file.getFileName().toString()));
+    }
+    ProcessBuilder bash = host.command("bash", "-euo", "pipefail", "-c", copy.replaceAll(""));
+    bash.environment().put("MYCELIUM_SKIP_BUILD", "1");
+    bash.environment()
+        .merge("PATH", fleet.verbs().launcher().getParent() + ":", (path, first) -> first + path);
+    return Programs.done(bash);
+  }
+
+  Host host(String name) {
+    return fleet.network().hosts().stream()
+        .filter(host -> host.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new FleetException("the page names the unknown host " + name));
+  }
+}

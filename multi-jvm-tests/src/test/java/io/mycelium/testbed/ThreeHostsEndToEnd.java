@@ -1,0 +1,147 @@
+package io.mycelium.testbed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The fleet of {@code docs/operating/cluster.md}, which the first test builds, loses power. */
+@Tag("hosts")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class ThreeHostsEndToEnd {
+  private static final String SERVICES = "network-services";
+  private static final TaskOrder SAMPLE = TaskOrder.running(SERVICES, "monitor.sample");
+
+  @RegisterExtension
+  static final HostFleetExtension FLEET = new HostFleetExtension(() -> HostFleet.bare(3));
+
+  private final HostFleet fleet = FLEET.fleet();
+  private final Tasks tasks = fleet.tasks();
+
+  @Test
+  @Order(1)
+  void page_fromBareMachines_leadsToARunningTask() throws IOException {
+    ClusterPage page = new ClusterPage(fleet);
+    page.run();
+    Stream.of("host-1", "host-2", "host-3").map(page::host).forEach(fleet::adopt);
+    Files.copy(fleet.client().file("publisher.key"), fleet.work().resolve("publisher.key"));
+
+    assertThat(fleet.client().file(".mycelium")).doesNotExist();
+    assertThat(fleet.described(fleet.nodes().getLast()))
+        .extracting(node -> node.path("state").asText() + " " + node.path("kind").asText())
+        .hasSize(3).containsOnly("up dedicated-sclerotium");
+  }
+
+  @Test
+  @Order(2)
+  void chunks_travelBetweenHosts_overTls() throws IOException {
+    try (EventLog log = fleet.openLog()) {
+      for (HostNode node : fleet.others(fleet.nodes().getFirst())) {
+        tasks.run(SAMPLE.withId("chunks-" + node.name()).on(node));
+        JsonNode evidence = log.evidence(node, SERVICES, "0.1.0");
+        assertThat(Json.items(evidence.path("sources")))
+            .filteredOn(source -> source.path("transferredBytes").asLong() > 0)
+            .as(evidence.toString())
+            .isNotEmpty()
+            .allMatch(source -> source.path("source").asText().startsWith("peer:"));
+      }
+    }
+    for (HostNode node : fleet.nodes()) {
+      assertThat(dataPlaneCertificate(node.host()).getSubjectX500Principal().getName())
+          .contains(node.id());
+    }
+  }
+
+  /** The handshake verifies the certificate against the fleet's authority. */
+  private X509Certificate dataPlaneCertificate(Host host) throws IOException {
+    try (Socket plain = fleet.client().socket()) {
+      plain.connect(new InetSocketAddress(host.address(), HostNode.DATA_PORT));
+      plain.setSoTimeout((int) Waiting.LIMIT.toMillis());
+      SSLSocket tls =
+          (SSLSocket)
+              HostNode.trusting(fleet.authority())
+                  .getSocketFactory()
+                  .createSocket(plain, host.name(), HostNode.DATA_PORT, false);
+      tls.startHandshake();
+      return (X509Certificate) tls.getSession().getPeerCertificates()[0];
+    }
+  }
+
+  @Test
+  @Order(3)
+  void founder_whenItLosesPower_isNotNeededForTasksPublishingOrTokens() {
+    HostNode founder = fleet.nodes().getFirst();
+    String task = startOn(founder);
+
+    try (Fault _ = founder.host().powerOff()) {
+      JsonNode done = tasks.awaitSuccess(task);
+      assertThat(done.path("node").asText()).isNotEqualTo(founder.id());
+      assertThat(done.path("attempt").asInt()).isEqualTo(2);
+
+      fleet.publisher().release(fleet.publisher().signChanged(SERVICES, "0.2.0", "10m"));
+      for (HostNode node : fleet.others(founder)) {
+        tasks.run(SAMPLE.withId("new-" + node.name()).withVersions("0.2.0").on(node));
+      }
+      String token = fleet.verbs().done("token", "create", "bob", "--role", "viewer").strip();
+      assertThat(fleet.verbs().withToken(token).done("get", "tasks")).contains("founders");
+      assertThat(fleet.verbs().done("join-token", "create")).isNotBlank();
+    }
+  }
+
+  /** Starts a task of ten seconds that may move, while only this node takes tasks. */
+  private String startOn(HostNode node) {
+    order(node, "drain");
+    String task =
+        tasks.submit(
+            TaskOrder.coordination("monitor.watch")
+                .withId("founders")
+                .with(Map.of("intervalMs", 100, "samples", 100)));
+    assertThat(tasks.awaitProgress(task).path("node").asText()).isEqualTo(node.id());
+    order(node, "resume");
+    return task;
+  }
+
+  private void order(HostNode except, String verb) {
+    for (HostNode other : fleet.others(except)) {
+      NodeApi.Reply reply = except.api().post("/v1/nodes/%s/%s".formatted(other.id(), verb));
+      assertThat(reply.isDone()).as(reply.toString()).isTrue();
+    }
+  }
+
+  @Test
+  @Order(4)
+  void fleet_afterAllLosePower_formsAgainInAnotherOrder() {
+    List<HostNode> nodes = fleet.nodes();
+    String acknowledged =
+        tasks.submit(
+            TaskOrder.coordination("monitor.watch").with(Map.of("intervalMs", 100, "samples", 30)));
+    Fault store = fleet.store().powerOff();
+    List<Fault> off = nodes.stream().map(node -> node.host().powerOff()).toList();
+
+    off.get(2).undo();
+    store.undo();
+    off.get(1).undo();
+    nodes.get(2).awaitReady();
+    nodes.get(1).awaitReady();
+    tasks.awaitSuccess(acknowledged);
+    fleet.heal();
+
+    // Both were made while the founder was off.
+    tasks.run(SAMPLE.withId("afterwards").withVersions("0.2.0").on(nodes.getFirst()));
+    assertThat(nodes.getFirst().api().get("/v1/tokens").body().toString()).contains("bob");
+  }
+}
