@@ -8,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ThreeHostsEndToEnd {
   private static final String SERVICES = "network-services";
+  private static final String MOVING = "moving";
   private static final TaskOrder SAMPLE = TaskOrder.running(SERVICES, "monitor.sample");
 
   @RegisterExtension
@@ -43,7 +43,8 @@ final class ThreeHostsEndToEnd {
     assertThat(fleet.client().file(".mycelium")).doesNotExist();
     assertThat(fleet.described(fleet.nodes().getLast()))
         .extracting(node -> node.path("state").asText() + " " + node.path("kind").asText())
-        .hasSize(3).containsOnly("up dedicated-sclerotium");
+        .hasSize(3)
+        .containsOnly("up dedicated-sclerotium");
   }
 
   @Test
@@ -83,65 +84,74 @@ final class ThreeHostsEndToEnd {
 
   @Test
   @Order(3)
-  void founder_whenItLosesPower_isNotNeededForTasksPublishingOrTokens() {
+  void fleet_whenTheFounderAndThenAllLosePower_goesOnAndFormsAgain() {
     HostNode founder = fleet.nodes().getFirst();
-    String task = startOn(founder);
+    long attempt = startOn(founder).path("attempt").asLong();
 
-    try (Fault _ = founder.host().powerOff()) {
-      JsonNode done = tasks.awaitSuccess(task);
-      assertThat(done.path("node").asText()).isNotEqualTo(founder.id());
-      assertThat(done.path("attempt").asInt()).isEqualTo(2);
+    var _ = founder.host().powerOff();
 
-      fleet.publisher().release(fleet.publisher().signChanged(SERVICES, "0.2.0", "10m"));
-      for (HostNode node : fleet.others(founder)) {
-        tasks.run(SAMPLE.withId("new-" + node.name()).withVersions("0.2.0").on(node));
-      }
-      String token = fleet.verbs().done("token", "create", "bob", "--role", "viewer").strip();
-      assertThat(fleet.verbs().withToken(token).done("get", "tasks")).contains("founders");
-      assertThat(fleet.verbs().done("join-token", "create")).isNotBlank();
+    JsonNode done = tasks.awaitSuccess(MOVING);
+    assertThat(done.path("node").asText()).isNotEqualTo(founder.id());
+    publishAndCreateTokensWithout(founder);
+    powerOffAllAndStartInReverse();
+
+    // The release and the token were made while the founder was off.
+    tasks.run(SAMPLE.withId("afterwards").withVersions("0.2.0").on(founder));
+    assertThat(founder.api().get("/v1/tokens").body().toString()).contains("bob");
+    try (EventLog log = fleet.openLog()) {
+      assertThat(done.path("attempt").asLong())
+          .as(log.ofTask(MOVING).toString())
+          .isEqualTo(attempt + 1);
     }
   }
 
-  /** Starts a task of ten seconds that may move, while only this node takes tasks. */
-  private String startOn(HostNode node) {
-    order(node, "drain");
-    String task =
-        tasks.submit(
-            TaskOrder.coordination("monitor.watch")
-                .withId("founders")
-                .with(Map.of("intervalMs", 100, "samples", 100)));
-    assertThat(tasks.awaitProgress(task).path("node").asText()).isEqualTo(node.id());
-    order(node, "resume");
-    return task;
+  /** Starts a task of five seconds that may move, while only this node takes tasks. */
+  private JsonNode startOn(HostNode node) {
+    orderOthers(node, "drain");
+    tasks.submit(watch(50).withId(MOVING));
+    JsonNode running = tasks.awaitProgress(MOVING);
+    assertThat(running.path("node").asText()).isEqualTo(node.id());
+    orderOthers(node, "resume");
+    return running;
   }
 
-  private void order(HostNode except, String verb) {
-    for (HostNode other : fleet.others(except)) {
-      NodeApi.Reply reply = except.api().post("/v1/nodes/%s/%s".formatted(other.id(), verb));
+  private static TaskOrder watch(int samples) {
+    return TaskOrder.coordination("monitor.watch")
+        .with(Map.of("intervalMs", 100, "samples", samples));
+  }
+
+  private void orderOthers(HostNode node, String verb) {
+    for (HostNode other : fleet.others(node)) {
+      NodeApi.Reply reply = node.api().post("/v1/nodes/%s/%s".formatted(other.id(), verb));
       assertThat(reply.isDone()).as(reply.toString()).isTrue();
     }
   }
 
-  @Test
-  @Order(4)
-  void fleet_afterAllLosePower_formsAgainInAnotherOrder() {
-    List<HostNode> nodes = fleet.nodes();
-    String acknowledged =
-        tasks.submit(
-            TaskOrder.coordination("monitor.watch").with(Map.of("intervalMs", 100, "samples", 30)));
-    Fault store = fleet.store().powerOff();
-    List<Fault> off = nodes.stream().map(node -> node.host().powerOff()).toList();
+  private void publishAndCreateTokensWithout(HostNode founder) {
+    fleet.publisher().release(fleet.publisher().signChanged(SERVICES, "0.2.0", "10m"));
+    for (HostNode node : fleet.others(founder)) {
+      tasks.run(SAMPLE.withId("new-" + node.name()).withVersions("0.2.0").on(node));
+    }
+    String token = fleet.verbs().done("token", "create", "bob", "--role", "viewer").strip();
+    assertThat(fleet.verbs().withToken(token).done("get", "tasks")).contains(MOVING);
+    assertThat(fleet.verbs().done("join-token", "create")).isNotBlank();
+  }
 
-    off.get(2).undo();
-    store.undo();
-    off.get(1).undo();
-    nodes.get(2).awaitReady();
-    nodes.get(1).awaitReady();
+  /** The third host starts before the store, and the founder only after a task has succeeded. */
+  private void powerOffAllAndStartInReverse() {
+    HostNode second = fleet.nodes().get(1);
+    HostNode third = fleet.nodes().get(2);
+    String acknowledged = tasks.submit(watch(20));
+    Fault storeOff = fleet.store().powerOff();
+    Fault secondOff = second.host().powerOff();
+    Fault thirdOff = third.host().powerOff();
+
+    thirdOff.undo();
+    storeOff.undo();
+    secondOff.undo();
+    third.awaitReady();
+    second.awaitReady();
     tasks.awaitSuccess(acknowledged);
     fleet.heal();
-
-    // Both were made while the founder was off.
-    tasks.run(SAMPLE.withId("afterwards").withVersions("0.2.0").on(nodes.getFirst()));
-    assertThat(nodes.getFirst().api().get("/v1/tokens").body().toString()).contains("bob");
   }
 }
