@@ -83,7 +83,8 @@ final class RoleCommands {
       } catch (UndecidedException e) {
         throw e;
       } catch (RefusedException e) {
-        throw new RefusedException(output.display().message(String.valueOf(e.getMessage())), e);
+        String named = output.display().message(String.valueOf(e.getMessage()));
+        throw new RefusedException(named.replace("node node-", "node-"), e);
       }
     }
 
