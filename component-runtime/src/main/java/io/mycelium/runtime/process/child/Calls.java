@@ -22,6 +22,7 @@ final class Calls {
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
   private final Semaphore permits = new Semaphore(ToNode.MAX_CALLS);
+  private volatile boolean closed;
 
   private static final class Waiting {
     final List<KeyValueStore.Entry> entries = new ArrayList<>();
@@ -77,6 +78,9 @@ final class Calls {
   private void send(long call, Waiting mine, ToNode.Ask ask) {
     waiting.put(call, mine);
     node.put(ToNodeCodec.encode(new ToNode.Call(call, ask)));
+    if (closed) {
+      close();
+    }
   }
 
   private static ToChild.Reply checked(ToChild.Reply reply) {
@@ -112,8 +116,9 @@ final class Calls {
     }
   }
 
-  /** Fails all that wait: the node is gone. */
+  /** Fails all that wait, and all later calls: the node is gone. */
   void close() {
+    closed = true;
     waiting
         .values()
         .forEach(
