@@ -1,0 +1,170 @@
+package io.mycelium.testbed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Two nodes that serve TLS, used by a command line that has a context and no fleet directory. */
+@Tag("fleet")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class RemoteEndToEnd {
+  private static final String SERVICES = "network-services";
+
+  @RegisterExtension
+  static final FleetExtension FLEET =
+      FleetExtension.of(
+          FleetPlan.aFleet()
+              .withNodes(2)
+              .withSetting("mycelium.api.host", "localhost")
+              .withSetting("mycelium.api.port", "0"));
+
+  private final Fleet fleet = FLEET.fleet();
+  private final Path work = fleet.work();
+
+  private static String run(int expected, Object... arguments) {
+    StringWriter output = new StringWriter();
+    PrintWriter both = new PrintWriter(output, true);
+    String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
+    assertThat(new InProcessCommands().run(both, both, words))
+        .as("%s: %s", String.join(" ", words), output)
+        .isEqualTo(expected);
+    return output.toString();
+  }
+
+  @BeforeAll
+  static void logIn() throws IOException {
+    Fleet fleet = FLEET.fleet();
+    System.setProperty("MYCELIUM_CONFIG", fleet.work().resolve("laptop").toString());
+    Path token =
+        Files.writeString(
+            fleet.work().resolve("laptop.token"),
+            fleet.verbs().done("token", "create", "laptop", "--role", "admin"));
+    JsonNode node = Json.parse(fleet.verbs().done("describe", "node", "node-1", "-o", "json"));
+    Path authority = fleet.directory().resolve("authority/authority.crt");
+    run(
+        0,
+        "login",
+        node.at("/facts/address").asText(),
+        "--token-file",
+        token,
+        "--ca-file",
+        authority);
+  }
+
+  @AfterAll
+  static void forgetTheContext() {
+    System.clearProperty("MYCELIUM_CONFIG");
+  }
+
+  @Test
+  @Order(1)
+  void bundle_isUploadedOnlyWhenDelegated_andComesBackByExportAndImport() throws IOException {
+    Path key = fleet.publisher().key();
+    Path bundle = fleet.publisher().sign(fleet.publisher().prepared(SERVICES), "10m", "s.bundle");
+    Path source = fleet.directory().resolve("source");
+
+    run(1, "release", "publish", bundle, "--key", key);
+    assertThat(source.resolve(".uploads")).isEmptyDirectory();
+    Path publisher = work.resolve("publisher.pub");
+    assertThat(run(1, "release", "delegate", SERVICES, publisher)).contains("--key");
+    run(
+        0,
+        "release",
+        "delegate",
+        SERVICES,
+        publisher,
+        "--key",
+        fleet.directory().resolve("root.key"));
+    run(0, "release", "publish", bundle, "--key", key);
+    assertThat(run(0, "release", "publish", bundle, "--key", key)).containsPattern("machines: +1");
+    run(0, "release", "export", work.resolve("export"));
+    assertThat(work.resolve("export/network-services-0.1.0.bundle")).hasSameBinaryContentAs(bundle);
+
+    try (Stream<Path> files = Files.list(source)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.delete(file);
+      }
+    }
+    run(0, "release", "import", work.resolve("export"));
+    assertThat(source).isDirectoryContaining("glob:**.bundle");
+  }
+
+  @Test
+  @Order(2)
+  void cacheMemoryAndDownloads_ofOneNode_areAnsweredThroughTheOther() {
+    fleet.tasks().run(TaskOrder.coordination("monitor.sample").on(fleet.node("node-2")));
+
+    assertThat(run(1, "cache", "list")).contains("--node", "node-1, node-2");
+    assertThat(run(1, "cache", "list", "--node", "node-9")).contains("no node 'node-9'");
+    assertThat(run(0, "cache", "list", "--node", "node-1")).doesNotContain(SERVICES);
+    assertThat(run(0, "cache", "pin", SERVICES + "-0.1.0", "--node", "node-2")).contains("true");
+    assertThat(run(0, "memory", "list", "--node", "node-2")).containsPattern("node: +node-2");
+    assertThat(run(0, "get", "swarms")).containsPattern(SERVICES + "-0.1.0 +node-2");
+    assertThat(run(0, "describe", "node", "node-2")).containsPattern("version: +\\d+\\.\\d+");
+    assertThat(run(0, "status")).contains("healthy", "context");
+    assertThat(run(0, "audit", "verify")).contains("intact");
+  }
+
+  @Test
+  @Order(3)
+  void tokens_areCreatedAndRevokedThroughTheApi_andOnlyTheirHashesAreLogged() {
+    String token = run(0, "token", "create", "guest", "--role", "viewer").strip();
+    assertThat(run(1, "token", "create", "guest", "--role", "admin")).contains("already");
+    assertThat(fleet.verbs().withToken(token).done("get", "nodes")).contains("node-1");
+
+    run(0, "token", "revoke", "guest");
+    assertThat(fleet.verbs().withToken(token).refused("get", "nodes")).contains("not valid");
+    assertThat(run(0, "token", "list")).contains("operator", "laptop").doesNotContain("guest");
+    assertThat(run(0, "events", "--wide", "--id", "Tokens|api"))
+        .containsPattern("token.revoked +principal=laptop")
+        .doesNotContain(token);
+  }
+
+  @Test
+  @Order(4)
+  void node_isDrainedAndRestarted_whileItsTaskAndTheClientGoOn() {
+    Tasks tasks = fleet.tasks();
+    TaskOrder watch =
+        TaskOrder.coordination("monitor.watch").with(Map.of("intervalMs", 200, "samples", 4000));
+    FleetNode first = fleet.node("node-1");
+    run(0, "node", "drain", "node-2", "--wait");
+    String free = tasks.submit(watch.withId("free"));
+    String bound = tasks.submit(watch.withId("bound").on(first));
+    assertThat(tasks.awaitProgress(free).path("node").asText()).isEqualTo(first.id());
+    tasks.awaitProgress(bound);
+    run(0, "node", "resume", "node-2");
+
+    assertThat(run(1, "node", "drain", "node-1", "--wait", "--timeout", 0))
+        .contains(free, bound, "--move");
+    assertThat(run(1, "node", "drain", "node-1", "--move")).contains("(%s)".formatted(bound));
+    run(0, "task", "cancel", bound);
+    run(0, "node", "drain", "node-1", "--wait");
+    JsonNode moved = tasks.awaitProgress(free);
+    assertThat(moved.path("node").asText()).isEqualTo(fleet.node("node-2").id());
+
+    // The node of the login stops.
+    ProcessHandle process = ProcessHandle.of(first.pid()).orElseThrow();
+    fleet.verbs().done("node-process", "end", "node-1");
+    Waiting.awaitTrue("its end", Waiting.LIMIT, () -> !process.isAlive());
+    run(0, "token", "create", "later", "--role", "viewer");
+    first.release().awaitReady();
+    run(0, "node", "resume", "node-1");
+    assertThat(tasks.awaitProgress(free).path("attempt")).isEqualTo(moved.path("attempt"));
+    tasks.cancel(free);
+  }
+}
