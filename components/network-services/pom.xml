@@ -44,6 +44,14 @@
             <config.rollback>Adds a revision with the settings of an earlier one.</config.rollback>
             <config.effective>Shows what is in force on this node.</config.effective>
           </operations>
+          <inputs>
+            <monitor.history>limit?:number</monitor.history>
+            <monitor.thresholds>thresholds?:json</monitor.thresholds>
+            <monitor.watch>samples?:number intervalMs?:number</monitor.watch>
+            <config.set>settings:json expected?:number</config.set>
+            <config.get>revision?:number</config.get>
+            <config.rollback>revision:number</config.rollback>
+          </inputs>
         </configuration>
       </plugin>
     </plugins>

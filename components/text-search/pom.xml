@@ -45,6 +45,10 @@
             <index>Reads the text files of a directory into the index.</index>
             <search>Finds files by words, best first, with the place of each hit.</search>
           </operations>
+          <inputs>
+            <index>directory:text language?:text</index>
+            <search>query:text limit?:number</search>
+          </inputs>
           <acceptedPins>
             <acceptedPin>
               <rule>exit</rule>

@@ -1,22 +1,60 @@
 package io.mycelium.api;
 
+import java.time.Instant;
+import java.util.List;
+
 /**
  * The component's own events in the fleet's audit log: sealed, ordered and kept as those of the
  * core. The core never looks into the bytes.
- *
- * <p>A later release of the node fills this in; until then asking for it is refused.
  */
 public interface Audit {
   /** The largest event in bytes. */
   int MAX_EVENT_BYTES = 16 * 1024;
 
   /**
-   * Appends an event and returns when it is on disk.
+   * Appends an event and returns when it is on disk. If the fleet does not answer in time, this
+   * throws {@link java.io.UncheckedIOException}, and the event may have been stored.
    *
-   * @param type a name of the component's own, for example {@code vm-started}
+   * @param type 1 to 64 characters of a-z, 0-9, dots and hyphens, for example {@code vm-started}
    * @param version of the form of the bytes, from 1
    * @param event the bytes, encoded by the component
    * @return the number of the event among those of this component on this node, from 1
    */
   long append(String type, int version, byte[] event);
+
+  /**
+   * A stored event.
+   *
+   * @param cursor its position in the fleet's log; pass it to {@link #read} to continue
+   * @param number what {@link #append} returned
+   */
+  record Entry(
+      long cursor,
+      ComponentId component,
+      NodeId node,
+      long number,
+      Instant time,
+      String type,
+      int version,
+      byte[] event) {}
+
+  /**
+   * Reads this component's events, from all nodes, in the order of the log. A reader that continues
+   * after the last cursor it saw misses nothing, also after a restart.
+   *
+   * @param after a cursor, or 0 for the beginning
+   * @return the next page; empty at the end of the log
+   */
+  default List<Entry> read(long after) {
+    throw new UnsupportedOperationException("read");
+  }
+
+  /**
+   * Like {@link #read}, for the events of all components.
+   *
+   * @throws IllegalStateException unless the manifest has the permission {@code read-audit}
+   */
+  default List<Entry> readAll(long after) {
+    throw new UnsupportedOperationException("readAll");
+  }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.api;
 
+import io.mycelium.api.NotAvailableException.Facility;
 import java.lang.foreign.Arena;
 import java.util.concurrent.ExecutorService;
 
@@ -89,4 +90,14 @@ public interface ComponentContext {
 
   /** Programs that the component runs beside the JVM. */
   Processes processes();
+
+  /** The addresses of nodes, and ports of the component's own. */
+  default Endpoints endpoints() {
+    throw new NotAvailableException(Facility.ENDPOINTS, "this context does not provide it");
+  }
+
+  /** Tasks that the component submits; its manifest needs the permission {@code submit-tasks}. */
+  default Tasks tasks() {
+    throw new NotAvailableException(Facility.TASKS, "this context does not provide it");
+  }
 }

@@ -1,19 +1,19 @@
 package io.mycelium.api;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 
 /**
  * HTTP routes under {@code /components/<name>/}. The node has already checked the caller's token.
- *
- * <p>A later release of the node fills this in; until then asking for it is refused.
  */
 public interface HttpRoutes {
   /** The most routes of one slot. */
   int MAX_ROUTES = 64;
 
-  /** The largest response body in bytes. */
+  /** The largest body of a {@link Response} in bytes; {@link #serve} has no limit. */
   int MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
   /**
@@ -49,10 +49,55 @@ public interface HttpRoutes {
   }
 
   /**
-   * Serves requests.
+   * Serves requests. {@code GET} and {@code HEAD} need the role viewer, other methods operator.
    *
    * @param method in capitals
    * @param path starts with a slash; {@code {name}} matches one segment
    */
   Registration route(String method, String path, Handler handler);
+
+  /** What an API token allows; each role includes those before it. */
+  enum Role {
+    /** Reads. */
+    VIEWER,
+    /** Changes what runs in the fleet. */
+    OPERATOR,
+    /** Everything. */
+    ADMIN
+  }
+
+  /** One request with its headers, and a response that is sent while it is written. */
+  interface Exchange {
+    /** The request. */
+    Request request();
+
+    /** The role of the caller's token. */
+    Role role();
+
+    /** The decoded values of the route's placeholders. */
+    Map<String, String> pathValues();
+
+    /** The headers, by lower-case name. Credentials and cookies are removed. */
+    Map<String, List<String>> headers();
+
+    /**
+     * Starts the response; call it once. Headers that set cookies or control the connection are
+     * dropped.
+     *
+     * @return the body; {@code flush} sends what was written, and the node closes it
+     */
+    OutputStream respond(int status, Map<String, String> headers) throws IOException;
+  }
+
+  /** Answers exchanges, each on a virtual thread of the slot. */
+  @FunctionalInterface
+  interface ExchangeHandler {
+    /** What it throws becomes status 500, or aborts a response that has started. */
+    void handle(Exchange exchange) throws Exception;
+  }
+
+  /** Like {@link #route}, for callers with at least this role, with headers and streaming. */
+  default Registration serve(String method, String path, Role role, ExchangeHandler handler) {
+    throw new UnsupportedOperationException("serve");
+  }
 }

@@ -34,7 +34,11 @@ public final class NotAvailableException extends RuntimeException {
     /** {@link ComponentContext#members()}. */
     MEMBERS,
     /** {@link ComponentContext#processes()}. */
-    PROCESSES
+    PROCESSES,
+    /** {@link ComponentContext#endpoints()}. */
+    ENDPOINTS,
+    /** {@link ComponentContext#tasks()}. */
+    TASKS
   }
 
   /**

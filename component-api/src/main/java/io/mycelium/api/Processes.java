@@ -1,8 +1,11 @@
 package io.mycelium.api;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -65,8 +68,7 @@ public interface Processes {
   }
 
   /**
-   * Starts a program. It reads nothing, and what it prints is thrown away: one that has something
-   * to say writes a file.
+   * Starts a program. It reads nothing, and what it prints is discarded.
    *
    * @throws IOException if the operating system refuses
    * @throws IllegalArgumentException if the command or the environment is too long, the memory too
@@ -75,6 +77,27 @@ public interface Processes {
    *     ask for more memory together than the node gives them
    */
   Child start(Spec spec) throws IOException;
+
+  /**
+   * Starts a program and appends its standard output and standard error to files, which may be the
+   * same. The program keeps writing while no slot holds it, so use {@link ComponentContext#data()}
+   * for one that may be adopted.
+   */
+  default Child start(Spec spec, Path output, Path errors) throws IOException {
+    if (spec.command().isEmpty()) {
+      return start(spec);
+    }
+    // The paths are arguments of the shell, never part of its script.
+    List<String> command =
+        new ArrayList<>(List.of("/bin/sh", "-c", "exec >>\"$0\" 2>>\"$1\"; shift; exec \"$@\""));
+    for (Path file : List.of(output, errors)) {
+      Files.write(file, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      command.add(file.toAbsolutePath().toString());
+    }
+    command.addAll(spec.command());
+    return start(
+        new Spec(spec.task(), command, spec.environment(), spec.directory(), spec.memoryBytes()));
+  }
 
   /**
    * Takes the programs that unloaded slots of this component have left, each once. An older version

@@ -1,12 +1,11 @@
 package io.mycelium.api;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Passwords, tokens and keys that operators gave to this component. They never appear in a log, an
- * event or a listing.
- *
- * <p>A later release of the node fills this in; until then asking for it is refused.
+ * Passwords, tokens and keys that operators gave to this component. Their values never appear in a
+ * log or a listing, and are stored only as ciphertext.
  */
 public interface Secrets {
   /** The largest secret in bytes. */
@@ -14,4 +13,12 @@ public interface Secrets {
 
   /** A copy of the present value, or nothing; the caller overwrites it after use. */
   Optional<byte[]> read(String name);
+
+  /**
+   * Calls back with the name of each secret that is set or removed from now on, on a virtual thread
+   * of the slot and one call at a time. Changes of one secret may be merged.
+   */
+  default Registration onChange(Consumer<String> listener) {
+    throw new UnsupportedOperationException("onChange");
+  }
 }

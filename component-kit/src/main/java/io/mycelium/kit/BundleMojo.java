@@ -1,6 +1,7 @@
 package io.mycelium.kit;
 
 import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.trust.KeyFiles;
@@ -120,6 +121,20 @@ public final class BundleMojo extends AbstractMojo {
   /** The operations that tasks can ask for, each with one line of description. */
   @Parameter Properties operations = new Properties();
 
+  /** The inputs of operations: {@code <greet>name:text times?:number}. */
+  @Parameter Properties inputs = new Properties();
+
+  /** The quota that its data directory needs: {@code 20 GiB}; 0 for the node's default. */
+  @Parameter(defaultValue = "0")
+  String dataQuota = "0";
+
+  /** The same for its scratch directory. */
+  @Parameter(defaultValue = "0")
+  String scratchQuota = "0";
+
+  /** What it may do beyond the usual: {@code submit-tasks}, {@code read-audit}. */
+  @Parameter List<String> permissions = new ArrayList<>();
+
   /**
    * Findings of the lint that do no harm here: each {@code <acceptedPin>} has a {@code <rule>}, a
    * class or package {@code <where>} and a {@code <reason>}.
@@ -170,7 +185,7 @@ public final class BundleMojo extends AbstractMojo {
 
   private PreparedBundle prepared() throws IOException {
     ComponentJars jars = ComponentJars.of(ownJar(), libraries());
-    Declaration declaration = description().declaration(jars);
+    Declaration declaration = description().declaration(jars).withExtras(extras());
     PinReport pins = new ComponentPins(acceptedPins).report(jars);
     ComponentLinking.check(jars, mainClass).forEach(getLog()::warn);
     Map<String, Path> files = new TreeMap<>(jars.files());
@@ -208,6 +223,16 @@ public final class BundleMojo extends AbstractMojo {
         restricted,
         new Links(texts(dependencies), texts(provides), texts(requires)),
         texts(operations));
+  }
+
+  private Extras extras() {
+    Map<String, String> lines = texts(inputs);
+    lines.replaceAll((_, text) -> text.strip().replaceAll("\\s+", " "));
+    return new Extras(
+        MemorySize.parse("dataQuota", dataQuota),
+        MemorySize.parse("scratchQuota", scratchQuota),
+        permissions,
+        lines);
   }
 
   private static Map<String, String> texts(Properties properties) {

@@ -4,6 +4,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
+import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.Retention;
 import io.mycelium.distribution.bundle.Service;
@@ -96,7 +97,8 @@ record ComponentDescription(
           MemorySize.parse(memory),
           operations,
           read("isolation", isolation, Isolation::parse),
-          restricted);
+          restricted,
+          Extras.NONE);
     } catch (VerificationException e) {
       throw new KitException("the declaration is not allowed: " + e.getMessage(), e);
     }

@@ -13,10 +13,15 @@ final class MemorySize {
 
   /** Reads {@code 64 MiB}, {@code 512 KiB}, {@code 2 GiB} or a plain number of bytes. */
   static long parse(String text) {
+    return parse("memory", text);
+  }
+
+  /** The same for another element of the POM. */
+  static long parse(String element, String text) {
     Matcher matcher = SHAPE.matcher(text);
     if (!matcher.matches()) {
       throw new KitException(
-          "<memory> '%s' is not like 64 MiB, 512 KiB, 2 GiB or 67108864".formatted(text));
+          "<%s> '%s' is not like 64 MiB, 512 KiB, 2 GiB or 67108864".formatted(element, text));
     }
     if (matcher.group(1) != null) {
       return Long.parseLong(matcher.group(1));

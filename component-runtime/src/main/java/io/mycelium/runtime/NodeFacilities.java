@@ -4,6 +4,7 @@ import io.mycelium.api.Configuration;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Members;
 import io.mycelium.api.Metrics;
+import io.mycelium.runtime.port.SlotPorts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param metrics the slot's figures; closed at unload when it is {@link AutoCloseable}
  * @param members the nodes of the fleet
  * @param programs what runs beside the JVM; left to the next slot at unload
+ * @param ports the other facilities; closed at unload
  */
 public record NodeFacilities(
     LogSink log,
@@ -23,7 +25,19 @@ public record NodeFacilities(
     @Nullable Configuration configuration,
     @Nullable Metrics metrics,
     @Nullable Members members,
-    @Nullable SlotPrograms programs) {
+    @Nullable SlotPrograms programs,
+    SlotPorts ports) {
+  /** A node that provides no ports. */
+  public NodeFacilities(
+      LogSink log,
+      @Nullable KeyValueStore keyValue,
+      @Nullable Configuration configuration,
+      @Nullable Metrics metrics,
+      @Nullable Members members,
+      @Nullable SlotPrograms programs) {
+    this(log, keyValue, configuration, metrics, members, programs, SlotPorts.NONE);
+  }
+
   /** A node that runs no programs beside the JVM. */
   public NodeFacilities(
       LogSink log,

@@ -127,6 +127,7 @@ class ArchitectureTest {
             .map(JavaClass::getName)
             .filter(name -> !name.startsWith("java.") && !name.startsWith("io.mycelium.api."))
             .collect(Collectors.toCollection(TreeSet::new));
+    foreign.removeIf(name -> name.startsWith("javax.net.ssl."));
     // An annotation without code, which nobody needs at run time.
     foreign.removeIf(name -> name.startsWith("org.jspecify.annotations."));
     assertThat(foreign).isEmpty();

@@ -38,18 +38,34 @@ public final class FleetKeyValueStore implements KeyValueStore {
 
   private final ActorSystem<?> system;
   private final Entities entities;
-  private final ComponentId component;
+  private final String store;
   private final KeyValueWriter writer;
   private final Cause cause;
 
   /** The store of a component, written to in the name of a node under its present start. */
   public FleetKeyValueStore(
       ActorSystem<?> system, Entities entities, ComponentId component, KeyValueWriter writer) {
+    this(
+        system,
+        entities,
+        component.value(),
+        writer,
+        Cause.of("node:" + writer.node(), "component " + component));
+  }
+
+  /** A store of the core. No component id has a colon, so no component can reach it. */
+  public static KeyValueStore ofCore(
+      ActorSystem<?> system, String name, KeyValueWriter writer, Cause cause) {
+    return new FleetKeyValueStore(system, Entities.of(system), "core:" + name, writer, cause);
+  }
+
+  private FleetKeyValueStore(
+      ActorSystem<?> system, Entities entities, String store, KeyValueWriter writer, Cause cause) {
     this.system = system;
     this.entities = entities;
-    this.component = component;
+    this.store = store;
     this.writer = writer;
-    this.cause = Cause.of("node:" + writer.node(), "component " + component);
+    this.cause = cause;
   }
 
   @Override
@@ -107,7 +123,7 @@ public final class FleetKeyValueStore implements KeyValueStore {
     ActorRef<KeyValueWatch.Command> watch =
         system.systemActorOf(
             KeyValueWatch.create(
-                command -> entities.tell(KeyValueActor.KEY, component.value(), command),
+                command -> entities.tell(KeyValueActor.KEY, store, command),
                 prefix,
                 entry -> listener.accept(entry(entry))),
             "key-value-watch-" + WATCHES.incrementAndGet(),
@@ -147,7 +163,7 @@ public final class FleetKeyValueStore implements KeyValueStore {
       String what, Function<ActorRef<KeyValueReply>, KeyValueCommand> command) throws IOException {
     try {
       return entities
-          .ask(KeyValueActor.KEY, component.value(), command, ANSWER_LIMIT)
+          .ask(KeyValueActor.KEY, store, command, ANSWER_LIMIT)
           .toCompletableFuture()
           .get();
     } catch (InterruptedException e) {

@@ -21,7 +21,7 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 /** The store of one component. */
 public final class KeyValueActor
     extends AuditedEntity<KeyValueCommand, KeyValueEvent, KeyValueState> {
-  /** Entity ids are component ids. */
+  /** Entity ids are component ids, or {@code core:} and a name for a store of the core. */
   public static final EntityTypeKey<KeyValueCommand> KEY =
       EntityTypeKey.create(KeyValueCommand.class, "KeyValue");
 
@@ -42,19 +42,25 @@ public final class KeyValueActor
   /** Until when it is remembered, and up to which revision it was told. */
   private record Watching(long untilNanos, long revision) {}
 
-  private KeyValueActor(ComponentId component, InstantSource clock, LongSupplier nanos) {
-    super(PersistenceId.of(KEY.name(), component.value()), EVENTS, clock);
+  private KeyValueActor(String store, InstantSource clock, LongSupplier nanos) {
+    super(PersistenceId.of(KEY.name(), store), EVENTS, clock);
     this.nanos = nanos;
   }
 
   /** The entity of a store; the second clock is monotonic and forgets watchers. */
   public static Behavior<KeyValueCommand> create(
       ComponentId component, InstantSource clock, LongSupplier nanos) {
+    return create(component.value(), clock, nanos);
+  }
+
+  /** The same by entity id. */
+  public static Behavior<KeyValueCommand> create(
+      String store, InstantSource clock, LongSupplier nanos) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new KeyValueActor(component, clock, nanos)
+                    new KeyValueActor(store, clock, nanos)
                         .repeating(timers, new KeyValueCommand.Sweep(), SWEEP_INTERVAL)));
   }
 

@@ -3,6 +3,7 @@ package io.mycelium.kit.harness;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.bundle.Service;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * @param memoryBytes the memory that it is expected to use; 0 says nothing
  * @param provides the services that it may offer
  * @param requires the services that it needs
+ * @param permissions those of its manifest; all, if it has none
  */
 record CodeUnderTest(
     ComponentId component,
@@ -34,7 +36,8 @@ record CodeUnderTest(
     Isolation isolation,
     long memoryBytes,
     List<Contract> provides,
-    List<Contract> requires) {
+    List<Contract> requires,
+    List<String> permissions) {
   private static final ComponentId UNNAMED = new ComponentId("component-under-test");
   private static final Version FIRST = Version.parse("1.0.0");
 
@@ -48,13 +51,22 @@ record CodeUnderTest(
         Isolation.LAYER,
         0,
         List.of(),
-        List.of());
+        List.of(),
+        Extras.PERMISSIONS);
   }
 
   /** The same code as another version. */
   CodeUnderTest withVersion(Version other) {
     return new CodeUnderTest(
-        component, other, mainClass, files, isolation, memoryBytes, provides, requires);
+        component,
+        other,
+        mainClass,
+        files,
+        isolation,
+        memoryBytes,
+        provides,
+        requires,
+        permissions);
   }
 
   /** The same code with services that a test has named. */
@@ -67,7 +79,8 @@ record CodeUnderTest(
         isolation,
         memoryBytes,
         Stream.concat(provides.stream(), services.provides().stream()).toList(),
-        Stream.concat(requires.stream(), services.requires().stream()).toList());
+        Stream.concat(requires.stream(), services.requires().stream()).toList(),
+        permissions);
   }
 
   /** What a build has prepared. */
@@ -90,7 +103,8 @@ record CodeUnderTest(
           declared.isolation(),
           declared.memoryBytes(),
           contracts(declared.provides()),
-          contracts(declared.requires()));
+          contracts(declared.requires()),
+          declared.extras().permissions());
     } catch (IOException e) {
       throw new UncheckedIOException(folder + " can't be read", e);
     }

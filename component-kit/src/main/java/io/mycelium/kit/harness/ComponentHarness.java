@@ -1,5 +1,9 @@
 package io.mycelium.kit.harness;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.api.Audit;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Registration;
 import io.mycelium.api.Version;
@@ -7,9 +11,10 @@ import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.runtime.UnloadOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -34,14 +39,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * the test, even where they have the same name.
  */
 public final class ComponentHarness implements BeforeEachCallback, AfterEachCallback {
-  private static final Set<Facility> LENT =
-      Set.of(
-          Facility.KEY_VALUE,
-          Facility.CONFIGURATION,
-          Facility.METRICS,
-          Facility.MEMBERS,
-          Facility.PROCESSES);
-
+  private final Map<String, String> secrets = new LinkedHashMap<>();
   private HarnessPlan plan;
   private @Nullable HarnessNode node;
   private @Nullable HarnessSlot slot;
@@ -88,16 +86,21 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return this;
   }
 
+  /** Sets a secret before the component is loaded; {@link #secrets} changes it later. */
+  public ComponentHarness withSecret(String name, String value) {
+    secrets.put(name, value);
+    return this;
+  }
+
   /**
    * Fault: the node does not lend a facility, so that the component is refused it by name.
    *
-   * @throws IllegalArgumentException for what the harness never lends
+   * @throws IllegalArgumentException for {@link Facility#SERVICES}, which every node has
    */
   public ComponentHarness lacking(Facility facility) {
-    if (!LENT.contains(facility)) {
+    if (facility == Facility.SERVICES) {
       throw new IllegalArgumentException(
-          "facility %s is not provided by the harness, so it can't be withheld"
-              .formatted(facility));
+          "facility SERVICES can't be withheld: leave out the service instead");
     }
     plan = plan.withLacking(facility);
     return this;
@@ -172,6 +175,7 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
 
   void open() {
     node = HarnessNode.open(plan);
+    secrets.forEach((name, value) -> secrets().set(name, value.getBytes(UTF_8)));
     if (plan.loadsAtOnce()) {
       load();
     }
@@ -227,6 +231,14 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return node().load(CodeUnderTest.prepared(prepared));
   }
 
+  /**
+   * Loads the component on another node, which becomes a member. That node has its own data
+   * directory, key and ports, and shares everything else with the node of the test.
+   */
+  public HarnessSlot loadOn(NodeId other) {
+    return node().load(node().code(), other);
+  }
+
   /** Unloads a slot, with whatever runs there, and waits for the proof or the suspect. */
   public UnloadOutcome unload(HarnessSlot unloaded) {
     return node().unload(unloaded);
@@ -278,6 +290,31 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
   /** The nodes of the fleet. */
   public HarnessMembers members() {
     return node().members();
+  }
+
+  /** The component's secrets. */
+  public HarnessSecrets secrets() {
+    return node().secrets();
+  }
+
+  /** The tasks that the component has submitted. */
+  public HarnessTasks tasks() {
+    return node().tasks();
+  }
+
+  /** The connections between the nodes. */
+  public HarnessNetwork network() {
+    return node().network();
+  }
+
+  /** The component's HTTP routes on the node of the test. */
+  public HarnessHttp http() {
+    return node().http();
+  }
+
+  /** The audit events that were appended, in order. */
+  public List<Audit.Entry> audit() {
+    return node().audit();
   }
 
   /** The figures of the slot that was loaded last. */

@@ -42,6 +42,32 @@ public final class HarnessMembers implements Members {
     tell();
   }
 
+  /** The same nodes as another node sees them; that node is added if it is new. */
+  Members seenFrom(NodeId node) {
+    if (all().stream().noneMatch(member -> member.node().equals(node))) {
+      set(new Member(node, Kind.RHIZOMORPH, "", true, REPUTATION));
+    }
+    return new Members() {
+      @Override
+      public Member self() {
+        return all().stream()
+            .filter(member -> member.node().equals(node))
+            .findAny()
+            .orElseGet(() -> new Member(node, Kind.RHIZOMORPH, "", false, REPUTATION));
+      }
+
+      @Override
+      public List<Member> all() {
+        return HarnessMembers.this.all();
+      }
+
+      @Override
+      public Registration onChange(Consumer<List<Member>> listener) {
+        return HarnessMembers.this.onChange(listener);
+      }
+    };
+  }
+
   private void tell() {
     List<Member> now = all();
     listeners.forEach(listener -> listener.accept(now));

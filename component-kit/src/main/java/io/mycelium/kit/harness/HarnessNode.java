@@ -1,9 +1,13 @@
 package io.mycelium.kit.harness;
 
+import io.mycelium.api.Audit;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.HttpRoutes;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Registration;
 import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
@@ -11,11 +15,14 @@ import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.SlotStorage;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.loader.ClassPathIndex;
+import io.mycelium.runtime.port.SlotPorts;
+import io.mycelium.runtime.port.StreamPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +44,10 @@ final class HarnessNode {
   private final HarnessStore store = new HarnessStore();
   private final HarnessSettings settings;
   private final HarnessMembers members = new HarnessMembers(SELF);
+  private final HarnessNetwork network = new HarnessNetwork();
+  private final HarnessAudit audit = new HarnessAudit();
+  private final HarnessSecrets secrets;
+  private final HarnessTasks tasks;
   private final Map<String, HarnessSlot> loaded = new LinkedHashMap<>();
   private final List<String> leaks = new ArrayList<>();
   private long generation;
@@ -48,6 +59,8 @@ final class HarnessNode {
     this.code = code;
     tiers = new HarnessTiers(plan.limits(), folder.resolve("process"));
     settings = new HarnessSettings(plan.settings());
+    secrets = new HarnessSecrets(code.component());
+    tasks = new HarnessTasks(code.component());
   }
 
   static HarnessNode open(HarnessPlan plan) {
@@ -84,6 +97,32 @@ final class HarnessNode {
     return members;
   }
 
+  HarnessSecrets secrets() {
+    HarnessTiers.requireLent(code.isolation(), Facility.SECRETS);
+    return secrets;
+  }
+
+  HarnessTasks tasks() {
+    HarnessTiers.requireLent(code.isolation(), Facility.TASKS);
+    return tasks;
+  }
+
+  HarnessNetwork network() {
+    HarnessTiers.requireLent(code.isolation(), Facility.MESSAGING);
+    return network;
+  }
+
+  HarnessHttp http() {
+    HarnessTiers.requireLent(code.isolation(), Facility.HTTP);
+    return new HarnessHttp(
+        network.exchange(SELF), code.component(), HttpRoutes.Role.ADMIN, Map.of());
+  }
+
+  List<Audit.Entry> audit() {
+    HarnessTiers.requireLent(code.isolation(), Facility.AUDIT);
+    return audit.entries();
+  }
+
   List<String> log() {
     return List.copyOf(log);
   }
@@ -97,6 +136,10 @@ final class HarnessNode {
   }
 
   HarnessSlot load(CodeUnderTest what) {
+    return load(what, SELF);
+  }
+
+  HarnessSlot load(CodeUnderTest what, NodeId node) {
     Isolation isolation = what.isolation().atLeast(plan.isolation());
     if (!what.provides().isEmpty() || !what.requires().isEmpty()) {
       HarnessTiers.requireLent(isolation, Facility.SERVICES);
@@ -111,21 +154,22 @@ final class HarnessNode {
             what.component(),
             what.version(),
             generation,
-            SELF,
+            node,
             what.mainClass(),
             what.files(),
             new SlotStorage(
                 folder.resolve("scratch-" + generation),
                 SCRATCH_QUOTA_BYTES,
-                data(),
+                node.equals(SELF) ? data() : folder.resolve("data-" + node),
                 plan.dataQuotaBytes()),
             new NodeFacilities(
                 (level, line) -> log.add(level + " " + line),
                 lent(Facility.KEY_VALUE, store),
                 lent(Facility.CONFIGURATION, settings),
                 lent(Facility.METRICS, metrics),
-                lent(Facility.MEMBERS, members),
-                lent(Facility.PROCESSES, tiers.programs(what.component()))),
+                lent(Facility.MEMBERS, members.seenFrom(node)),
+                lent(Facility.PROCESSES, tiers.programs(what.component())),
+                ports(what, node)),
             what.memoryBytes(),
             what.provides(),
             what.requires());
@@ -138,6 +182,25 @@ final class HarnessNode {
       Thread.currentThread().interrupt();
       throw new AssertionError("the load was interrupted", e);
     }
+  }
+
+  private SlotPorts ports(CodeUnderTest what, NodeId node) {
+    ComponentId component = what.component();
+    StreamPort streams = network.exchange(node).port(component);
+    Map<Facility, Object> ports = new EnumMap<>(Facility.class);
+    ports.put(Facility.MESSAGING, streams);
+    ports.put(Facility.HTTP, streams);
+    ports.put(Facility.SECRETS, secrets.port());
+    ports.put(Facility.IDENTITY, network.identity(component, node));
+    ports.put(Facility.ENDPOINTS, network.endpoints(component, node, members));
+    ports.put(
+        Facility.AUDIT,
+        audit.port(component, node, what.permissions().contains(Extras.READ_AUDIT)));
+    if (what.permissions().contains(Extras.SUBMIT_TASKS)) {
+      ports.put(Facility.TASKS, tasks.port());
+    }
+    ports.keySet().removeAll(plan.lacking());
+    return new SlotPorts(ports);
   }
 
   private <F> @Nullable F lent(Facility facility, F given) {
@@ -180,6 +243,7 @@ final class HarnessNode {
   /** Unloads what is left; returns what is not proven to be gone, as text. */
   Optional<String> close() {
     List.copyOf(loaded.values()).forEach(this::unload);
+    network.close();
     for (String slot : tiers.leaked()) {
       if (leaks.stream().noneMatch(leak -> leak.startsWith(slot + " "))) {
         leaks.add(slot + " failed to start and is still in memory");

@@ -151,8 +151,8 @@ class HarnessInEachTierTest {
     assertStartFails(
         sample().withSetting("fault", "hang").withStartLimit(Duration.ofMillis(100)),
         "longer than its limit PT0.1S");
-    assertThatThrownBy(() -> sample().lacking(Facility.HTTP))
-        .hasMessageContaining("HTTP is not provided by the harness");
+    assertThatThrownBy(() -> sample().lacking(Facility.SERVICES))
+        .hasMessageContaining("SERVICES can't be withheld");
   }
 
   private static void assertStartFails(ComponentHarness other, String text) {

@@ -6,6 +6,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.ComponentLog;
 import io.mycelium.api.Configuration;
 import io.mycelium.api.Directory;
+import io.mycelium.api.Endpoints;
 import io.mycelium.api.HttpRoutes;
 import io.mycelium.api.Identity;
 import io.mycelium.api.KeyValueStore;
@@ -13,12 +14,12 @@ import io.mycelium.api.Members;
 import io.mycelium.api.Messaging;
 import io.mycelium.api.Metrics;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.NotAvailableException;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Processes;
 import io.mycelium.api.Registration;
 import io.mycelium.api.Secrets;
 import io.mycelium.api.Services;
+import io.mycelium.api.Tasks;
 import io.mycelium.api.Timers;
 import io.mycelium.api.Version;
 import io.mycelium.runtime.LoadRequest;
@@ -49,6 +50,7 @@ public final class SlotContext implements ComponentContext {
   private final ExecutorService executor;
   private final Timers timers;
   private final SlotFacilities facilities;
+  private final PortFacilities ports;
   private final SlotServices services;
 
   /** What all slots of a runtime have in common: a monotonic clock and the service registry. */
@@ -72,6 +74,7 @@ public final class SlotContext implements ComponentContext {
     executor = Executors.newThreadPerTaskExecutor(threads.factory("executor"));
     timers = new SlotTimers(threads, resources, log);
     facilities = new SlotFacilities(request.facilities(), threads, resources, log);
+    ports = new PortFacilities(request, threads, resources, log);
     services = new SlotServices(request, shared.services(), threads, resources);
   }
 
@@ -190,7 +193,7 @@ public final class SlotContext implements ComponentContext {
 
   @Override
   public Secrets secrets() {
-    throw later(Facility.SECRETS);
+    return ports.get(Facility.SECRETS, Secrets.class);
   }
 
   @Override
@@ -201,22 +204,22 @@ public final class SlotContext implements ComponentContext {
 
   @Override
   public Messaging messaging() {
-    throw later(Facility.MESSAGING);
+    return ports.get(Facility.MESSAGING, Messaging.class);
   }
 
   @Override
   public HttpRoutes http() {
-    throw later(Facility.HTTP);
+    return ports.get(Facility.HTTP, HttpRoutes.class);
   }
 
   @Override
   public Audit audit() {
-    throw later(Facility.AUDIT);
+    return ports.get(Facility.AUDIT, Audit.class);
   }
 
   @Override
   public Identity identity() {
-    throw later(Facility.IDENTITY);
+    return ports.get(Facility.IDENTITY, Identity.class);
   }
 
   @Override
@@ -224,12 +227,14 @@ public final class SlotContext implements ComponentContext {
     return facilities.processes();
   }
 
-  private NotAvailableException later(Facility facility) {
-    resources.requireOpen();
-    return new NotAvailableException(
-        facility,
-        "it is not implemented in this release of the node; do without it or wait"
-            + " for a later release");
+  @Override
+  public Endpoints endpoints() {
+    return ports.get(Facility.ENDPOINTS, Endpoints.class);
+  }
+
+  @Override
+  public Tasks tasks() {
+    return ports.get(Facility.TASKS, Tasks.class);
   }
 
   /** The quota that is used up, as text, or null. */

@@ -20,6 +20,10 @@ public final class SlotResources {
     this.slot = slot;
   }
 
+  boolean isOpen() {
+    return !closed;
+  }
+
   /** Refuses use after unload. */
   void requireOpen() {
     if (closed) {

@@ -32,6 +32,7 @@ import java.util.regex.Pattern;
  *     may be empty
  * @param isolation how far it must be kept from the node at least
  * @param restricted whether nodes give its bundle only to nodes that an operator has entitled
+ * @param extras quotas, permissions and the inputs of operations
  */
 public record Declaration(
     ComponentId component,
@@ -47,7 +48,8 @@ public record Declaration(
     long memoryBytes,
     Map<String, String> operations,
     Isolation isolation,
-    boolean restricted) {
+    boolean restricted,
+    Extras extras) {
   /** The platform of a component that runs everywhere. */
   public static final String ANY_PLATFORM = "any";
 
@@ -85,6 +87,13 @@ public record Declaration(
           Names.check("operation", name);
           Names.checkLine("description of operation " + name, description);
         });
+    for (String operation : extras.inputs().keySet()) {
+      if (!operations.containsKey(operation)) {
+        throw malformed(
+            "there are inputs for '%s', which is not an operation"
+                .formatted(Names.shorten(operation)));
+      }
+    }
     dependencies = List.copyOf(dependencies);
     provides = List.copyOf(provides);
     requires = List.copyOf(requires);
@@ -119,7 +128,8 @@ public record Declaration(
         memoryBytes,
         operations,
         Isolation.LAYER,
-        false);
+        false,
+        Extras.NONE);
   }
 
   /** A declaration with nothing but what every component must say. */
@@ -156,7 +166,8 @@ public record Declaration(
         memoryBytes,
         operations,
         isolation,
-        restricted);
+        restricted,
+        extras);
   }
 
   /** The same with another retention. */
@@ -175,7 +186,8 @@ public record Declaration(
         memoryBytes,
         operations,
         isolation,
-        restricted);
+        restricted,
+        extras);
   }
 
   /** The same with another isolation. */
@@ -194,7 +206,28 @@ public record Declaration(
         memoryBytes,
         operations,
         other,
-        restricted);
+        restricted,
+        extras);
+  }
+
+  /** The same with other extras. */
+  public Declaration withExtras(Extras other) {
+    return new Declaration(
+        component,
+        version,
+        mainClass,
+        moduleName,
+        api,
+        platform,
+        dependencies,
+        provides,
+        requires,
+        retention,
+        memoryBytes,
+        operations,
+        isolation,
+        restricted,
+        other);
   }
 
   /** The same for entitled nodes alone. */
@@ -213,7 +246,8 @@ public record Declaration(
         memoryBytes,
         operations,
         isolation,
-        true);
+        true,
+        extras);
   }
 
   private static VerificationException malformed(String message) {

@@ -31,6 +31,10 @@ final class DeclarationJson {
   private static final String RANGE = "range";
   private static final String ISOLATION = "isolation";
   private static final String RESTRICTED = "restricted";
+  private static final String DATA = "dataBytes";
+  private static final String SCRATCH = "scratchBytes";
+  private static final String PERMISSIONS = "permissions";
+  private static final String INPUTS = "inputs";
 
   private DeclarationJson() {}
 
@@ -58,6 +62,13 @@ final class DeclarationJson {
     }
     if (declaration.restricted()) {
       fields.put(RESTRICTED, true);
+    }
+    Extras extras = declaration.extras();
+    if (!extras.equals(Extras.NONE)) {
+      fields.put(DATA, extras.dataBytes());
+      fields.put(SCRATCH, extras.scratchBytes());
+      fields.put(PERMISSIONS, extras.permissions());
+      fields.put(INPUTS, extras.inputs());
     }
     return Json.indented(fields);
   }
@@ -105,7 +116,12 @@ final class DeclarationJson {
               fields.number("memoryBytes"),
               fields.texts("operations"),
               fields.has(ISOLATION) ? Isolation.parse(fields.text(ISOLATION)) : Isolation.LAYER,
-              fields.has(RESTRICTED) && fields.flag(RESTRICTED));
+              fields.has(RESTRICTED) && fields.flag(RESTRICTED),
+              new Extras(
+                  fields.has(DATA) ? fields.number(DATA) : 0,
+                  fields.has(SCRATCH) ? fields.number(SCRATCH) : 0,
+                  fields.has(PERMISSIONS) ? fields.list(PERMISSIONS) : List.of(),
+                  fields.has(INPUTS) ? fields.texts(INPUTS) : Map.of()));
       fields.end();
       return declaration;
     } catch (IllegalArgumentException e) {
@@ -141,6 +157,14 @@ final class DeclarationJson {
         return number;
       }
       throw refused(name, "a whole number", value);
+    }
+
+    List<String> list(String name) {
+      Object value = left.remove(name);
+      if (value instanceof List<?> list) {
+        return list.stream().map(String::valueOf).toList();
+      }
+      throw refused(name, "a list", value);
     }
 
     Map<String, String> texts(String name) {

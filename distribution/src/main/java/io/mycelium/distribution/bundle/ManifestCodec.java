@@ -19,9 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manifest as deterministic CBOR: a map with all the keys below, always, and the last two only
- * where they say something. One manifest has one encoding, so a text that could be written in two
- * ways, such as a range, must be in its one form.
+ * The manifest as deterministic CBOR: a map with all the keys below, always, and the last three
+ * only where they say something. One manifest has one encoding, so a text that could be written in
+ * two ways, such as a range, must be in its one form.
  */
 public final class ManifestCodec {
   /** The content type that keeps a manifest from being taken for another signed message. */
@@ -32,6 +32,7 @@ public final class ManifestCodec {
   private static final int ISOLATION_KEY = 20;
   private static final int RESTRICTED_KEY = 21;
   private static final int RESTRICTED = 1;
+  private static final int EXTRAS_KEY = 22;
   private static final int MAX_TEXT_BYTES = 4 * BundleLimits.MAX_PATH_LENGTH;
 
   private ManifestCodec() {}
@@ -41,7 +42,9 @@ public final class ManifestCodec {
     Declaration declaration = manifest.declaration();
     boolean isolated = declaration.isolation() != Isolation.LAYER;
     boolean restricted = declaration.restricted();
-    CborWriter out = new CborWriter().map(FIELDS + (isolated ? 1 : 0) + (restricted ? 1 : 0));
+    boolean extras = !declaration.extras().equals(Extras.NONE);
+    CborWriter out =
+        new CborWriter().map(FIELDS + (isolated ? 1 : 0) + (restricted ? 1 : 0) + (extras ? 1 : 0));
     out.integer(0).integer(manifest.layout().cutting().manifestVersion());
     out.integer(1).text(manifest.component().value());
     out.integer(2).text(manifest.version().toString());
@@ -68,6 +71,9 @@ public final class ManifestCodec {
     if (restricted) {
       out.integer(RESTRICTED_KEY).integer(RESTRICTED);
     }
+    if (extras) {
+      writeExtras(out.integer(EXTRAS_KEY), declaration.extras());
+    }
     byte[] encoded = out.toBytes();
     if (encoded.length > BundleLimits.MAX_MANIFEST_BYTES) {
       throw new VerificationException(
@@ -90,8 +96,8 @@ public final class ManifestCodec {
       int fields = in.map(Integer.MAX_VALUE);
       key(in, 0);
       Cutting cutting = cutting(in.integer(0, Long.MAX_VALUE));
-      if (fields < FIELDS || fields > FIELDS + 2) {
-        throw malformed("%d fields, not %d to %d".formatted(fields, FIELDS, FIELDS + 2), null);
+      if (fields < FIELDS || fields > FIELDS + 3) {
+        throw malformed("%d fields, not %d to %d".formatted(fields, FIELDS, FIELDS + 3), null);
       }
       Manifest manifest = readFields(in, cutting);
       Declaration declaration = readOptional(in, manifest.declaration(), fields - FIELDS);
@@ -144,16 +150,40 @@ public final class ManifestCodec {
     Declaration declaration = plain;
     long lowest = ISOLATION_KEY;
     for (int i = 0; i < count; i++) {
-      long key = in.integer(lowest, RESTRICTED_KEY);
+      long key = in.integer(lowest, EXTRAS_KEY);
       lowest = key + 1;
       if (key == ISOLATION_KEY) {
         declaration = declaration.withIsolation(isolation(in.text(MAX_TEXT_BYTES)));
+      } else if (key == EXTRAS_KEY) {
+        declaration = declaration.withExtras(readExtras(in));
       } else {
         in.literal(RESTRICTED);
         declaration = declaration.asRestricted();
       }
     }
     return declaration;
+  }
+
+  private static void writeExtras(CborWriter out, Extras extras) {
+    out.array(4).integer(extras.dataBytes()).integer(extras.scratchBytes());
+    out.array(extras.permissions().size());
+    extras.permissions().forEach(out::text);
+    writeOperations(out, extras.inputs());
+  }
+
+  private static Extras readExtras(CborReader in) {
+    exactly(in.array(4), 4, "parts of the extras");
+    long data = in.integer(0, Long.MAX_VALUE);
+    long scratch = in.integer(0, Long.MAX_VALUE);
+    List<String> permissions = new ArrayList<>();
+    for (int left = in.array(Extras.PERMISSIONS.size()); left > 0; left--) {
+      permissions.add(in.text(MAX_TEXT_BYTES));
+    }
+    Extras extras = new Extras(data, scratch, permissions, readTexts(in));
+    if (extras.equals(Extras.NONE) || !extras.permissions().equals(permissions)) {
+      throw malformed("the extras are empty, or their permissions are not sorted", null);
+    }
+    return extras;
   }
 
   private static Isolation isolation(String text) {
@@ -188,6 +218,10 @@ public final class ManifestCodec {
 
   private static Map<String, String> readOperations(CborReader in) {
     key(in, 13);
+    return readTexts(in);
+  }
+
+  private static Map<String, String> readTexts(CborReader in) {
     int count = in.map(BundleLimits.MAX_OPERATIONS);
     Map<String, String> operations = new TreeMap<>();
     for (int i = 0; i < count; i++) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,8 @@ final class PeerConnection implements Runnable {
       UploadSlots guests,
       PeerServerSettings settings,
       LongSupplier nanos,
-      Consumer<PeerConnection> onClose) {}
+      Consumer<PeerConnection> onClose,
+      Supplier<@Nullable NodeChannels> channels) {}
 
   private final SocketChannel channel;
   private final InetAddress remote;
@@ -111,22 +113,33 @@ final class PeerConnection implements Runnable {
 
   @Override
   public void run() {
-    try (Wire wire = environment.settings().transport().server(channel)) {
-      serve(wire);
+    boolean handedOver = false;
+    try {
+      Wire wire = environment.settings().transport().server(channel);
+      ByteBuffer hello = Frame.readFully(wire, ByteBuffer.allocate(Hello.BYTES));
+      NodeChannels others = environment.channels().get();
+      handedOver = others != null && others.accept(hello, wire, channel);
+      if (!handedOver) {
+        try (wire) {
+          serve(wire, hello);
+        }
+      }
     } catch (EOFException | ClosedChannelException e) {
       LOG.debug("{} left: {}", remote, e.toString());
     } catch (IOException | CacheException e) {
       LOG.atLevel(ended ? Level.DEBUG : Level.INFO)
           .log("the connection to {} ended: {}", remote, e.toString());
     } finally {
-      close();
+      if (!handedOver) {
+        close();
+      }
       environment.onClose().accept(this);
     }
   }
 
-  private void serve(Wire wire) throws IOException {
+  private void serve(Wire wire, ByteBuffer first) throws IOException {
     try {
-      Hello hello = Hello.decode(Frame.readFully(wire, ByteBuffer.allocate(Hello.BYTES)));
+      Hello hello = Hello.decode(first);
       checkTicket(wire, hello);
       serve(wire, hello);
     } catch (ProtocolException e) {

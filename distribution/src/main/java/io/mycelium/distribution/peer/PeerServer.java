@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,8 @@ public final class PeerServer implements AutoCloseable {
   private final ScheduledFuture<?> sweeping;
   private final LongSupplier nanos;
 
+  private volatile @Nullable NodeChannels channels;
+
   /** Both are of the accepting thread. */
   private long dismissed;
 
@@ -87,7 +90,8 @@ public final class PeerServer implements AutoCloseable {
             new UploadSlots(limits),
             settings,
             nanos,
-            connections::remove);
+            connections::remove,
+            () -> channels);
     try {
       listener = ServerSocketChannel.open().bind(address, MAX_BACKLOG);
     } catch (IOException e) {
@@ -106,6 +110,11 @@ public final class PeerServer implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("the server is closed", e);
     }
+  }
+
+  /** Also accepts these channels from now on. */
+  public void serve(NodeChannels others) {
+    channels = others;
   }
 
   /** How many connections are open. */

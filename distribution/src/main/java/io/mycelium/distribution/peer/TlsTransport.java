@@ -85,6 +85,12 @@ final class TlsTransport implements Transport {
 
     @Override
     public int read(ByteBuffer target) throws IOException {
+      if (target.hasArray()) {
+        int at = target.position();
+        int read = in.read(target.array(), target.arrayOffset() + at, target.remaining());
+        target.position(at + Math.max(0, read));
+        return read;
+      }
       int count = in.read(received, 0, Math.min(received.length, target.remaining()));
       if (count > 0) {
         target.put(received, 0, count);
@@ -94,6 +100,11 @@ final class TlsTransport implements Transport {
 
     @Override
     public void write(ByteBuffer bytes) throws IOException {
+      if (bytes.hasArray()) {
+        out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+        bytes.position(bytes.limit());
+        return;
+      }
       byte[] copy = new byte[bytes.remaining()];
       bytes.get(copy);
       out.write(copy);

@@ -20,4 +20,5 @@ public record FleetApi(
     MemoryControl memory,
     FleetRoles roles,
     FleetAudit audit,
-    FleetProof proof) {}
+    FleetProof proof,
+    SecretControl secrets) {}

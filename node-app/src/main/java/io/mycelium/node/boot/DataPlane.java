@@ -4,12 +4,14 @@ import io.mycelium.api.NodeId;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.peer.BundleAccess;
+import io.mycelium.distribution.peer.NodeChannels;
 import io.mycelium.distribution.peer.PeerLimits;
 import io.mycelium.distribution.peer.PeerServer;
 import io.mycelium.distribution.peer.PeerServerSettings;
 import io.mycelium.distribution.peer.TicketBook;
 import io.mycelium.distribution.peer.Transport;
 import io.mycelium.node.settings.DataPlaneSettings;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -77,6 +79,16 @@ final class DataPlane implements AutoCloseable {
               Transport.tls(tls.context(), certificate -> new NodeId(tls.nodeOf(certificate)));
         };
     return settings.compression() ? Transport.packing(transport) : transport;
+  }
+
+  /** Also accepts these channels. */
+  void serve(NodeChannels channels) {
+    server.serve(channels);
+  }
+
+  /** The address that it is bound to. */
+  InetAddress host() {
+    return server.address().getAddress();
   }
 
   int port() {

@@ -4,6 +4,7 @@ import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.keyvalue.FleetKeyValueStore;
 import io.mycelium.actors.keyvalue.KeyValueWriter;
 import io.mycelium.api.ComponentId;
+import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.runtime.NodeFacilities;
@@ -13,16 +14,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Wires what a node provides to a loaded component: log, key-value store, settings, metrics,
- * members and programs.
+ * members, programs and ports.
  */
 record FacilityWiring(
     NodeContext context,
     AgentPort agent,
     ComponentMetrics metrics,
     Reputation opinions,
-    Programs programs) {
+    Programs programs,
+    ContextWiring ports) {
   /** The facilities for a new slot of a component. */
-  NodeFacilities of(ComponentId component) {
+  NodeFacilities of(Manifest manifest) {
+    ComponentId component = manifest.component();
     Logger log = LoggerFactory.getLogger("component." + component);
     return new NodeFacilities(
         (level, text) -> {
@@ -41,6 +44,7 @@ record FacilityWiring(
         context.settings().components().of(component),
         metrics.open(component),
         new SporeMembers(context.node(), context.spores(), context.reach(), opinions),
-        programs.of(component));
+        programs.of(component),
+        ports.ports(manifest));
   }
 }

@@ -1,6 +1,7 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.view.SporeFleetViews;
+import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetCommand;
@@ -203,11 +204,13 @@ final class FleetEntities {
         new ReleaseCommand.Stop());
     spread(
         KeyValueActor.KEY,
-        context ->
-            KeyValueActor.create(
-                new ComponentId(context.getEntityId()), ports.clock(), ports.nanos()),
+        context -> KeyValueActor.create(context.getEntityId(), ports.clock(), ports.nanos()),
         new KeyValueCommand.Stop());
     spread(TokenActor.KEY, _ -> TokenActor.create(ports.clock()), new TokenCommand.Stop());
+    spread(
+        ComponentAuditActor.KEY,
+        context -> ComponentAuditActor.create(context.getEntityId(), ports.clock()),
+        new ComponentAuditActor.Command.Stop());
     FleetPorts fleet =
         new FleetPorts(
             entities,

@@ -71,14 +71,20 @@ final class LiveNode implements AutoCloseable {
     RoleWiring.start(context, signer, setup.names());
     this.proof = new ProofWiring(context, setup, journal);
     LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness, proof);
-    FleetApi api = LiveFleet.api(parts, agent, proof.audit(), proof.proof());
+    FleetApi api =
+        LiveFleet.api(parts, agent, proof.audit(), proof.proof(), features.ports().secrets());
+    features.ports().start(api.commands());
     RemoteWiring remote = new RemoteWiring(context, setup, parts, features.disk());
     List<Route> routes = new ArrayList<>(setup.machineRoutes());
     routes.addAll(
         NamedNodeRoutes.over(
             remote.start(Routes.over(api)), setup.names(), new JournalCreationTimes(journal)));
     this.http =
-        ApiWiring.start(ApiWiring.settings(setup), setup.keptPort(), remote.tokens(), routes);
+        ApiWiring.start(
+            ApiWiring.settings(setup),
+            setup.keptPort(),
+            remote.tokens(),
+            features.ports().withComponentRoutes(routes));
     long incarnation = join(agent, observations);
     OrderlyStop.install(context, incarnation, agent);
     entities.startWakers();

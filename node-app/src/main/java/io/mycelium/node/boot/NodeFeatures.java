@@ -38,6 +38,7 @@ final class NodeFeatures implements AutoCloseable {
   private final DataPlane dataPlane;
   private final PeerWiring peers;
   private final DownloadWiring downloads;
+  private final ContextWiring ports;
   private final ComponentMetrics componentMetrics = new ComponentMetrics();
 
   /** Opens the cache and the data plane; starts no actor yet. */
@@ -51,6 +52,7 @@ final class NodeFeatures implements AutoCloseable {
     this.cache = new CacheWiring(context, endpoints);
     this.dataPlane = new DataPlane(context, setup, cache.cache());
     this.peers = new PeerWiring(context, endpoints, cache.cache(), dataPlane, signer);
+    this.ports = new ContextWiring(context, setup, agent.line(), signer, dataPlane);
     this.downloads = new DownloadWiring(context, cache.cache(), setup.source());
   }
 
@@ -59,7 +61,7 @@ final class NodeFeatures implements AutoCloseable {
     HeldBundles bundles = downloads.bundles(peers.search(), dataPlane.access(), agent.line());
     FacilityWiring facilities =
         new FacilityWiring(
-            context, agent.line(), componentMetrics, peers.opinions(), runtime.programs());
+            context, agent.line(), componentMetrics, peers.opinions(), runtime.programs(), ports);
     ActorRef<NodeAgent.Command> started =
         agent.start(facts, bundles, runtime.slots(cache.cache(), facilities), observations);
     peers.start(facts.host(), bundles);
@@ -129,6 +131,11 @@ final class NodeFeatures implements AutoCloseable {
     return agent.line();
   }
 
+  /** The facilities of components that the API takes part in. */
+  ContextWiring ports() {
+    return ports;
+  }
+
   /** The release log as this node follows it. */
   FollowedReleases releases() {
     return releases;
@@ -148,6 +155,7 @@ final class NodeFeatures implements AutoCloseable {
   public void close() {
     CompletableFuture<Void> programsEnd = runtime.programs().end();
     dataPlane.close();
+    ports.close();
     cache.close();
     runtime.close();
     // Within their limit; what is left then is ended by whoever has started this process.

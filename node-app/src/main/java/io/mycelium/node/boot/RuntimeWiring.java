@@ -5,6 +5,7 @@ import io.mycelium.actors.agent.memory.MemoryPorts;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.actors.agent.slot.RuntimeSlots;
+import io.mycelium.actors.agent.slot.StorageQuotas;
 import io.mycelium.actors.agent.slot.Tiers;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.node.settings.NodeFolders;
@@ -106,7 +107,7 @@ final class RuntimeWiring implements AutoCloseable {
         cache.disk(),
         context::manifest,
         facilities::of,
-        context.folders().slots());
+        context.folders().slots(StorageQuotas.from(context.system().settings().config())));
   }
 
   /** How the agent keeps components within their memory limits. */

@@ -34,6 +34,8 @@ import io.mycelium.node.cli.release.ReleaseCommand;
 import io.mycelium.node.cli.release.ReleaseWitnessCommand;
 import io.mycelium.node.cli.release.RolloutCommand;
 import io.mycelium.node.cli.resident.ResidentVerbsCommand;
+import io.mycelium.node.cli.secret.SecretCommand;
+import io.mycelium.node.cli.task.RunCommand;
 import io.mycelium.node.cli.task.TaskCommand;
 import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.OperatorWords;
@@ -72,8 +74,10 @@ public final class RootCommand implements Callable<Integer> {
           EventsCommand.class,
           AuditCommand.class,
           JournalCommand.class,
+          RunCommand.class,
           TaskCommand.class,
           ResidentVerbsCommand.class,
+          SecretCommand.class,
           KeysCommand.class,
           BundleCommand.class,
           ReleaseCommand.class,

@@ -52,6 +52,9 @@ public final class FleetDirectory {
   /** What a new node takes over from the one in whose place it stands: nothing that is signed. */
   private static final List<String> KEPT = List.of(GROUPS, "node.log", "node.log.1");
 
+  /** The file in a node's directory that holds the fleet keys for secrets. */
+  public static final String SECRET_KEYS = "secrets.keys";
+
   /** The digest of the root key that a node was admitted under, in the node's directory. */
   static final String NODE_ROOT = "root.json";
 
@@ -224,6 +227,7 @@ public final class FleetDirectory {
     for (String node : nodeNames()) {
       IdentityFiles.NODE_FILES.forEach(name -> files.add(node(node).resolve(name)));
       files.add(node(node).resolve(NODE_ROOT));
+      Stream.of(node(node).resolve(SECRET_KEYS)).filter(Files::exists).forEach(files::add);
       filesIn(node(node).resolve(GROUPS)).stream().filter(KeyFiles::isNamedKey).forEach(files::add);
     }
     files.addAll(filesIn(revoked()));

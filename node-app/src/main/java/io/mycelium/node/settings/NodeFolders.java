@@ -1,6 +1,8 @@
 package io.mycelium.node.settings;
 
 import io.mycelium.actors.agent.slot.RuntimeSlots;
+import io.mycelium.actors.agent.slot.StorageQuotas;
+import io.mycelium.node.identity.FleetDirectory;
 import java.nio.file.Path;
 
 /**
@@ -9,12 +11,6 @@ import java.nio.file.Path;
  * @param root the directory of the node
  */
 public record NodeFolders(Path root) {
-  /** The most that one slot may keep while it is loaded. */
-  private static final long SCRATCH_QUOTA_BYTES = 256L << 20;
-
-  /** The most that one component may keep on a node. */
-  private static final long DATA_QUOTA_BYTES = 1L << 30;
-
   /** The bundles. */
   public Path cache() {
     return root.resolve("cache");
@@ -60,13 +56,17 @@ public record NodeFolders(Path root) {
     return root.resolve("ended.by");
   }
 
-  public RuntimeSlots.Folders slots() {
+  /** The fleet keys for secrets. */
+  public Path secretKeys() {
+    return root.resolve(FleetDirectory.SECRET_KEYS);
+  }
+
+  public RuntimeSlots.Folders slots(StorageQuotas quotas) {
     return new RuntimeSlots.Folders(
         root.resolve("unpacked"),
         root.resolve("scratch"),
         root.resolve("data"),
         root.resolve("groups"),
-        SCRATCH_QUOTA_BYTES,
-        DATA_QUOTA_BYTES);
+        quotas);
   }
 }

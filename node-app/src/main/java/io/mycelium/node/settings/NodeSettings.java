@@ -2,6 +2,7 @@ package io.mycelium.node.settings;
 
 import com.typesafe.config.Config;
 import io.mycelium.actors.agent.slot.IsolationPolicy;
+import io.mycelium.actors.agent.slot.StorageQuotas;
 import io.mycelium.actors.fleet.PromotionSettings;
 import io.mycelium.actors.release.ReleaseLogLimit;
 import io.mycelium.distribution.source.SourceSettings;
@@ -62,6 +63,8 @@ public record NodeSettings(
     var _ = ReleaseLogLimit.from(config);
     var _ = PromotionSettings.from(config);
     var _ = ViewSettings.from(config);
+    var _ = StorageQuotas.from(config);
+    var _ = EndpointSettings.from(config);
     var _ = DeclaredCapabilities.from(config);
     return new NodeSettings(
         config.getString("mycelium.zone"),

@@ -49,7 +49,8 @@ public final class FakeFleet
         this,
         new FakeRoles(),
         (_, _) -> Map.of("notes", List.of()),
-        new FakeProof());
+        new FakeProof(),
+        new FakeSecrets());
   }
 
   public void notReady(String reason) {

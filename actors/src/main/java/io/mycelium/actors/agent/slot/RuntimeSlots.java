@@ -3,12 +3,12 @@ package io.mycelium.actors.agent.slot;
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.api.Component;
-import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.ConfidentialFiles;
+import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.Service;
@@ -51,16 +51,20 @@ public final class RuntimeSlots implements Slots {
    * @param scratch one folder for each slot
    * @param data one folder for each component
    * @param groups the keys of the groups that this node belongs to
-   * @param scratchQuotaBytes the most that a slot may keep
-   * @param dataQuotaBytes the most that a component may keep
+   * @param quotas the most that the scratch and data folders may hold
    */
-  public record Folders(
-      Path unpacked,
-      Path scratch,
-      Path data,
-      Path groups,
-      long scratchQuotaBytes,
-      long dataQuotaBytes) {}
+  public record Folders(Path unpacked, Path scratch, Path data, Path groups, StorageQuotas quotas) {
+    /** With the same quotas for all components. */
+    public Folders(
+        Path unpacked,
+        Path scratch,
+        Path data,
+        Path groups,
+        long scratchQuotaBytes,
+        long dataQuotaBytes) {
+      this(unpacked, scratch, data, groups, StorageQuotas.fixed(dataQuotaBytes, scratchQuotaBytes));
+    }
+  }
 
   private static final NodeCapabilities HERE =
       new NodeCapabilities(
@@ -72,7 +76,7 @@ public final class RuntimeSlots implements Slots {
   private final Tiers tiers;
   private final ComponentDiskCache cache;
   private final Function<Wanted, Optional<VerifiedManifest>> releases;
-  private final Function<ComponentId, NodeFacilities> facilities;
+  private final Function<Manifest, NodeFacilities> facilities;
   private final Folders folders;
 
   /**
@@ -85,7 +89,7 @@ public final class RuntimeSlots implements Slots {
       Tiers tiers,
       ComponentDiskCache cache,
       Function<Wanted, Optional<VerifiedManifest>> releases,
-      Function<ComponentId, NodeFacilities> facilities,
+      Function<Manifest, NodeFacilities> facilities,
       Folders folders) {
     this.node = node;
     this.tiers = tiers;
@@ -113,6 +117,7 @@ public final class RuntimeSlots implements Slots {
       throw new SlotException(refusal.get());
     }
     String slot = wanted.component() + "-" + wanted.generation();
+    SlotStorage storage = storage(manifest.manifest(), slot);
     IsolationPolicy.Choice choice = isolation(wanted, manifest.manifest());
     if (choice.isolation() == Isolation.WASM && hasServices(manifest.manifest())) {
       throw new SlotException(
@@ -133,7 +138,7 @@ public final class RuntimeSlots implements Slots {
           extract(bundle, manifest, unpacked).stream()
               .filter(file -> file.toString().endsWith(choice.isolation().codeSuffix()))
               .toList();
-      LoadRequest request = request(wanted, manifest, code, slot);
+      LoadRequest request = request(wanted, manifest, code, storage);
       return new Working(tiers.tier(choice).load(request), unpacked, choice);
     } catch (LoadException e) {
       throw new SlotException(
@@ -224,8 +229,17 @@ public final class RuntimeSlots implements Slots {
     }
   }
 
+  private SlotStorage storage(Manifest manifest, String slot) {
+    Extras extras = manifest.declaration().extras();
+    return new SlotStorage(
+        folders.scratch().resolve(slot),
+        folders.quotas().scratch().of(manifest.component(), extras.scratchBytes()),
+        folders.data().resolve(manifest.component().value()),
+        folders.quotas().data().of(manifest.component(), extras.dataBytes()));
+  }
+
   private LoadRequest request(
-      Wanted wanted, VerifiedManifest manifest, List<Path> code, String slot) {
+      Wanted wanted, VerifiedManifest manifest, List<Path> code, SlotStorage storage) {
     return new LoadRequest(
         wanted.component(),
         wanted.version(),
@@ -233,12 +247,8 @@ public final class RuntimeSlots implements Slots {
         node,
         manifest.manifest().mainClass(),
         code,
-        new SlotStorage(
-            folders.scratch().resolve(slot),
-            folders.scratchQuotaBytes(),
-            folders.data().resolve(wanted.component().value()),
-            folders.dataQuotaBytes()),
-        facilities.apply(wanted.component()),
+        storage,
+        facilities.apply(manifest.manifest()),
         manifest.manifest().memoryBytes(),
         contracts(manifest.manifest().provides()),
         contracts(manifest.manifest().requires()));

@@ -24,6 +24,7 @@ import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.bundle.ConfidentialFiles;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.Service;
 import io.mycelium.distribution.bundle.VerifiedManifest;
@@ -339,7 +340,8 @@ class RuntimeSlotsTest {
         0,
         Map.of(),
         isolation,
-        false);
+        false,
+        Extras.NONE);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.mycelium.runtime.process.child;
 
 import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.runtime.process.protocol.Connection;
 import io.mycelium.runtime.process.protocol.ToChild;
 import io.mycelium.runtime.process.protocol.ToNode;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 
 /** The calls of a component to its node that wait for their answers; on the side of the child. */
 final class Calls {
@@ -22,6 +24,7 @@ final class Calls {
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
   private final Semaphore permits = new Semaphore(ToNode.MAX_CALLS);
+  private final Semaphore invocations = new Semaphore(ToNode.MAX_INVOCATIONS);
   private volatile boolean closed;
 
   private static final class Waiting {
@@ -40,15 +43,33 @@ final class Calls {
    * @return the reply; a list that came in pages as one
    */
   ToChild.Reply ask(String what, ToNode.Ask ask) {
+    return await(what, permits, call -> new ToNode.Call(call, ask));
+  }
+
+  /** Calls a method of a port and returns its encoded result. */
+  byte[] invoke(Facility facility, String method, byte[] arguments) {
+    if (arguments.length > ToNode.MAX_VALUE_BYTES) {
+      throw new IllegalArgumentException(
+          "the arguments of %s have %d bytes, the limit is %d"
+              .formatted(method, arguments.length, ToNode.MAX_VALUE_BYTES));
+    }
+    if (await(method, invocations, call -> new ToNode.Invoke(call, facility, method, arguments))
+        instanceof ToChild.Reply.Value(byte[] result)) {
+      return result;
+    }
+    throw new IllegalStateException("'%s' got a reply of an unexpected type".formatted(method));
+  }
+
+  private ToChild.Reply await(String what, Semaphore limit, LongFunction<ToNode> frame) {
     long call = numbers.incrementAndGet();
     Waiting mine = new Waiting();
     try {
-      permits.acquire();
+      limit.acquire();
     } catch (InterruptedException e) {
       throw interrupted(what, e);
     }
     try {
-      send(call, mine, ask);
+      send(call, mine, frame.apply(call));
       return checked(mine.reply.get());
     } catch (InterruptedException e) {
       throw interrupted(what, e);
@@ -56,7 +77,7 @@ final class Calls {
       throw new IllegalStateException(never);
     } finally {
       waiting.remove(call);
-      permits.release();
+      limit.release();
     }
   }
 
@@ -66,7 +87,7 @@ final class Calls {
     Waiting mine = new Waiting();
     permits.acquireUninterruptibly();
     try {
-      send(call, mine, ask);
+      send(call, mine, new ToNode.Call(call, ask));
       // Unlike get, join does not end when the thread is interrupted.
       return checked(mine.reply.join());
     } finally {
@@ -75,9 +96,9 @@ final class Calls {
     }
   }
 
-  private void send(long call, Waiting mine, ToNode.Ask ask) {
+  private void send(long call, Waiting mine, ToNode frame) {
     waiting.put(call, mine);
-    node.put(ToNodeCodec.encode(new ToNode.Call(call, ask)));
+    node.put(ToNodeCodec.encode(frame));
     if (closed) {
       close();
     }

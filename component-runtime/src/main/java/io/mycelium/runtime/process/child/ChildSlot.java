@@ -1,6 +1,7 @@
 package io.mycelium.runtime.process.child;
 
 import io.mycelium.api.Component;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
@@ -14,10 +15,12 @@ import io.mycelium.runtime.confinement.ProcessTree;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.leak.LeakPaths;
+import io.mycelium.runtime.port.SlotPorts;
 import io.mycelium.runtime.process.protocol.Connection;
 import io.mycelium.runtime.process.protocol.ToChild;
 import io.mycelium.runtime.process.protocol.ToNode;
 import io.mycelium.runtime.process.protocol.ToNodeCodec;
+import io.mycelium.runtime.services.PortCalls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -28,6 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The slot on the side of the child: an ordinary component, whose node is at the other end. */
@@ -141,7 +145,14 @@ final class ChildSlot {
         lent.configuration() ? settings : null,
         lent.metrics() ? new ProxyMetrics(node, calls) : null,
         lent.members() ? new ProxyMembers(calls, watches) : null,
-        lent.programs() ? programs : null);
+        lent.programs() ? programs : null,
+        new SlotPorts(lent.ports().stream().collect(Collectors.toMap(each -> each, this::port))));
+  }
+
+  private Object port(Facility facility) {
+    return PortCalls.proxy(
+        SlotPorts.typeOf(facility),
+        (method, arguments) -> calls.invoke(facility, method, arguments));
   }
 
   private void run(ToChild.Run run) {

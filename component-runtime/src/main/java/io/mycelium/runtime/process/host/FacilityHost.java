@@ -67,7 +67,8 @@ final class FacilityHost implements AutoCloseable {
         lent.configuration() != null,
         lent.metrics() != null,
         lent.members() != null,
-        programs != null);
+        programs != null,
+        lent.ports().provided().keySet());
   }
 
   /** Tells the settings, and again after each change: the child reads them without a call. */

@@ -70,6 +70,7 @@ final class ProcessSlot implements LoadedSlot {
 
   private final Parts parts;
   private final FacilityHost lent;
+  private final PortHost ports;
   private final RemoteOffers offers;
   private final ServiceHost services;
   private final PageBuffer pages = new PageBuffer();
@@ -96,6 +97,7 @@ final class ProcessSlot implements LoadedSlot {
         new FacilityHost(parts.request().facilities(), parts.settings().calls(), this::send);
     ProcessTier.Settings settings = parts.settings();
     ChildLink link = new Link();
+    this.ports = new PortHost(parts.request().facilities().ports(), link);
     this.offers = new RemoteOffers(parts.request(), settings.services(), link);
     this.services = new ServiceHost(parts.request(), settings.services(), settings.calls(), link);
     this.progress = new LineBudget(parts.settings().nanos());
@@ -165,6 +167,7 @@ final class ProcessSlot implements LoadedSlot {
       }
       case ToNode.Log(var level, String text) -> parts.log().line(level, text);
       case ToNode.Call(long call, var ask) -> lent.call(call, ask);
+      case ToNode.Invoke call -> ports.invoke(call);
       case ToNode.Unwatch(long watch) -> lent.unwatch(watch);
       case ToNode.Count(int figure, long amount) -> lent.count(figure, amount);
       case ToNode.Level(int figure, double value) -> lent.level(figure, value);
@@ -426,6 +429,7 @@ final class ProcessSlot implements LoadedSlot {
     offers.close(expected ? "it was withdrawn before it answered" : reason);
     services.close();
     lent.close();
+    ports.close();
     parts.held().close();
     deleteFiles();
     loaded.complete(new LoadException(LoadException.Reason.PROCESS_FAILED, name() + ": " + reason));

@@ -4,6 +4,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Members;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.runtime.RuntimeLimits;
@@ -14,6 +15,7 @@ import io.mycelium.runtime.services.ServiceCall;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What a node says to the process of a slot. */
 public sealed interface ToChild {
@@ -45,7 +47,8 @@ public sealed interface ToChild {
       boolean configuration,
       boolean metrics,
       boolean members,
-      boolean programs) {}
+      boolean programs,
+      Set<Facility> ports) {}
 
   /** All settings of the component; told before it is loaded, and after each change. */
   record Settings(Map<String, String> values) implements ToChild {
@@ -131,6 +134,9 @@ public sealed interface ToChild {
 
     /** What is kept for a program. */
     record State(byte[] state) implements Reply {}
+
+    /** The result of a port's method. */
+    record Value(byte[] bytes) implements Reply {}
 
     /** It is done. */
     record Done() implements Reply {}

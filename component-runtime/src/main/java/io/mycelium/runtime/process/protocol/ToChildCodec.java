@@ -2,6 +2,7 @@ package io.mycelium.runtime.process.protocol;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Processes;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
@@ -12,7 +13,9 @@ import io.mycelium.runtime.SlotStorage;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** The frames from the node to the process of a slot. */
 public final class ToChildCodec {
@@ -38,6 +41,7 @@ public final class ToChildCodec {
   private static final int FAILED = 5;
   private static final int PROGRAMS = 6;
   private static final int STATE = 7;
+  private static final int VALUE = 8;
 
   private static final int MAX_PATH_BYTES = 4096;
   private static final int MAX_NAME_BYTES = 4096;
@@ -146,7 +150,8 @@ public final class ToChildCodec {
     Parts.time(out, limits.progressInterval());
     ToChild.Lent lent = load.lent();
     var _ = out.flag(lent.keyValue()).flag(lent.configuration()).flag(lent.metrics());
-    var _ = out.flag(lent.members()).flag(lent.programs());
+    var _ = out.flag(lent.members()).flag(lent.programs()).count(lent.ports().size());
+    lent.ports().forEach(out::choice);
     ServiceParts.contracts(out, load.provides());
     ServiceParts.contracts(out, load.requires());
     return out;
@@ -162,9 +167,17 @@ public final class ToChildCodec {
         jars(in),
         new SlotStorage(path(in), in.number(), path(in), in.number()),
         limits(in),
-        new ToChild.Lent(in.flag(), in.flag(), in.flag(), in.flag(), in.flag()),
+        new ToChild.Lent(in.flag(), in.flag(), in.flag(), in.flag(), in.flag(), ports(in)),
         ServiceParts.contracts(in),
         ServiceParts.contracts(in));
+  }
+
+  private static Set<Facility> ports(FrameReader in) {
+    Set<Facility> ports = EnumSet.noneOf(Facility.class);
+    for (int left = in.count(Facility.values().length); left > 0; left--) {
+      ports.add(in.choice(Facility.values()));
+    }
+    return ports;
   }
 
   private static List<Path> jars(FrameReader in) {
@@ -202,6 +215,7 @@ public final class ToChildCodec {
       case ToChild.Reply.Programs(var programs) ->
           ProgramParts.programs(out.small(PROGRAMS), programs);
       case ToChild.Reply.State(byte[] state) -> out.small(STATE).bytes(state);
+      case ToChild.Reply.Value(byte[] bytes) -> out.small(VALUE).bytes(bytes);
       case ToChild.Reply.Done() -> out.small(DONE);
       case ToChild.Reply.Failed(var kind, String text) -> out.small(FAILED).choice(kind).text(text);
     }
@@ -218,6 +232,7 @@ public final class ToChildCodec {
       case NODES -> new ToChild.Reply.Nodes(Parts.members(in));
       case PROGRAMS -> new ToChild.Reply.Programs(ProgramParts.programs(in));
       case STATE -> new ToChild.Reply.State(in.bytes(Processes.MAX_STATE_BYTES));
+      case VALUE -> new ToChild.Reply.Value(in.bytes(ToNode.MAX_VALUE_BYTES));
       case DONE -> new ToChild.Reply.Done();
       case FAILED ->
           new ToChild.Reply.Failed(in.choice(ToChild.Kind.values()), in.text(Parts.MAX_TEXT_BYTES));

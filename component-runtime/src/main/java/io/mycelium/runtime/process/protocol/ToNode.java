@@ -1,5 +1,6 @@
 package io.mycelium.runtime.process.protocol;
 
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Processes;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.NodeFacilities;
@@ -12,6 +13,12 @@ import java.time.Duration;
 public sealed interface ToNode {
   /** The most calls of one slot at a time; the child waits before it makes more. */
   int MAX_CALLS = 64;
+
+  /** The same for calls of ports: a read and a write may block on each stream. */
+  int MAX_INVOCATIONS = 4096;
+
+  /** The most bytes of the arguments, and of the result, of a port's method. */
+  int MAX_VALUE_BYTES = 128 * 1024;
 
   /** The first frame: what proves that the child is the one that was started. */
   record Hello(int protocol, String mark) implements ToNode {}
@@ -42,6 +49,9 @@ public sealed interface ToNode {
 
   /** A call that is answered under its number. */
   record Call(long call, Ask ask) implements ToNode {}
+
+  /** A call of a port's method, answered under its number. */
+  record Invoke(long call, Facility facility, String method, byte[] arguments) implements ToNode {}
 
   /** A watch is not wanted any more. */
   record Unwatch(long watch) implements ToNode {}

@@ -1,6 +1,7 @@
 package io.mycelium.runtime.process.protocol;
 
 import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Processes;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.NodeFacilities;
@@ -10,7 +11,7 @@ import java.nio.ByteBuffer;
 /** The frames from the process of a slot to its node. The node trusts none of them. */
 public final class ToNodeCodec {
   /** The version of the protocol; both sides are of one build, so there is no other. */
-  public static final int PROTOCOL = 4;
+  public static final int PROTOCOL = 5;
 
   /** The most figures of one slot. */
   static final int MAX_FIGURES = io.mycelium.api.Metrics.MAX_METRICS;
@@ -36,6 +37,7 @@ public final class ToNodeCodec {
   private static final int SERVICE_ANSWERED = 19;
   private static final int MAY_DEFER = 20;
   private static final int DEFERRED = 21;
+  private static final int INVOKE = 22;
 
   private static final int GET = 1;
   private static final int LIST = 2;
@@ -83,6 +85,8 @@ public final class ToNodeCodec {
             ask(called, ask);
             yield called;
           }
+          case ToNode.Invoke(long call, var facility, String method, byte[] arguments) ->
+              new FrameWriter(INVOKE).number(call).choice(facility).text(method).bytes(arguments);
           case ToNode.Unwatch(long watch) -> new FrameWriter(UNWATCH).number(watch);
           case ToNode.Count(int figure, long amount) ->
               new FrameWriter(COUNT).count(figure).number(amount);
@@ -131,6 +135,12 @@ public final class ToNodeCodec {
               new ToNode.Log(
                   in.choice(NodeFacilities.Level.values()), in.cleanText(Parts.MAX_TEXT_BYTES));
           case CALL -> new ToNode.Call(in.number(), ask(in));
+          case INVOKE ->
+              new ToNode.Invoke(
+                  in.number(),
+                  in.choice(Facility.values()),
+                  in.text(MAX_MARK_BYTES),
+                  in.bytes(ToNode.MAX_VALUE_BYTES));
           case UNWATCH -> new ToNode.Unwatch(in.number());
           case COUNT -> new ToNode.Count(figure(in), notNegative(in.number()));
           case LEVEL -> new ToNode.Level(figure(in), in.decimal());

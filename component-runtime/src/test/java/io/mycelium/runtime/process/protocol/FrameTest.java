@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Configuration;
 import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Processes;
 import io.mycelium.api.Services;
 import io.mycelium.api.TaskId;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +48,7 @@ class FrameTest {
               List.of(Path.of("/a/b.jar")),
               new SlotStorage(Path.of("/s"), 1, Path.of("/d"), 2),
               RuntimeLimits.DEFAULTS,
-              new ToChild.Lent(true, false, true, false, true),
+              new ToChild.Lent(true, false, true, false, true, Set.of(Facility.AUDIT)),
               List.of(new Contract("acme.Clock", VersionRange.parse("1.2.0"))),
               List.of(new Contract("acme.Other", VersionRange.parse("[,2.0.0)")))),
           new ToChild.Run(1, new TaskId("t"), 2, "search", new byte[] {5}),
@@ -62,6 +64,7 @@ class FrameTest {
               5,
               new ToChild.Reply.Programs(List.of(new ToChild.ProgramIs(1, new TaskId("t"), 4711)))),
           new ToChild.Answer(5, new ToChild.Reply.State(new byte[] {3})),
+          new ToChild.Answer(5, new ToChild.Reply.Value(new byte[] {4})),
           new ToChild.ProgramExited(1, -143),
           new ToChild.Answer(5, new ToChild.Reply.Done()),
           new ToChild.Answer(6, new ToChild.Reply.Failed(ToChild.Kind.UNANSWERED, "no")),
@@ -74,6 +77,7 @@ class FrameTest {
           new ToChild.ServiceAnswered(1, new ServiceAnswer.Unavailable("nobody")));
   private static final List<ToNode> TO_NODE =
       List.of(
+          new ToNode.Invoke(1, Facility.AUDIT, "append", new byte[] {1}),
           new ToNode.Hello(ToNodeCodec.PROTOCOL, "mark"),
           new ToNode.Loaded(),
           new ToNode.MayDefer(),

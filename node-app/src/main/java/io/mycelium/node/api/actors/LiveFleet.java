@@ -18,6 +18,7 @@ import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.Report;
+import io.mycelium.node.api.SecretControl;
 import io.mycelium.persistence.JournalReader;
 import java.time.InstantSource;
 import java.util.List;
@@ -75,7 +76,11 @@ public final class LiveFleet {
 
   /** The ports; {@code agent} is where the hands of this node are told of news. */
   public static FleetApi api(
-      Parts parts, ActorRef<NodeAgent.Command> agent, FleetAudit audit, FleetProof proof) {
+      Parts parts,
+      ActorRef<NodeAgent.Command> agent,
+      FleetAudit audit,
+      FleetProof proof,
+      SecretControl secrets) {
     EntityClient asking = new EntityClient(parts.entities(), parts.journal());
     ClusterReach reach = new ClusterReach(parts.system());
     ResidentOrders residents = new ResidentOrders(asking, parts.registry(), parts.journal());
@@ -110,6 +115,7 @@ public final class LiveFleet {
         parts.memory(),
         new RoleOrders(asking),
         audit,
-        proof);
+        proof,
+        secrets);
   }
 }

@@ -70,6 +70,7 @@ final class ReleaseView {
     facts.put("memory-bytes", manifest.memoryBytes());
     facts.put("isolation", manifest.isolation().text());
     facts.put("operations", manifest.operations());
+    facts.put("permissions", manifest.declaration().extras().permissions());
     facts.put("component", manifest.component().value());
     return new Resource(name, facts);
   }
@@ -110,6 +111,13 @@ final class ReleaseView {
             .map(Release.Bound::toString)
             .toList());
     facts.put("nodes", instances);
+    facts.put(
+        "operations",
+        releases.reversed().stream()
+            .filter(Release::isUsable)
+            .findFirst()
+            .map(release -> operations(release.verified().manifest()))
+            .orElse(Map.of()));
     facts.putAll(
         needs(
             new DependencyResolver(
@@ -119,6 +127,20 @@ final class ReleaseView {
                     Component.API_VERSION)
                 .resolve(component, VersionRange.ANY)));
     return new Resource(component.value(), facts);
+  }
+
+  /** Each operation's description, and its inputs if the manifest declares them. */
+  private static Map<String, Object> operations(Manifest manifest) {
+    Map<String, Object> operations = new LinkedHashMap<>();
+    manifest
+        .operations()
+        .forEach(
+            (name, description) -> {
+              Map<String, String> facts = new LinkedHashMap<>(Map.of("description", description));
+              facts.compute("inputs", (_, _) -> manifest.declaration().extras().inputs().get(name));
+              operations.put(name, facts);
+            });
+    return operations;
   }
 
   /** The same with the keys that are set for it, each with where. */

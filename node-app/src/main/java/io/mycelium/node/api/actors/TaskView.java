@@ -1,10 +1,14 @@
 package io.mycelium.node.api.actors;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.node.api.Resource;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -69,7 +73,11 @@ final class TaskView {
       facts.put("why-not", why);
     }
     if (task.result() != null) {
-      facts.put("result", EventView.ofBytes(task.result()));
+      String shown = EventView.ofBytes(task.result());
+      facts.put("result", shown);
+      if (!Arrays.equals(shown.getBytes(UTF_8), task.result())) {
+        facts.put("result-base64", Base64.getEncoder().encodeToString(task.result()));
+      }
     }
     return new Resource(task.task().value(), facts);
   }

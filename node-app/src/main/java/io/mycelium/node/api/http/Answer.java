@@ -79,6 +79,10 @@ final class Answer {
     callback.succeeded();
   }
 
+  void raw(ApiResponse.RawHandler handler) {
+    handler.handle(response.getRequest(), response, callback);
+  }
+
   private void begin(int status, String type) {
     response.setStatus(status);
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, type);

@@ -2,6 +2,9 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.node.api.FleetProof;
 import java.io.IOException;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
 
 /** What a handler answers. */
 public sealed interface ApiResponse {
@@ -16,6 +19,15 @@ public sealed interface ApiResponse {
 
   /** A file that is sent while it is written. */
   record Download(String contentType, FleetProof.Content content) implements ApiResponse {}
+
+  /** Leaves the request's body and the whole response to a handler, which may block. */
+  record Raw(RawHandler handler) implements ApiResponse {}
+
+  /** Answers a request and completes the callback. */
+  @FunctionalInterface
+  interface RawHandler {
+    void handle(Request request, Response response, Callback callback);
+  }
 
   /** Writes events; runs on a virtual thread and may block. */
   @FunctionalInterface

@@ -98,6 +98,7 @@ final class Gatekeeper extends Handler.Abstract {
       case ApiResponse.Text(int status, String type, String text) ->
           answer.text(status, type, text);
       case ApiResponse.Stream(var source) -> stream(() -> answer.stream(source), answer);
+      case ApiResponse.Raw(var handler) -> answer.raw(handler);
       case ApiResponse.Download file -> stream(() -> answer.download(file), answer);
     }
   }
@@ -129,7 +130,8 @@ final class Gatekeeper extends Handler.Abstract {
     }
     Matched matched = matched(request.getMethod(), request.getHttpURI().getPath());
     Principal who = authorised(matched.route(), request);
-    byte[] body = body(request, matched.route().maxBodyBytes());
+    boolean raw = matched.route().template().endsWith(Route.ANY_REST);
+    byte[] body = raw ? new byte[0] : body(request, matched.route().maxBodyBytes());
     return matched
         .route()
         .handler()
@@ -142,7 +144,7 @@ final class Gatekeeper extends Handler.Abstract {
       Optional<Map<String, String>> values = route.match(path);
       if (values.isPresent()) {
         known = true;
-        if (route.method().equals(method)) {
+        if (route.method().equals(method) || route.method().equals(Route.ANY_METHOD)) {
           return new Matched(route, values.get());
         }
       }

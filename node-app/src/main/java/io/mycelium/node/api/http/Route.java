@@ -19,6 +19,12 @@ import java.util.Optional;
 public record Route(
     String method, String template, Access access, int maxBodyBytes, Handler handler) {
 
+  /** The method of a route that takes all methods. */
+  static final String ANY_METHOD = "*";
+
+  /** Ends a template that matches whatever follows. The handler reads the body itself. */
+  static final String ANY_REST = "/**";
+
   /** What a route does; runs on a virtual thread and may block. */
   @FunctionalInterface
   public interface Handler {
@@ -30,6 +36,10 @@ public record Route(
   Optional<Map<String, String>> match(String rawPath) {
     List<String> expected = List.of(template.split("/", -1));
     List<String> actual = List.of(rawPath.split("/", -1));
+    if (template.endsWith(ANY_REST)) {
+      expected = expected.subList(0, expected.size() - 1);
+      actual = actual.subList(0, Math.min(actual.size(), expected.size()));
+    }
     if (expected.size() != actual.size()) {
       return Optional.empty();
     }

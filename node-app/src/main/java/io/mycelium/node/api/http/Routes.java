@@ -43,6 +43,7 @@ public final class Routes {
             ProofRoutes.over(fleet.proof()),
             ResidentRoutes.over(fleet.commands()),
             RoleRoutes.over(fleet.roles()),
+            SecretRoutes.over(fleet.secrets()),
             current(fleet))
         .flatMap(List::stream)
         .toList();

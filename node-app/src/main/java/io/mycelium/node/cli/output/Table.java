@@ -26,7 +26,7 @@ public final class Table {
   private static final Set<String> RELATIVE = Set.of("last-used", "retention-ends");
 
   /** Facts that keep their line breaks in a description. */
-  private static final Set<String> MULTILINE = Set.of("reason", "input", "result");
+  private static final Set<String> MULTILINE = Set.of("reason", "input", "result", "operations");
 
   /** Lists of objects that are shown as a small table. */
   private static final Set<String> NESTED = Set.of("tasks", "missing-capabilities");
@@ -63,6 +63,7 @@ public final class Table {
       shown.put("reason", "");
     }
     facts.forEachEntry((key, value) -> shown.put(key, fact(key, facts, display)));
+    shown.remove("result-base64");
     String reason = shown.getOrDefault("reason", "");
     if (failedTask && !trace && !Display.withoutFrames(reason).equals(reason)) {
       shown.put("reason", Display.withoutFrames(reason));
@@ -88,6 +89,9 @@ public final class Table {
     if (NESTED.contains(key) && value.path(0).isObject()) {
       return nested(value, display);
     }
+    if (key.equals("operations") && value.valueStream().anyMatch(JsonNode::isObject)) {
+      return value.propertyStream().map(Table::operation).collect(Collectors.joining("\n"));
+    }
     return Display.instant(value)
         .filter(_ -> !Display.isVerbatim(key))
         .map(time -> "%s (%s)".formatted(time, Durations.relative(time, display.now())))
@@ -103,6 +107,12 @@ public final class Table {
           keys.stream().map(key -> TerminalText.line(display.value(key, item.path(key)))).toList());
     }
     return text(rows);
+  }
+
+  private static String operation(Map.Entry<String, JsonNode> operation) {
+    JsonNode facts = operation.getValue();
+    return (operation.getKey() + " " + facts.path("inputs").asText()).strip()
+        + ("\n    " + facts.path("description").asText()).stripTrailing();
   }
 
   // A node's own row has its name beside its id.

@@ -45,7 +45,11 @@ import picocli.CommandLine.Spec;
     description =
         "Publishes, yanks and revokes releases, delegates names to publishers, and controls"
             + " which versions are used.",
-    subcommands = {ReleaseProofCommand.class, ReleaseWitnessCommand.class},
+    subcommands = {
+      ReleaseProofCommand.class,
+      ReleaseWitnessCommand.class,
+      InstallBundledCommand.class
+    },
     mixinStandardHelpOptions = true)
 public final class ReleaseCommand extends ReleaseRulesCommand implements Runnable {
   private final PrivateKeys keys;
@@ -63,7 +67,7 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
     throw new ParameterException(
         spec.commandLine(),
         "missing command: publish, yank, revoke, delegate, bound, policy, pin, unpin,"
-            + " check, preheat, mirror, export, import, proof or witness");
+            + " check, preheat, mirror, export, import, proof, witness or install-bundled");
   }
 
   @Command(
@@ -145,7 +149,11 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
     return print(output.one(answer));
   }
 
-  private JsonNode publish(
+  PrivateKeys keys() {
+    return keys;
+  }
+
+  JsonNode publish(
       FleetOptions fleet, Path file, Path key, SigningKey publisher, Consumer<String> status) {
     status.accept("checking " + file);
     try (BundleReader bundle = BundleReader.open(file)) {

@@ -40,6 +40,15 @@ public final class TaskWaiting {
       defaultValue = "300")
   private Duration limit = Duration.ZERO;
 
+  /** For picocli, which sets the options. */
+  public TaskWaiting() {}
+
+  /** For a command that always waits. */
+  TaskWaiting(Duration limit, CommandSpec command) {
+    this.limit = limit;
+    this.command = command;
+  }
+
   public boolean isWanted() {
     return wait;
   }

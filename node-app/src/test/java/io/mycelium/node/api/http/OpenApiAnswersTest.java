@@ -12,6 +12,7 @@ import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
+import io.mycelium.node.api.SecretControl;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
@@ -212,7 +213,8 @@ final class OpenApiAnswersTest {
         refusing(MemoryControl.class, reason),
         refusing(FleetRoles.class, reason),
         fleet.api().audit(),
-        fleet.api().proof());
+        fleet.api().proof(),
+        refusing(SecretControl.class, reason));
   }
 
   private static <T> T refusing(Class<T> port, Outcome.Reason reason) {

@@ -1,0 +1,114 @@
+package io.mycelium.api;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tasks that the component submits. All instances of the component share one set of names, and no
+ * other task can be seen or cancelled here. A task does not end with its parent. A call that gets
+ * no answer in time throws {@link java.io.UncheckedIOException} and can be repeated.
+ */
+public interface Tasks {
+  /** The longest time that one call of {@link #await} waits. */
+  Duration MAX_WAIT = Duration.ofMinutes(10);
+
+  /**
+   * What to run.
+   *
+   * @param name 1 to 60 characters of a task id; the same name with the same content is the same
+   *     task, so that a later attempt of the parent finds it
+   * @param parent the task on whose behalf it runs; the log records it
+   * @param options as the HTTP API takes them, for example {@code zone} or {@code time-limit}
+   */
+  record Spec(
+      String name,
+      TaskId parent,
+      ComponentId component,
+      VersionRange versions,
+      String operation,
+      byte[] input,
+      Map<String, String> options) {
+    /** Copies the options. */
+    public Spec {
+      options = Map.copyOf(options);
+    }
+
+    /** A task for any version on any node. */
+    public static Spec of(
+        String name, TaskId parent, ComponentId component, String operation, byte[] input) {
+      return new Spec(name, parent, component, VersionRange.ANY, operation, input, Map.of());
+    }
+
+    /** The same with one more option. */
+    public Spec with(String option, String value) {
+      Map<String, String> more = new HashMap<>(options);
+      more.put(option, value);
+      return new Spec(name, parent, component, versions, operation, input, more);
+    }
+
+    /** The same on this node only. */
+    public Spec on(NodeId node) {
+      return with("node", node.value());
+    }
+
+    /** The same, but never on this node; may be repeated. */
+    public Spec notOn(NodeId node) {
+      String before = options.get("not-on");
+      return with("not-on", before == null ? node.value() : before + "," + node.value());
+    }
+  }
+
+  /** Where a task is in its life. */
+  enum State {
+    /** It waits for a node or for its component. */
+    WAITING,
+    /** The operation runs. */
+    RUNNING,
+    /** The result is there. */
+    SUCCEEDED,
+    /** It has ended without a result. */
+    FAILED,
+    /** It was stopped on request. */
+    CANCELLED
+  }
+
+  /**
+   * A task as it is now.
+   *
+   * @param id under which operators see it
+   * @param node where its attempt is
+   * @param detail why it waits, how far it is, or why it ended
+   * @param result empty unless it has succeeded
+   */
+  record Status(TaskId id, State state, Optional<NodeId> node, String detail, byte[] result) {
+    /** Whether nothing will change any more. */
+    public boolean ended() {
+      return state != State.WAITING && state != State.RUNNING;
+    }
+  }
+
+  /**
+   * Submits a task and returns when it is stored.
+   *
+   * @throws IllegalArgumentException if it is invalid, its component has no release, or its name
+   *     belongs to a task with other content
+   * @throws IllegalStateException if too many tasks wait
+   */
+  TaskId submit(Spec spec);
+
+  /**
+   * Waits until a task has ended or the time is over, and returns its status; zero does not wait.
+   *
+   * @throws IllegalArgumentException if no task has this name
+   */
+  Status await(String name, Duration atMost);
+
+  /**
+   * Tells a task to stop; does nothing if it has ended.
+   *
+   * @throws IllegalArgumentException if no task has this name
+   */
+  void cancel(String name);
+}

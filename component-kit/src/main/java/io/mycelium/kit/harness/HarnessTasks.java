@@ -1,0 +1,127 @@
+package io.mycelium.kit.harness;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Tasks;
+import io.mycelium.api.Tasks.Spec;
+import io.mycelium.api.Tasks.State;
+import io.mycelium.api.Tasks.Status;
+import io.mycelium.runtime.port.PortNames;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The tasks that the component has submitted. Nothing runs them: the test says how each goes. */
+public final class HarnessTasks {
+  private final ComponentId component;
+  private final Map<String, Spec> specs = new LinkedHashMap<>();
+  private final Map<String, Status> statuses = new HashMap<>();
+
+  HarnessTasks(ComponentId component) {
+    this.component = component;
+  }
+
+  /** What was submitted, in order. */
+  public synchronized List<Spec> submitted() {
+    return List.copyOf(specs.values());
+  }
+
+  /** How a task is now. */
+  public synchronized Status status(String name) {
+    Status status = statuses.get(name);
+    if (status == null) {
+      throw new IllegalArgumentException("the component has no task '%s'".formatted(name));
+    }
+    return status;
+  }
+
+  /** Says that a task runs on a node. */
+  public synchronized void start(String name, NodeId node) {
+    set(name, new Status(status(name).id(), State.RUNNING, Optional.of(node), "", new byte[0]));
+  }
+
+  /** Ends a task with a result. */
+  public void succeed(String name, String result) {
+    end(name, State.SUCCEEDED, "", result.getBytes(UTF_8));
+  }
+
+  /** Fault: a task fails. */
+  public void fail(String name, String reason) {
+    end(name, State.FAILED, reason, new byte[0]);
+  }
+
+  private synchronized void end(String name, State state, String detail, byte[] result) {
+    Status before = status(name);
+    set(name, new Status(before.id(), state, before.node(), detail, result));
+  }
+
+  private synchronized void set(String name, Status status) {
+    if (!status(name).ended()) {
+      statuses.put(name, status);
+      notifyAll();
+    }
+  }
+
+  private synchronized TaskId add(Spec spec) {
+    TaskId id = PortNames.taskId(component, spec.name());
+    Spec known = specs.computeIfAbsent(spec.name(), _ -> spec);
+    if (!content(known).equals(content(spec))) {
+      throw new IllegalArgumentException("task %s exists with other content".formatted(id));
+    }
+    statuses.putIfAbsent(
+        spec.name(), new Status(id, State.WAITING, Optional.empty(), "", new byte[0]));
+    return id;
+  }
+
+  private static List<Object> content(Spec spec) {
+    return List.of(
+        spec.component(),
+        spec.versions(),
+        spec.operation(),
+        ByteBuffer.wrap(spec.input()),
+        spec.options());
+  }
+
+  private synchronized Status awaitEnd(String name, Duration atMost) {
+    long left = Collections.min(List.of(atMost, Tasks.MAX_WAIT)).toNanos();
+    long end = System.nanoTime() + left;
+    try {
+      while (!status(name).ended() && left > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+        left = end - System.nanoTime();
+      }
+      return status(name);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("'await' was interrupted", e);
+    }
+  }
+
+  Tasks port() {
+    return new Tasks() {
+      @Override
+      public TaskId submit(Spec spec) {
+        return add(spec);
+      }
+
+      @Override
+      public Status await(String name, Duration atMost) {
+        return awaitEnd(name, atMost);
+      }
+
+      @Override
+      public void cancel(String name) {
+        end(name, State.CANCELLED, "", new byte[0]);
+      }
+    };
+  }
+}

@@ -1,0 +1,16 @@
+package io.mycelium.runtime.port;
+
+import java.util.Map;
+import java.util.Optional;
+
+/** The secrets of one component. */
+public interface SecretPort {
+  /** The present value. */
+  Optional<byte[]> read(String name);
+
+  /** The version of each secret, removed ones included. */
+  Map<String, Long> versions();
+
+  /** The same, once it differs from {@code known}; may also return unchanged after a while. */
+  Map<String, Long> awaitChange(Map<String, Long> known);
+}

@@ -1,0 +1,59 @@
+package io.mycelium.runtime.port;
+
+import io.mycelium.api.ComponentId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The versions of all components' secrets as this node has heard them, for slots to wait on. */
+public final class SecretVersions {
+  /** A slot that has stopped listening leaves a waiting thread behind for at most this long. */
+  private static final Duration WAIT = Duration.ofSeconds(30);
+
+  private final Map<ComponentId, Map<String, Long>> versions = new HashMap<>();
+
+  /** Records a version; an older one is ignored. */
+  public synchronized void changed(ComponentId component, String name, long version) {
+    versions.computeIfAbsent(component, _ -> new HashMap<>()).merge(name, version, Math::max);
+    notifyAll();
+  }
+
+  /** The port of a component whose values {@code values} reads by name. */
+  public SecretPort port(ComponentId component, Function<String, Optional<byte[]>> values) {
+    return new SecretPort() {
+      @Override
+      public Optional<byte[]> read(String name) {
+        return values.apply(PortNames.checked("secret name", name));
+      }
+
+      @Override
+      public Map<String, Long> versions() {
+        return of(component);
+      }
+
+      @Override
+      public Map<String, Long> awaitChange(Map<String, Long> known) {
+        return await(component, known);
+      }
+    };
+  }
+
+  private synchronized Map<String, Long> of(ComponentId component) {
+    return Map.copyOf(versions.getOrDefault(component, Map.of()));
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // The caller repeats an unchanged answer.
+  private synchronized Map<String, Long> await(ComponentId component, Map<String, Long> known) {
+    try {
+      if (of(component).equals(known)) {
+        wait(WAIT.toMillis());
+      }
+      return of(component);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the wait for secrets was interrupted", e);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.mycelium.distribution.bundle;
+
+import io.mycelium.distribution.trust.VerificationException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The optional parts of a declaration that concern the component's context and its callers.
+ *
+ * @param dataBytes the quota that it needs for its data directory; 0 for the node's default
+ * @param scratchBytes the same for its scratch directory
+ * @param permissions {@value #SUBMIT_TASKS} and {@value #READ_AUDIT}; sorted, each once
+ * @param inputs for each operation that says so, its inputs as {@link OperationInput} reads them
+ */
+public record Extras(
+    long dataBytes, long scratchBytes, List<String> permissions, Map<String, String> inputs) {
+  /** Allows {@code tasks()}. */
+  public static final String SUBMIT_TASKS = "submit-tasks";
+
+  /** Allows reading the audit events of other components. */
+  public static final String READ_AUDIT = "read-audit";
+
+  /** All permissions. */
+  public static final List<String> PERMISSIONS = List.of(READ_AUDIT, SUBMIT_TASKS);
+
+  /** Of a component that says none of this. */
+  public static final Extras NONE = new Extras(0, 0, List.of(), Map.of());
+
+  /** Refuses negative quotas, unknown permissions and malformed inputs. */
+  public Extras {
+    if (dataBytes < 0 || scratchBytes < 0) {
+      throw malformed(
+          "quotas of %d and %d bytes: one is negative".formatted(dataBytes, scratchBytes));
+    }
+    for (String permission : permissions) {
+      if (!PERMISSIONS.contains(permission)) {
+        throw malformed(
+            "permission '%s' is none of %s".formatted(Names.shorten(permission), PERMISSIONS));
+      }
+    }
+    inputs.forEach(
+        (operation, text) -> {
+          Names.checkLine("inputs of operation " + operation, text);
+          var _ = OperationInput.parse(text);
+        });
+    permissions = List.copyOf(new TreeSet<>(permissions));
+    inputs = Collections.unmodifiableMap(new TreeMap<>(inputs));
+  }
+
+  static VerificationException malformed(String message) {
+    return new VerificationException(VerificationException.Reason.MALFORMED_MANIFEST, message);
+  }
+}

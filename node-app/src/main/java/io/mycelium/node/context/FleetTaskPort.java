@@ -1,0 +1,111 @@
+package io.mycelium.node.context;
+
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Tasks;
+import io.mycelium.node.api.FleetCommands;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.Role;
+import io.mycelium.node.api.TaskSubmission;
+import io.mycelium.runtime.port.PortNames;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The tasks of a component. They are admitted like those of the HTTP API. */
+public record FleetTaskPort(
+    Supplier<FleetCommands> commands, Entities entities, ComponentId component) implements Tasks {
+  private static final long FIRST_POLL_NANOS = Duration.ofMillis(5).toNanos();
+  private static final long MAX_POLL_NANOS = Duration.ofMillis(250).toNanos();
+
+  @Override
+  public TaskId submit(Spec spec) {
+    TaskId id = PortNames.taskId(component, spec.name());
+    TaskSubmission task =
+        new TaskSubmission(
+            id,
+            "run-component",
+            spec.component().value(),
+            spec.versions().toString(),
+            spec.operation(),
+            spec.input().clone(),
+            spec.options());
+    require(commands.get().submit(task, principal(" for task " + spec.parent())));
+    return id;
+  }
+
+  @Override
+  public void cancel(String name) {
+    Outcome outcome = commands.get().cancel(PortNames.taskId(component, name), principal(""));
+    boolean ended = outcome instanceof Outcome.Refused no && no.reason() == Outcome.Reason.CONFLICT;
+    if (!ended) {
+      require(outcome);
+    }
+  }
+
+  private Principal principal(String purpose) {
+    return new Principal("component:" + component + purpose, Role.OPERATOR);
+  }
+
+  private static void require(Outcome outcome) {
+    if (outcome instanceof Outcome.Refused(var reason, String message)) {
+      throw switch (reason) {
+        case INVALID, NOT_FOUND, CONFLICT -> new IllegalArgumentException(message);
+        case FORBIDDEN, OVERLOADED -> new IllegalStateException(message);
+        case UNAVAILABLE -> EntityCalls.unanswered(message);
+      };
+    }
+  }
+
+  @Override
+  public Status await(String name, Duration atMost) {
+    long end = System.nanoTime() + Collections.min(List.of(atMost, MAX_WAIT)).toNanos();
+    CountDownLatch never = new CountDownLatch(1);
+    try {
+      for (long pause = FIRST_POLL_NANOS; ; pause = Math.min(2 * pause, MAX_POLL_NANOS)) {
+        Status status = status(name);
+        long left = end - System.nanoTime();
+        if (status.ended()
+            || left <= 0
+            || never.await(Math.min(pause, left), TimeUnit.NANOSECONDS)) {
+          return status;
+        }
+      }
+    } catch (InterruptedException e) {
+      throw EntityCalls.interrupted(e);
+    }
+  }
+
+  private Status status(String name) {
+    TaskId id = PortNames.taskId(component, name);
+    TaskReply reply =
+        EntityCalls.ask(entities, TaskActor.KEY, id.value(), TaskCommand.Describe::new);
+    if (!(reply instanceof TaskReply.Description task)) {
+      throw new IllegalArgumentException("the component has no task '%s'".formatted(name));
+    }
+    State state =
+        switch (task.phase()) {
+          case SUBMITTED, PLACED, PREPARING -> State.WAITING;
+          case RUNNING, CANCELLING -> State.RUNNING;
+          case SUCCEEDED -> State.SUCCEEDED;
+          case FAILED -> State.FAILED;
+          case CANCELLED -> State.CANCELLED;
+        };
+    byte[] result = task.result();
+    return new Status(
+        id,
+        state,
+        Optional.ofNullable(task.node()),
+        task.detail(),
+        result == null ? new byte[0] : result.clone());
+  }
+}

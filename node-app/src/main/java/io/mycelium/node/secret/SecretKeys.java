@@ -1,0 +1,89 @@
+package io.mycelium.node.secret;
+
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.DurableFile;
+import io.mycelium.node.operator.WardenException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The fleet keys that this node holds, in one file. There is usually one; two nodes that store the
+ * first secrets at the same moment make one each.
+ */
+public final class SecretKeys {
+  private final Path file;
+  private final Function<Digest, Stream<byte[]>> peers;
+  private final Map<Digest, byte[]> keys = new LinkedHashMap<>();
+
+  /**
+   * Reads the file, if there is one.
+   *
+   * @param peers what other nodes answer when asked for a key, lazily
+   */
+  public SecretKeys(Path file, Function<Digest, Stream<byte[]>> peers) {
+    this.file = file;
+    this.peers = peers;
+    try {
+      byte[] stored = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+      // A damaged key has another digest, so the right one is fetched again.
+      for (int at = 0; at + SecretCipher.KEY_BYTES <= stored.length; at += SecretCipher.KEY_BYTES) {
+        byte[] key = Arrays.copyOfRange(stored, at, at + SecretCipher.KEY_BYTES);
+        keys.put(Digest.of(key), key);
+      }
+    } catch (IOException e) {
+      throw new WardenException("%s can't be read: %s".formatted(file, e), e);
+    }
+  }
+
+  /** A key that this node has. */
+  public synchronized Optional<byte[]> held(Digest digest) {
+    return Optional.ofNullable(keys.get(digest));
+  }
+
+  /** A key that this node has, or gets from another now. */
+  Optional<byte[]> obtain(Digest digest) {
+    return held(digest)
+        .or(
+            () ->
+                peers
+                    .apply(digest)
+                    .filter(key -> Digest.of(key).equals(digest))
+                    .findFirst()
+                    .map(this::keep));
+  }
+
+  /** The oldest key of this node, or a new one. */
+  synchronized byte[] own(SecureRandom random) {
+    if (!keys.isEmpty()) {
+      return keys.values().iterator().next();
+    }
+    byte[] key = new byte[SecretCipher.KEY_BYTES];
+    random.nextBytes(key);
+    return keep(key);
+  }
+
+  private synchronized byte[] keep(byte[] key) {
+    if (!keys.containsKey(Digest.of(key))) {
+      ByteArrayOutputStream all = new ByteArrayOutputStream();
+      keys.values().forEach(all::writeBytes);
+      all.writeBytes(key);
+      try {
+        DurableFile.replace(file, all.toByteArray(), DurableFile.OWNER_ONLY);
+      } catch (IOException e) {
+        throw new UncheckedIOException("%s can't be written: %s".formatted(file, e), e);
+      }
+      keys.put(Digest.of(key), key);
+    }
+    return key;
+  }
+}

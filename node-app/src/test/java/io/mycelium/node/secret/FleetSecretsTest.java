@@ -1,0 +1,122 @@
+package io.mycelium.node.secret;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.KeyValueStore.Entry;
+import io.mycelium.api.Registration;
+import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.Role;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class FleetSecretsTest {
+  private static final ComponentId APP = new ComponentId("app");
+  private static final Principal OLGA = new Principal("olga", Role.OPERATOR);
+  private static final byte[] VALUE = "correct horse".getBytes(UTF_8);
+
+  private final Store store = new Store();
+  private final List<SecretKeys> reachable = new ArrayList<>();
+
+  @TempDir private Path folder;
+
+  /** Starts a node; it answers others' requests for keys from now on. */
+  private FleetSecrets node(String name) {
+    SecretKeys keys =
+        new SecretKeys(
+            folder.resolve(name),
+            digest -> reachable.stream().flatMap(peer -> peer.held(digest).stream()));
+    reachable.add(keys);
+    return new FleetSecrets(_ -> store, keys, new SecureRandom(), () -> {});
+  }
+
+  @Test
+  void secret_isStoredEncrypted_andOnlyItsComponentReadsIt() {
+    FleetSecrets node = node("one");
+    node.set(APP, "password", VALUE, OLGA);
+    byte[] stored = store.get("app/password").orElseThrow().value();
+
+    assertThat(node.port(APP).read("password")).hasValue(VALUE);
+    assertThat(new String(stored, UTF_8)).doesNotContain("horse");
+    assertThat(node.port(new ComponentId("other")).read("password")).isEmpty();
+    store.put("other/password", stored, 0);
+    assertThatThrownBy(() -> node.port(new ComponentId("other")).read("password"))
+        .hasMessageContaining("damaged");
+  }
+
+  @Test
+  void key_isFetchedByANodeThatJoins_andOutlivesItsMaker() throws IOException {
+    node("one").set(APP, "password", VALUE, OLGA);
+    node("two").watch(Runnable::run);
+    reachable.clear();
+
+    assertThat(node("two").port(APP).read("password")).hasValue(VALUE);
+    node("three").set(APP, "token", VALUE, OLGA);
+    assertThat(Files.readAllBytes(folder.resolve("three")))
+        .isEqualTo(Files.readAllBytes(folder.resolve("one")));
+  }
+
+  @Test
+  void secret_whoseKeyIsLost_saysSoUntilItIsSetAgain() {
+    node("one").set(APP, "password", VALUE, OLGA);
+    reachable.clear();
+    FleetSecrets node = node("two");
+
+    assertThatThrownBy(() -> node.port(APP).read("password"))
+        .hasMessageContaining("set the secret again");
+    node.set(APP, "password", VALUE, OLGA);
+    assertThat(node.port(APP).read("password")).hasValue(VALUE);
+    assertThat(node.list())
+        .singleElement()
+        .satisfies(each -> assertThat(each.text("version")).isEqualTo("2"));
+  }
+
+  /** A store in memory whose watch tells only the present entries. */
+  private static final class Store implements KeyValueStore {
+    private final Map<String, Entry> entries = new TreeMap<>();
+
+    @Override
+    public Optional<Entry> get(String key) {
+      return Optional.ofNullable(entries.get(key));
+    }
+
+    @Override
+    public List<Entry> list(String prefix) {
+      return List.copyOf(entries.values());
+    }
+
+    @Override
+    public WriteResult put(String key, byte[] value, long expectedVersion) {
+      long version = get(key).map(Entry::version).orElse(0L);
+      if (version != expectedVersion) {
+        return new WriteResult.Conflict(version);
+      }
+      entries.put(key, new Entry(key, value, version + 1, false));
+      return new WriteResult.Written(version + 1);
+    }
+
+    @Override
+    public WriteResult delete(String key, long expectedVersion) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Registration watch(String prefix, Consumer<Entry> listener) {
+      entries.values().forEach(listener);
+      return () -> {};
+    }
+  }
+}
