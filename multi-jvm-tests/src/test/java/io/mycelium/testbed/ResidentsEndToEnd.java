@@ -182,6 +182,7 @@ final class ResidentsEndToEnd {
     assertThat(refused(add + "nothing --on all")).contains("nothing has no release");
     assertThat(refused(add + "agent --on node=node-9")).contains("node-9", "node-1");
     assertThat(refused(add + "agent --on some")).contains("selector 'some'");
+    assertThat(refused(add + "agent --on all --option on-cut-off=PT5M")).contains("'on-cut-off'");
     assertThat(refused("resident remove bad")).contains("no resident 'bad'");
     try (EventLog log = fleet.openLog()) {
       assertThat(log.events("Resident|bad")).isEmpty();

@@ -18,6 +18,10 @@ final class TaskMoves {
         || (current instanceof TaskState.Running running && running.cancelling())) {
       return List.of();
     }
+    // An unreachable node can't be told to stop, so its attempt must wait for the node's removal.
+    if (view.nodes().stream().anyMatch(node -> node.node().equals(from) && !node.reachable())) {
+      return List.of();
+    }
     TaskEvent moved =
         new TaskEvent.AttemptLost(
             current.attempt(), "moved off a drained node; the attempt does not count", true);

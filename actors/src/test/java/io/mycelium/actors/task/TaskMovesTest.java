@@ -30,6 +30,17 @@ class TaskMovesTest {
   }
 
   @Test
+  void move_offAnUnreachableNode_changesNothing() {
+    FleetView.NodeFacts up = Tasks.facts(node(1));
+    var cutOff =
+        new FleetView.NodeFacts(
+            node(1), 1, up.kind(), up.zone(), up.capacity(), up.holdings(), false, true);
+    FleetView view = Tasks.fleet(List.of(cutOff, Tasks.facts(node(2))), Tasks.SEARCH);
+
+    assertThat(TaskMoves.move(onNodeOne(), node(1), view)).isEmpty();
+  }
+
+  @Test
   void move_withoutAnotherNode_orFromAnotherNode_changesNothing() {
     assertThat(TaskMoves.move(onNodeOne(), node(1), only(1))).isEmpty();
     assertThat(TaskMoves.move(onNodeOne(), node(1), Tasks.fleet(List.of(), Tasks.SEARCH)))

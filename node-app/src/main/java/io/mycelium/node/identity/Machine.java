@@ -130,13 +130,23 @@ public record Machine(String advertise, String bind, String zone, String peer) {
       return routeToPeer();
     }
     try {
-      return choose(List.of(InetAddress.getAllByName(advertise)));
+      return intended(advertise, choose(List.of(InetAddress.getAllByName(advertise))));
     } catch (UnknownHostException e) {
       throw new WardenException(
           "the name %s can't be resolved; correct --advertise, or give an IP address"
               .formatted(advertise),
           e);
     }
+  }
+
+  /** Debian and Ubuntu map a machine's own name to 127.0.1.1, where no other machine reaches it. */
+  static InetAddress intended(String host, InetAddress resolved) {
+    if (resolved.isLoopbackAddress() && literal(host).isEmpty() && !host.endsWith("localhost")) {
+      throw new WardenException(
+          "the name %s is the loopback address %s on this machine; correct /etc/hosts, or give --advertise an IP address"
+              .formatted(host, resolved.getHostAddress()));
+    }
+    return resolved;
   }
 
   /** One of a name's addresses, whatever their order. Systems often list a loopback one too. */

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /**
  * The settings that a joining machine receives.
  *
- * @param config what is set on the admitting machine, in JSON, without its addresses and ports
+ * @param config what is set on the admitting machine, in JSON, without what describes that machine
  * @param files the content of the files that the settings name, by their path there
  * @param journal the journal's address
  * @param password the journal's password
@@ -34,6 +34,8 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
   private static final String CASSANDRA = CassandraSettings.PATH;
   private static final List<String> OF_ONE_MACHINE =
       List.of(
+          "mycelium.zone",
+          "mycelium.capabilities",
           "mycelium.api.host",
           "mycelium.api.bind",
           "mycelium.api.port",

@@ -110,11 +110,14 @@ public final class Roster {
           .orElseThrow();
     }
     requireName(wanted);
-    if (members.stream().anyMatch(each -> each.name().equals(wanted) && !each.removed())) {
-      throw new ApiException(
-          ApiError.CONFLICT,
-          "the name %s is taken; choose another with --name, or free it with 'mycelium node remove %s'"
-              .formatted(wanted, wanted));
+    for (FleetMember each : members) {
+      if (each.name().equals(wanted) && !each.removed()) {
+        // By id, because the API does not know the name of a node that has never started.
+        throw new ApiException(
+            ApiError.CONFLICT,
+            "the name %s is taken; choose another with --name, or free it with 'mycelium node remove %s'"
+                .formatted(wanted, each.id()));
+      }
     }
     return wanted;
   }

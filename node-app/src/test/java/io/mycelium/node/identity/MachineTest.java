@@ -11,6 +11,16 @@ import org.junit.jupiter.api.Test;
 
 final class MachineTest {
   @Test
+  void name_thatIsOnlyLoopbackHere_isRefusedUnlessItSaysSo() {
+    InetAddress own = InetAddress.ofLiteral("127.0.1.1");
+
+    assertThatThrownBy(() -> Machine.intended("host-1", own))
+        .hasMessageContainingAll("host-1", "127.0.1.1", "/etc/hosts");
+    assertThat(Machine.intended("localhost", own)).isEqualTo(own);
+    assertThat(Machine.intended("127.0.1.1", own)).isEqualTo(own);
+  }
+
+  @Test
   void host_inAnyUsualForm_isNormalized() {
     assertThat(Machine.host(" Node-1.Example.ORG. ")).isEqualTo("node-1.example.org");
     assertThat(Machine.host("10.1.2.3")).isEqualTo("10.1.2.3");

@@ -158,7 +158,7 @@ final class JoinTest {
     Path login = Files.writeString(temp.resolve("login"), "user:password");
     Files.writeString(
         founder.fleet().root().resolve("mycelium.conf"),
-        "mycelium { cache.max-bytes = 7, api.port = 1, sources = [{url = \"https://a.example\", login = \"%s\"}] }"
+        "mycelium { cache.max-bytes = 7, api.port = 1, zone = cellar, capabilities = [gpu], sources = [{url = \"https://a.example\", login = \"%s\"}] }"
             .formatted(login));
     JoinToken token = token("{\"zone\":\"east\"}");
     Path root = machine("b");
@@ -183,7 +183,8 @@ final class JoinTest {
     assertThat(Path.of(settings.getConfigList("mycelium.sources").getFirst().getString("login")))
         .startsWith(root)
         .hasContent("user:password");
-    assertThat(Files.readString(root.resolve("fleet.conf"))).doesNotContain("\"port\"", PASSWORD);
+    assertThat(Files.readString(root.resolve("fleet.conf")))
+        .doesNotContain("\"port\"", "cellar", "gpu", PASSWORD);
     assertThat(store.all("join-token").toString()).doesNotContain(token.secret());
   }
 

@@ -8,6 +8,7 @@ import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentReply;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Work;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.VersionRange;
 import io.mycelium.node.api.Outcome;
@@ -76,6 +77,10 @@ public final class ResidentOrders {
     ResidentRule rule;
     try {
       NetworkTask body = TaskBodies.of(order.task());
+      if (body.work().onCutOff() instanceof Work.OnCutOff.Continue) {
+        throw new IllegalArgumentException(
+            "a resident can't continue when it is cut off, because its next task would run beside the old one; remove the option 'on-cut-off'");
+      }
       NetworkTask.Need need = body.loads().getFirst();
       rule = new ResidentRule(need.component(), need.range(), body.work(), order.selector());
     } catch (IllegalArgumentException e) {

@@ -139,6 +139,15 @@ public final class FleetOptions implements NameSource {
     return isSecure() ? Optional.empty() : directory();
   }
 
+  /** Whether {@code --url} names a port of none of the directory's nodes, such as a tunnel's. */
+  public boolean isForeignUrl() {
+    URI asked = url;
+    return asked != null
+        && running().stream()
+            .filter(WardenState.NodeState::isReady)
+            .noneMatch(each -> URI.create(each.http()).getPort() == asked.getPort());
+  }
+
   private boolean isSecure() {
     return url != null && "https".equalsIgnoreCase(url.getScheme());
   }

@@ -104,7 +104,7 @@ public final class TokenCommand implements Runnable {
     if (!fleet.isRemote() && fleet.directory().isEmpty()) {
       throw fleet.noFleet();
     }
-    return fleet.sharedDirectory().map(FleetDirectory::tokens);
+    return fleet.sharedDirectory().filter(_ -> !fleet.isForeignUrl()).map(FleetDirectory::tokens);
   }
 
   private static JsonNode post(FleetOptions fleet, String name, String verb) {
