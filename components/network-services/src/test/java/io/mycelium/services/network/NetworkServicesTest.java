@@ -209,9 +209,10 @@ class NetworkServicesTest {
 
   @Test
   void operations_thatThePomDeclares_areKnown() throws IOException {
+    String pom = Files.readString(Path.of("pom.xml"));
     List<String> declared =
         Pattern.compile("<((?:monitor|config)\\.[a-z]+)>")
-            .matcher(Files.readString(Path.of("pom.xml")))
+            .matcher(pom.substring(pom.indexOf("<operations>"), pom.indexOf("</operations>")))
             .results()
             .map(tag -> tag.group(1))
             .toList();
