@@ -12,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -20,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class TokenUrlTest {
   @Test
-  void revoke_withTheUrlOfAnotherFleet_asksThatFleetAndLeavesTheDirectory(@TempDir Path temp)
+  void revoke_withTheUrlOfAnotherFleet_asksThatFleetAndNotTheDefaultDirectory(@TempDir Path temp)
       throws IOException {
-    Path data = temp.resolve("fleet");
+    Path data = temp.resolve(".mycelium/fleet");
     var _ = FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
-    run(data, "token create alice --role viewer");
+    run(temp, "token create alice --role viewer");
     List<String> asked = new CopyOnWriteArrayList<>();
     HttpServer other =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -37,23 +36,26 @@ final class TokenUrlTest {
         });
     other.start();
     try {
-      run(data, "token revoke alice --url http://127.0.0.1:" + other.getAddress().getPort());
+      run(temp, "token revoke alice --url http://127.0.0.1:" + other.getAddress().getPort());
     } finally {
       other.stop(0);
     }
 
     assertThat(asked).contains("/v1/tokens/alice/revoke");
-    assertThat(run(data, "token list")).contains("alice");
+    assertThat(run(temp, "token list")).contains("alice");
   }
 
-  private static String run(Path data, String line) {
+  private static String run(Path home, String line) {
     StringWriter out = new StringWriter();
-    List<String> words = new ArrayList<>(List.of(line.split(" ", -1)));
-    words.add("--data=" + data);
-    RootCommand.commandLine()
-        .setOut(new PrintWriter(out, true))
-        .setErr(new PrintWriter(out, true))
-        .execute(words.toArray(String[]::new));
+    String before = System.setProperty("user.home", home.toString());
+    try {
+      RootCommand.commandLine()
+          .setOut(new PrintWriter(out, true))
+          .setErr(new PrintWriter(out, true))
+          .execute(line.split(" ", -1));
+    } finally {
+      System.setProperty("user.home", before);
+    }
     return out.toString();
   }
 }

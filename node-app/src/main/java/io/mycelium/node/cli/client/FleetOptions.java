@@ -139,10 +139,11 @@ public final class FleetOptions implements NameSource {
     return isSecure() ? Optional.empty() : directory();
   }
 
-  /** Whether {@code --url} names a port of none of the directory's nodes, such as a tunnel's. */
+  /** Whether {@code --url} is given without a directory, and is no node of the default one. */
   public boolean isForeignUrl() {
     URI asked = url;
     return asked != null
+        && data == null
         && running().stream()
             .filter(WardenState.NodeState::isReady)
             .noneMatch(each -> URI.create(each.http()).getPort() == asked.getPort());
