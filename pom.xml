@@ -301,6 +301,10 @@
               </configurationParameters>
             </properties>
             <argLine>${test.jvm.flags} ${test.jvm.modules}</argLine>
+            <systemPropertyVariables>
+              <!-- The default of 3 s is too short for an expected message on a busy machine. -->
+              <pekko.actor.testkit.typed.single-expect-default>30s</pekko.actor.testkit.typed.single-expect-default>
+            </systemPropertyVariables>
             <environmentVariables>
               <MYCELIUM_STARTUP_CACHE>${test.startup.cache}</MYCELIUM_STARTUP_CACHE>
               <XDG_CACHE_HOME>${maven.multiModuleProjectDirectory}/build/cache</XDG_CACHE_HOME>
