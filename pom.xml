@@ -19,6 +19,8 @@
     <module>actors</module>
     <module>persistence</module>
     <module>component-kit</module>
+    <module>components/consensus-api</module>
+    <module>components/advanced-consensus</module>
     <module>components/empty</module>
     <module>components/network-services</module>
     <module>components/template</module>

@@ -1,0 +1,59 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.mycelium</groupId>
+    <artifactId>mycelium</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>advanced-consensus</artifactId>
+  <name>Mycelium :: advanced-consensus</name>
+  <description>RaftCoordinator, BFTConsensusEngine and TrustCalculator.</description>
+
+  <properties>
+    <ratis.version>3.3.0</ratis.version>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>consensus-api</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
+    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
+    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
+
+    <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>io.mycelium</groupId>
+        <artifactId>component-kit</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>bundle</goal></goals>
+          </execution>
+        </executions>
+        <configuration>
+          <mainClass>io.mycelium.consensus.AdvancedConsensus</mainClass>
+          <retention>1h</retention>
+          <memory>256 MiB</memory>
+          <!-- Ratis keeps static thread pools and loads native code, so it can't unload from a layer. -->
+          <isolation>process</isolation>
+          <operations>
+            <serve>Runs this node's members of the consensus groups until it is cancelled.</serve>
+          </operations>
+          <inputs>
+            <serve/>
+          </inputs>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
