@@ -21,6 +21,7 @@
     <module>component-kit</module>
     <module>components/consensus-api</module>
     <module>components/advanced-consensus</module>
+    <module>components/distributed-ram-contract</module>
     <module>components/empty</module>
     <module>components/network-services</module>
     <module>components/template</module>

@@ -29,6 +29,7 @@ final class Rooms {
   private static final String ALL_ABOVE = "all of the above";
   private static final String ANY_COMPONENT = "components/…";
   private static final String COMPONENTS = "components/";
+  private static final String CONTRACTS = "components/.*-(api|contract)";
 
   private final Map<String, Set<String>> mayUse = new LinkedHashMap<>();
 
@@ -105,7 +106,8 @@ final class Rooms {
   Set<String> packagesFor(String module) {
     Set<String> parts = packagesOf(module);
     for (String other : modules()) {
-      if (mayUse(module).contains(other)) {
+      boolean contract = module.startsWith(COMPONENTS) && other.matches(CONTRACTS);
+      if (contract || mayUse(module).contains(other)) {
         parts.addAll(packagesOf(other));
       }
     }
