@@ -2,17 +2,21 @@ package io.mycelium.api;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * Tasks that the component submits. All instances of the component share one set of names, and no
- * other task can be seen or cancelled here. A task does not end with its parent. A call that gets
- * no answer in time throws {@link java.io.UncheckedIOException} and can be repeated.
+ * other task can be cancelled here. A task does not end with its parent. A call that gets no answer
+ * in time throws {@link java.io.UncheckedIOException} and can be repeated.
  */
 public interface Tasks {
   /** The longest time that one call of {@link #await} waits. */
   Duration MAX_WAIT = Duration.ofMinutes(10);
+
+  /** The most nodes of one call of {@link #prefer}. */
+  int MAX_PREFERRED = 16;
 
   /**
    * What to run.
@@ -111,4 +115,32 @@ public interface Tasks {
    * @throws IllegalArgumentException if no task has this name
    */
   void cancel(String name);
+
+  /**
+   * Whether a task that this component runs is open and not being cancelled. An attempt that is
+   * told to stop learns from it whether another attempt follows.
+   */
+  default boolean isWanted(TaskId task) {
+    throw new UnsupportedOperationException("isWanted");
+  }
+
+  /**
+   * Names the nodes that hold a task's state. If the attempt is lost, the next one goes to the
+   * first of them that is eligible. Does nothing unless this component runs that attempt now.
+   *
+   * @param nodes at most {@link #MAX_PREFERRED}; they replace those named before
+   */
+  default void prefer(TaskId task, long attempt, List<NodeId> nodes) {
+    throw new UnsupportedOperationException("prefer");
+  }
+
+  /**
+   * Cancels an attempt that this component runs, and starts the next one on a node, which may be
+   * this one. The attempt does not count as lost, and may still run when the next one begins.
+   *
+   * @return false if the node is not eligible; the attempt then goes on
+   */
+  default boolean move(TaskId task, long attempt, NodeId node) {
+    throw new UnsupportedOperationException("move");
+  }
 }

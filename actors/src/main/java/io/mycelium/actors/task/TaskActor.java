@@ -138,6 +138,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskCommand.Move(var from, _, var replyTo) ->
           carry(state, TaskMoves.move(state, from, queue.view()))
               .thenReply(replyTo::tell, this::described);
+      case TaskCommand.Steer steer ->
+          carry(state, Steering.steer(state, steer, queue.view()))
+              .thenReply(steer.replyTo()::tell, this::described);
       case TaskCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case TaskCommand.AwaitEnd(var replyTo) -> awaitEnd(state, replyTo);
       case TaskCommand.LeaseLost lost ->

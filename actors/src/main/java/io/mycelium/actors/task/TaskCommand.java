@@ -5,7 +5,9 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What a task is told. */
@@ -23,6 +25,20 @@ public sealed interface TaskCommand extends WireMessage {
 
   /** Leaves a drained node if another can run it; the answer is a description. May be repeated. */
   record Move(NodeId from, Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
+
+  /**
+   * A running attempt names the nodes for the next one; the answer is a description.
+   *
+   * @param component the sender, which must be the one that runs the task
+   * @param now whether the next attempt starts at once, if one of the nodes is eligible
+   */
+  record Steer(
+      ComponentId component,
+      long attempt,
+      List<NodeId> nodes,
+      boolean now,
+      ActorRef<TaskReply> replyTo)
+      implements TaskCommand {}
 
   /** How is it, and why? */
   record Describe(ActorRef<TaskReply> replyTo) implements TaskCommand {}

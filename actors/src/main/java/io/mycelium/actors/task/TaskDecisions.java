@@ -98,7 +98,9 @@ final class TaskDecisions {
     TaskState.Order order = waiting.order();
     TaskState.NodeStart stopped = waiting.losses().stopped();
     FleetView live = stopped == null ? view : view.without(stopped);
-    return Placement.of(order.task(), order.body(), live, waiting.losses().on());
+    return Steering.firstEligible(order, order.preferred(), live)
+        .map(Placement.class::cast)
+        .orElseGet(() -> Placement.of(order.task(), order.body(), live, waiting.losses().on()));
   }
 
   /** Every lease of the attempt was granted. */
@@ -164,6 +166,8 @@ final class TaskDecisions {
     boolean isSuspect =
         state instanceof TaskState.Running running
             && !running.losses().on().isEmpty()
+            // A guest runs outside the JVM, and is expected to outlive several nodes.
+            && !(running.order().body() instanceof NetworkTask.HostVirtualMachine)
             && fold(state, lost) instanceof TaskState.Waiting;
     List<TaskEvent> events = isSuspect ? List.of(lost.getFirst(), isolationRaised(lease)) : lost;
     return andPlaced(state, CutOffDecisions.andHeld(state, events), view);

@@ -90,6 +90,15 @@ public sealed interface TaskEvent {
   @EventType(name = "task.held", version = 1)
   record Held(long attempt) implements TaskEvent {}
 
+  /** The running attempt has named the nodes that hold its state, for the next attempt. */
+  @EventType(name = "task.preferred", version = 1)
+  record Preferred(long attempt, List<NodeId> nodes) implements TaskEvent {
+    /** Copies the list. */
+    public Preferred {
+      nodes = List.copyOf(nodes);
+    }
+  }
+
   /** The running attempt is to be stopped. */
   @EventType(name = "task.cancel-requested", version = 1)
   record CancelRequested(long attempt, String principal) implements TaskEvent {}

@@ -19,8 +19,31 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
-  /** What is to be done, and who asked for it last. */
-  record Order(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause) {}
+  /**
+   * What is to be done, and who asked for it last.
+   *
+   * @param preferred the nodes that an attempt has named for its successors; each is tried once
+   */
+  record Order(
+      TaskId task, NetworkTask body, Digest bodyDigest, Cause cause, List<NodeId> preferred) {
+    /** Copies the list. */
+    public Order {
+      preferred = List.copyOf(preferred);
+    }
+
+    /** An order that prefers no node. */
+    public Order(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause) {
+      this(task, body, bodyDigest, cause, List.of());
+    }
+
+    private Order preferring(List<NodeId> nodes) {
+      return new Order(task, body, bodyDigest, cause, nodes);
+    }
+
+    private Order tried(NodeId node) {
+      return preferring(preferred.stream().filter(each -> !each.equals(node)).toList());
+    }
+  }
 
   /** One start of a node. */
   record NodeStart(NodeId node, long incarnation) {}
@@ -120,7 +143,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       return switch (event) {
         case TaskEvent.Placed(long next, NodeId node, long incarnation, var besides)
             when next == attempt + 1 ->
-            new Placed(order, next, node, incarnation, besides, losses);
+            new Placed(order.tried(node), next, node, incarnation, besides, losses);
         case TaskEvent.IsolationRaised(long number, String evidence) when number == attempt ->
             new Waiting(order, attempt, losses.suspecting(evidence));
         case TaskEvent.Held(long number) when number == attempt ->
@@ -194,6 +217,16 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
             new Waiting(order, attempt, losses.and(this, orderly));
         case TaskEvent.Rebound(long number, var needed, var held) when number == attempt ->
             new Running(order, attempt, node, incarnation, needed, held, cancelling, losses);
+        case TaskEvent.Preferred(long number, List<NodeId> nodes) when number == attempt ->
+            new Running(
+                order.preferring(nodes),
+                attempt,
+                node,
+                incarnation,
+                besides,
+                leases,
+                cancelling,
+                losses);
         case TaskEvent.CancelRequested(long number, String principal) when number == attempt ->
             new Running(order, attempt, node, incarnation, besides, leases, true, losses);
         case TaskEvent.Succeeded(long number, byte[] result) when number == attempt ->

@@ -38,6 +38,7 @@ class TaskEventsTest {
             new TaskEvent.Retried(2, CAUSE.withTask(TASK)),
             new TaskEvent.IsolationRaised(2, "ran on a node when that ended"),
             new TaskEvent.Held(2),
+            new TaskEvent.Preferred(2, List.of(node(3))),
             new TaskEvent.CancelRequested(2, "ada"),
             new TaskEvent.Succeeded(2, new byte[] {4, 5}),
             new TaskEvent.Failed(2, "boom"),

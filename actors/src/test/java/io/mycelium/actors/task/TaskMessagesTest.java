@@ -43,6 +43,7 @@ class TaskMessagesTest {
             new TaskCommand.AwaitEnd(replyTo),
             new TaskCommand.Retry(CAUSE, replyTo),
             new TaskCommand.Move(node(1), CAUSE, replyTo),
+            new TaskCommand.Steer(SEARCH, 1, List.of(node(1)), true, replyTo),
             new TaskCommand.NodeEnded(1, "lost", true),
             new TaskCommand.Wake(),
             new TaskCommand.LeaseLost(lease(1, node(1), SEARCH), "lost"),

@@ -18,6 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** The tasks that the component has submitted. Nothing runs them: the test says how each goes. */
@@ -25,6 +27,8 @@ public final class HarnessTasks {
   private final ComponentId component;
   private final Map<String, Spec> specs = new LinkedHashMap<>();
   private final Map<String, Status> statuses = new HashMap<>();
+  private final Set<TaskId> withdrawn = ConcurrentHashMap.newKeySet();
+  private final Map<TaskId, List<NodeId>> preferred = new ConcurrentHashMap<>();
 
   HarnessTasks(ComponentId component) {
     this.component = component;
@@ -57,6 +61,16 @@ public final class HarnessTasks {
   /** Fault: a task fails. */
   public void fail(String name, String reason) {
     end(name, State.FAILED, reason, new byte[0]);
+  }
+
+  /** Says that a task which the component runs is cancelled or over; until then it is wanted. */
+  public void withdraw(TaskId task) {
+    withdrawn.add(task);
+  }
+
+  /** The nodes that the component has last preferred for a task, or has tried to move it to. */
+  public List<NodeId> preferred(TaskId task) {
+    return preferred.getOrDefault(task, List.of());
   }
 
   private synchronized void end(String name, State state, String detail, byte[] result) {
@@ -121,6 +135,22 @@ public final class HarnessTasks {
       @Override
       public void cancel(String name) {
         end(name, State.CANCELLED, "", new byte[0]);
+      }
+
+      @Override
+      public boolean isWanted(TaskId task) {
+        return !withdrawn.contains(task);
+      }
+
+      @Override
+      public void prefer(TaskId task, long attempt, List<NodeId> nodes) {
+        preferred.put(task, List.copyOf(nodes));
+      }
+
+      @Override
+      public boolean move(TaskId task, long attempt, NodeId node) {
+        prefer(task, attempt, List.of(node));
+        return false;
       }
     };
   }

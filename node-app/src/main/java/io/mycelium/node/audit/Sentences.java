@@ -66,6 +66,9 @@ final class Sentences {
       case TaskEvent.Held e ->
           "Attempt %d could continue on its node (on-cut-off), so the next one had to wait."
               .formatted(e.attempt());
+      case TaskEvent.Preferred e ->
+          "Attempt %d preferred these nodes for the next one: %s."
+              .formatted(e.attempt(), e.nodes().stream().map(each -> node(each)).toList());
       case TaskEvent.CancelRequested e -> "'%s' asked to cancel %s.".formatted(e.principal(), task);
       case TaskEvent.Succeeded e -> "Task %s succeeded in attempt %d.".formatted(id, e.attempt());
       case TaskEvent.Failed e -> "Task %s failed: %s.".formatted(id, e.reason());

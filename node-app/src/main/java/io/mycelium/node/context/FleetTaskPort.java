@@ -5,6 +5,7 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Tasks;
 import io.mycelium.node.api.FleetCommands;
@@ -50,6 +51,42 @@ public record FleetTaskPort(
     if (!ended) {
       require(outcome);
     }
+  }
+
+  @Override
+  public boolean isWanted(TaskId task) {
+    TaskReply reply =
+        EntityCalls.ask(entities, TaskActor.KEY, task.value(), TaskCommand.Describe::new);
+    return reply instanceof TaskReply.Description described
+        && described.body().loads().getFirst().component().equals(component)
+        && switch (described.phase()) {
+          case SUBMITTED, PLACED, PREPARING, RUNNING -> true;
+          case CANCELLING, SUCCEEDED, FAILED, CANCELLED -> false;
+        };
+  }
+
+  @Override
+  public void prefer(TaskId task, long attempt, List<NodeId> nodes) {
+    if (nodes.size() > MAX_PREFERRED) {
+      throw new IllegalArgumentException(
+          "%d nodes are preferred, the limit is %d".formatted(nodes.size(), MAX_PREFERRED));
+    }
+    var _ = steer(task, attempt, List.copyOf(nodes), false);
+  }
+
+  @Override
+  public boolean move(TaskId task, long attempt, NodeId node) {
+    return steer(task, attempt, List.of(node), true) instanceof TaskReply.Description described
+        && described.attempt() > attempt
+        && node.equals(described.node());
+  }
+
+  private TaskReply steer(TaskId task, long attempt, List<NodeId> nodes, boolean now) {
+    return EntityCalls.<TaskCommand, TaskReply>ask(
+        entities,
+        TaskActor.KEY,
+        task.value(),
+        replyTo -> new TaskCommand.Steer(component, attempt, nodes, now, replyTo));
   }
 
   private Principal principal(String purpose) {

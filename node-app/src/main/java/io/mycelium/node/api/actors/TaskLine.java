@@ -67,6 +67,7 @@ record TaskLine(
           TaskEvent.Rebound _,
           TaskEvent.IsolationRaised _,
           TaskEvent.Held _,
+          TaskEvent.Preferred _,
           TaskEvent.StaleRefused _ ->
           this;
     };
