@@ -22,6 +22,7 @@
     <module>components/consensus-api</module>
     <module>components/advanced-consensus</module>
     <module>components/distributed-ram-contract</module>
+    <module>components/distributed-ram</module>
     <module>components/empty</module>
     <module>components/network-services</module>
     <module>components/template</module>

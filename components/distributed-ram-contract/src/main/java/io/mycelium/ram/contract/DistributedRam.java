@@ -77,8 +77,8 @@ public interface DistributedRam {
    * higher fence opens the source anew, and a lower one is answered as {@link LinkState#FENCED}.
    *
    * <p>Returns as soon as no link is {@code CONNECTING} for the first time, {@code COPYING} or
-   * {@code SENDING}, or after {@code atMost}. A pass that has begun goes on in the background. With
-   * a paused writer, repeated calls make every working link ready.
+   * {@code SENDING}, when the throttle changes, or after {@code atMost}. A pass that has begun goes
+   * on in the background. With a paused writer, repeated calls make every working link ready.
    */
   SourceStatus preCopy(Source source, Duration atMost);
 
@@ -87,8 +87,8 @@ public interface DistributedRam {
    * network. The writer must be paused during this call, and may resume when it returns. An epoch
    * that is not committed before the next {@code preCopy} or {@code capture} is dropped safely.
    *
-   * @return the nodes that will get the epoch: those that were {@link LinkState#READY}, unless more
-   *     than 64 MiB have changed since
+   * @return the nodes that will get the epoch: those that were {@link LinkState#READY} or have
+   *     finished sending since, unless more than 64 MiB remain for them
    */
   List<String> capture(Source source);
 
