@@ -47,9 +47,17 @@
           <!-- Ratis keeps static thread pools and loads native code, so it can't unload from a layer. -->
           <isolation>process</isolation>
           <operations>
+            <bft.submit>Orders a value in the BFT group, and returns its index and certificate.</bft.submit>
+            <bft.verify>Checks a certificate, and returns its value and index.</bft.verify>
+            <bft.status>Shows the members of the BFT group, and how many faults it tolerates.</bft.status>
+            <trust.scores>Shows the trust score of each node, with the committed evidence.</trust.scores>
             <serve>Runs this node's members of the consensus groups until it is cancelled.</serve>
           </operations>
           <inputs>
+            <bft.submit>value:text</bft.submit>
+            <bft.verify>certificate:text group?:text</bft.verify>
+            <bft.status/>
+            <trust.scores/>
             <serve/>
           </inputs>
         </configuration>

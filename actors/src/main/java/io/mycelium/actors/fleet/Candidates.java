@@ -66,6 +66,7 @@ record Candidates(FleetState state, Observation seen, PromotionSettings settings
     return candidates.max(
         Comparator.comparing(this::isAvailable)
             .thenComparing(node -> score(replaced, node))
+            .thenComparingLong(seen::trustIn)
             .thenComparing(node -> !seen.of(node).isPressed())
             .thenComparingLong(node -> seen.of(node).uptimeMs())
             .thenComparing(Comparator.naturalOrder()));

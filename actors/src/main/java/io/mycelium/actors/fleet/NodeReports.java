@@ -19,6 +19,7 @@ final class NodeReports {
 
   private final FleetPorts ports;
   private final Membership membership;
+  private final TrustScores trust;
   private final Map<NodeId, Heard> reports = new HashMap<>();
   private final Map<Start, Long> lostAtMs = new HashMap<>();
 
@@ -35,6 +36,7 @@ final class NodeReports {
   NodeReports(FleetPorts ports, Membership membership) {
     this.ports = ports;
     this.membership = membership;
+    this.trust = new TrustScores(ports);
   }
 
   /** Starts all waits again: nothing is known about the time before a recovery. */
@@ -85,7 +87,12 @@ final class NodeReports {
     }
     Set<NodeId> revoked = WitnessSet.revokedIn(ports.roles().verified().get());
     return new Observation(
-        ports.clock().millis(), heard, absent(state, revoked), revoked, nowMs() - quietSinceMs);
+        ports.clock().millis(),
+        heard,
+        absent(state, revoked),
+        revoked,
+        nowMs() - quietSinceMs,
+        trust.current());
   }
 
   private Map<NodeId, Observation.Absence> absent(FleetState state, Set<NodeId> revoked) {

@@ -13,13 +13,15 @@ import java.util.Set;
  * @param absent the sclerotia that are lost
  * @param revoked the nodes that the root has removed from the fleet
  * @param quietMs how long no role has changed, at most since the supervisor recovered
+ * @param trust the trust score in percent of the nodes that are not fully trusted
  */
 record Observation(
     long nowMs,
     Map<NodeId, Vitals> heard,
     Map<NodeId, Absence> absent,
     Set<NodeId> revoked,
-    long quietMs) {
+    long quietMs,
+    Map<NodeId, Long> trust) {
 
   /**
    * A lost sclerotium.
@@ -31,6 +33,10 @@ record Observation(
 
   Vitals of(NodeId node) {
     return Objects.requireNonNull(heard.get(node));
+  }
+
+  long trustIn(NodeId node) {
+    return trust.getOrDefault(node, 100L);
   }
 
   boolean hears(NodeId node) {

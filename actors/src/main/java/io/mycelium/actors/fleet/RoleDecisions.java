@@ -7,6 +7,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -203,7 +204,7 @@ final class RoleDecisions {
             .ready()
             .filter(candidates::isAvailable)
             .filter(node -> seen.of(node).uptimeMs() >= settings.settle().toMillis())
-            .sorted()
+            .sorted(Comparator.comparingLong(seen::trustIn).reversed().thenComparing(node -> node))
             .toList();
     return relief(settled).or(() -> betterScore(settled));
   }

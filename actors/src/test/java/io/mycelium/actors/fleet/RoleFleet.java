@@ -30,6 +30,7 @@ final class RoleFleet {
   final List<FleetEvent> log = new ArrayList<>();
   final Set<NodeId> revoked = new HashSet<>();
   FleetState state = FleetState.EMPTY;
+  Map<NodeId, Long> trust = Map.of();
 
   private final Map<NodeId, Running> running = new HashMap<>();
   private final Map<NodeId, Loss> losses = new HashMap<>();
@@ -143,6 +144,6 @@ final class RoleFleet {
     losses.forEach(
         (id, loss) -> absent.put(id, new Observation.Absence(nowMs - loss.atMs(), loss.orderly())));
     absent.keySet().retainAll(state.sclerotia());
-    return new Observation(nowMs, heard, absent, revoked, nowMs - changedAtMs);
+    return new Observation(nowMs, heard, absent, revoked, nowMs - changedAtMs, trust);
   }
 }

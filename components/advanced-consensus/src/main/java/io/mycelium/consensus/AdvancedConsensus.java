@@ -4,6 +4,7 @@ import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
+import io.mycelium.consensus.bft.BFTConsensusEngine;
 import io.mycelium.consensus.part.Part;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,9 @@ public final class AdvancedConsensus implements Component {
   public AdvancedConsensus() {}
 
   @Override
-  public void start(ComponentContext context) throws Exception {}
+  public void start(ComponentContext context) throws Exception {
+    parts.add(new BFTConsensusEngine(context));
+  }
 
   @Override
   public byte[] run(TaskContext task) throws Exception {
