@@ -47,7 +47,8 @@ final class BftEndToEnd {
             .formatted(fleet.directory(), verbs.launcher()));
     Shell shell = new Shell(work, work, work);
     String output = "";
-    for (Block block : Tutorial.read(fleet.projectHome().resolve("docs/operating/bft.md")).blocks()) {
+    for (Block block :
+        Tutorial.read(fleet.projectHome().resolve("docs/operating/bft.md")).blocks()) {
       if (block.language().equals("text")) {
         assertThat(Tutorial.missing(block.text(), output)).as(output).isEmpty();
       } else if (block.argument().equals("install")) {
@@ -133,7 +134,8 @@ final class BftEndToEnd {
     }
     Path declaration = copy.resolve("declaration.json");
     ObjectNode declared = (ObjectNode) Json.parse(Files.readString(declaration));
-    Files.writeString(declaration, Json.write(declared.put("version", version).put("mainClass", LIAR)));
+    Files.writeString(
+        declaration, Json.write(declared.put("version", version).put("mainClass", LIAR)));
     fleet.publisher().release(fleet.publisher().sign(copy, "1h", "liar.bundle"));
   }
 }

@@ -87,6 +87,7 @@ public sealed interface Placement {
     }
     List<NotHere> refused = new ArrayList<>();
     List<Loads.Fit> fit = new ArrayList<>();
+    List<Loads.Fit> mayHaveLoaded = new ArrayList<>();
     List<String> missing = new ArrayList<>();
     boolean elsewhere = false;
     for (NodeFacts node : view.nodes()) {
@@ -106,6 +107,8 @@ public sealed interface Placement {
               fit.add(new Loads.Fit(node, loads, usage));
             } else if (reason == null) {
               reason = FULL;
+            } else if (usage.hasRoom() && fitsIfLoaded(node, body, loads.releases())) {
+              mayHaveLoaded.add(new Loads.Fit(node, loads, usage));
             }
           }
         }
@@ -118,6 +121,9 @@ public sealed interface Placement {
       return new NoRelease(missing.getFirst());
     }
     Nowhere nowhere = new Nowhere(refused);
+    if (fit.isEmpty() && nowhere.full().isEmpty()) {
+      fit = mayHaveLoaded;
+    }
     // A node that fails every attempt always has room, and would use up the attempts of a burst.
     if (fit.stream().allMatch(is -> lostOn.contains(is.node().node()))
         && !lostOn.containsAll(nowhere.full())) {
@@ -187,6 +193,17 @@ public sealed interface Placement {
           .formatted(node.capacity().diskFreeBytes(), diskBytes);
     }
     return null;
+  }
+
+  /**
+   * A loaded component needs no memory a second time, but cards tell only who has its bundle. The
+   * node itself refuses a load that does not fit.
+   */
+  private static boolean fitsIfLoaded(
+      NodeFacts node, NetworkTask body, List<ReleaseFacts> releases) {
+    return releases.stream().allMatch(release -> node.holdings().mayHold(release.root()))
+        && memoryBytes(releases) <= node.capacity().memoryTotalBytes()
+        && noRoom(node, body.work().requirements(), List.of()) == null;
   }
 
   private static long score(Loads.Fit fit) {

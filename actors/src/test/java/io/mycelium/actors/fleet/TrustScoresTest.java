@@ -35,7 +35,8 @@ class TrustScoresTest {
     @SuppressWarnings("unchecked")
     public <M, R> CompletionStage<R> ask(
         EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> message, Duration timeout) {
-      asked.add(id + " " + ((KeyValueCommand.Get) message.apply(TestInbox.<R>create().getRef())).key());
+      asked.add(
+          id + " " + ((KeyValueCommand.Get) message.apply(TestInbox.<R>create().getRef())).key());
       return (CompletionStage<R>) answer;
     }
   }
@@ -48,7 +49,8 @@ class TrustScoresTest {
     assertThat(scores.current()).isEmpty();
 
     byte[] json = "{\"%s\":30}".formatted(node(5)).getBytes(UTF_8);
-    store.answer.complete(new KeyValueReply.Found(List.of(new KeyValueEntry("", json, 1, 1, false))));
+    store.answer.complete(
+        new KeyValueReply.Found(List.of(new KeyValueEntry("", json, 1, 1, false))));
     assertThat(scores.current()).isEqualTo(Map.of(node(5), 30L));
     assertThat(store.asked).containsExactly("advanced-consensus trust/scores");
   }

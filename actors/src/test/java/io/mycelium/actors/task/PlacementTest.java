@@ -113,6 +113,19 @@ class PlacementTest {
   }
 
   @Test
+  void of_whenNoNodeHasMemoryForASecondCopy_choosesOneThatMayHaveItLoaded() {
+    Capacity used = new Capacity(1, GIB / 8, GIB, GIB);
+    NodeFacts holder =
+        new NodeFacts(node(1), 1, NodeKind.RHIZOMORPH, "", used, root -> true, true, false);
+
+    assertThat(place(fleet(List.of(holder), SEARCH), search()))
+        .isEqualTo(new Placement.Here(node(1), 1, List.of()));
+    assertThat(place(fleet(List.of(holder, facts(node(2))), SEARCH), search()))
+        .isInstanceOfSatisfying(
+            Placement.Here.class, here -> assertThat(here.node()).isEqualTo(node(2)));
+  }
+
+  @Test
   void of_whenNoNodeWillDo_saysWhyForEach() {
     Capacity small = new Capacity(1, GIB / 8, GIB, GIB);
     Capacity full = new Capacity(1, GIB, GIB, 999);
@@ -125,7 +138,7 @@ class PlacementTest {
                 node(2), 1, NodeKind.RHIZOMORPH, "", base.capacity(), root -> true, false, false),
             new NodeFacts(
                 node(3), 1, NodeKind.RHIZOMORPH, "", base.capacity(), root -> true, true, true),
-            new NodeFacts(node(4), 1, NodeKind.RHIZOMORPH, "", small, root -> true, true, false),
+            new NodeFacts(node(4), 1, NodeKind.RHIZOMORPH, "", small, root -> false, true, false),
             new NodeFacts(node(5), 1, NodeKind.RHIZOMORPH, "", full, root -> false, true, false));
 
     assertThat(place(fleet(nodes, SEARCH), search()))

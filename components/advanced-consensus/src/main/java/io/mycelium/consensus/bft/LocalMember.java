@@ -130,7 +130,8 @@ final class LocalMember implements AutoCloseable {
         throw new IllegalStateException(
             ("no quorum: %d of %d BFT members answer, and %d are needed, so the value was not"
                     + " submitted; start the members that bft.status shows as silent")
-                .formatted(current.status().heard(), current.epoch().size(), current.epoch().quorum()));
+                .formatted(
+                    current.status().heard(), current.epoch().size(), current.epoch().quorum()));
       }
     } while (!closing.await(Replica.TICK.toMillis(), TimeUnit.MILLISECONDS));
     return false;
