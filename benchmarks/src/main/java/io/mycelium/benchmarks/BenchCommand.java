@@ -38,6 +38,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new JoinBench())
         .addSubcommand(new RevokeBench(program))
         .addSubcommand(new HealBench())
+        .addSubcommand(new ConsensusBench(program))
         .addSubcommand(new SwarmSimulationBench())
         .addSubcommand(new TraceCommand());
   }
