@@ -44,6 +44,8 @@ public final class HttpCall implements AutoCloseable {
     byte[] buffer = new byte[StreamPort.MAX_CHUNK_BYTES / 4];
     try {
       for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
+        // The handler may answer only after an upload of any length.
+        link.restartReadTimeout();
         // No deadline: a handler may stream a long response and never read the body.
         link.write(Arrays.copyOf(buffer, count), Duration.ofDays(1));
       }

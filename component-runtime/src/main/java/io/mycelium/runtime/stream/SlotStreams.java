@@ -6,12 +6,13 @@ import io.mycelium.api.Registration;
 import io.mycelium.runtime.port.StreamPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,7 +144,11 @@ final class SlotStreams implements StreamPort, Registration {
   }
 
   private static String text(IOException failure) {
-    return Objects.requireNonNullElse(failure.getMessage(), "the connection is closed");
+    // TLS reports a channel that this end has closed as "(unexpected_message) null".
+    boolean closedHere =
+        failure instanceof SSLException && failure.getCause() instanceof ClosedChannelException;
+    String message = failure.getMessage();
+    return closedHere || message == null ? "the connection is closed" : message;
   }
 
   private static UncheckedIOException failure(String text) {

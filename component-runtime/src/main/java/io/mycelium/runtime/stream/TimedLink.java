@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ public final class TimedLink implements AutoCloseable {
 
   private static final class Side {
     final ReentrantLock lock = new ReentrantLock();
-    volatile @Nullable Deadline deadline;
+    final AtomicReference<@Nullable Deadline> deadline = new AtomicReference<>();
   }
 
   private interface Call {
@@ -73,21 +74,30 @@ public final class TimedLink implements AutoCloseable {
     Duration limit = timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout;
     side.lock.lock();
     try {
-      side.deadline = new Deadline(nanos.getAsLong() + limit.toNanos(), limit);
+      side.deadline.set(after(limit));
       return call.run();
     } catch (IOException e) {
       close();
       Duration after = exceeded;
       throw after == null ? e : new IOException("timed out after " + after, e);
     } finally {
-      side.deadline = null;
+      side.deadline.set(null);
       side.lock.unlock();
     }
   }
 
+  private Deadline after(Duration timeout) {
+    return new Deadline(nanos.getAsLong() + timeout.toNanos(), timeout);
+  }
+
+  /** Gives a waiting read its whole timeout again. */
+  void restartReadTimeout() {
+    var _ = reads.deadline.updateAndGet(old -> old == null ? null : after(old.timeout()));
+  }
+
   void closeIfOverdue() {
     for (Side side : List.of(reads, writes)) {
-      Deadline deadline = side.deadline;
+      Deadline deadline = side.deadline.get();
       if (deadline != null && nanos.getAsLong() - deadline.atNanos() > 0) {
         exceeded = deadline.timeout();
         close();

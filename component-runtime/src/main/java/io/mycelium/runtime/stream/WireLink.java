@@ -17,6 +17,9 @@ public final class WireLink implements Link {
   private final BooleanSupplier admitted;
   private boolean finished;
 
+  /** Reused for each write; it grows to the largest chunk. */
+  private ByteBuffer frame = ByteBuffer.allocate(0);
+
   /**
    * @param admitted whether the other node may still take part; asked for each chunk
    */
@@ -54,8 +57,10 @@ public final class WireLink implements Link {
   @Override
   public void write(byte[] chunk) throws IOException {
     requireAdmitted();
-    wire.write(
-        ByteBuffer.allocate(Integer.BYTES + chunk.length).putInt(chunk.length).put(chunk).flip());
+    if (frame.capacity() < Integer.BYTES + chunk.length) {
+      frame = ByteBuffer.allocate(Integer.BYTES + chunk.length);
+    }
+    wire.write(frame.clear().putInt(chunk.length).put(chunk).flip());
   }
 
   private void requireAdmitted() throws IOException {

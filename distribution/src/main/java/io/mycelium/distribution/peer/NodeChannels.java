@@ -51,6 +51,7 @@ public final class NodeChannels {
         throw new IOException("another node answers at " + address);
       }
       channel.socket().setSoTimeout(0);
+      channel.socket().setKeepAlive(true);
       return wire;
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -64,6 +65,8 @@ public final class NodeChannels {
       return false;
     }
     Wire wire = outer.provenPeer().isPresent() ? outer : tls.server(channel);
+    // A reader of messages has no timeout, and would wait forever for a host that lost power.
+    channel.socket().setKeepAlive(true);
     handler.opened(hello.getInt(Integer.BYTES), wire.provenPeer().orElseThrow(), wire);
     return true;
   }

@@ -6,11 +6,11 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Endpoints;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
 import io.mycelium.node.settings.EndpointSettings;
 import io.mycelium.runtime.port.FreePorts;
 import io.mycelium.runtime.port.PortNames;
 import java.net.InetAddress;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -72,25 +72,45 @@ public final class FleetEndpoints {
 
   /** Only this node writes its keys, so the lock keeps two names from getting one port. */
   private synchronized int reserved(String key) {
-    List<KeyValueStore.Entry> own = store.get().list(self + "/");
-    Optional<KeyValueStore.Entry> known =
-        own.stream().filter(entry -> entry.key().equals(key)).findAny();
+    Optional<KeyValueStore.Entry> known = store.get().get(key);
     if (known.isPresent() && range.contains(port(known.get()))) {
       return port(known.get());
     }
-    int port = free(key, own.stream().map(FleetEndpoints::port).collect(Collectors.toSet()));
     long version = known.map(KeyValueStore.Entry::version).orElse(0L);
-    return store.get().put(key, Integer.toString(port).getBytes(UTF_8), version)
-            instanceof KeyValueStore.WriteResult.Written
-        ? port
-        : reserved(key);
+    while (true) {
+      int port = free(key + "#" + version, takenByOthers(key));
+      switch (store.get().put(key, Integer.toString(port).getBytes(UTF_8), version)) {
+        case KeyValueStore.WriteResult.Conflict(long actual) -> version = actual;
+        case KeyValueStore.WriteResult.Written(long written) -> {
+          // Of two nodes that chose one port at the same time, at least one sees the other here.
+          if (!takenByOthers(key).contains(port)) {
+            return port;
+          }
+          version = written;
+        }
+      }
+    }
   }
 
-  /** Starts at the key's hash, so that nodes which share an address rarely choose the same. */
-  private int free(String key, Set<Integer> taken) {
+  /** The ports of all other keys of the nodes at this address, bound or not. */
+  private Set<Integer> takenByOthers(String key) {
+    Optional<String> here = hosts.apply(self);
+    return store.get().list("").stream()
+        .filter(entry -> !entry.key().equals(key) && hosts.apply(node(entry)).equals(here))
+        .map(FleetEndpoints::port)
+        .collect(Collectors.toSet());
+  }
+
+  private static NodeId node(KeyValueStore.Entry entry) {
+    return new NodeId(entry.key().substring(0, entry.key().indexOf('/')));
+  }
+
+  /** Starts at the seed's digest, so that nodes which share an address rarely choose the same. */
+  private int free(String seed, Set<Integer> taken) {
+    long start = Digest.of(seed.getBytes(UTF_8)).hex().hashCode();
     int size = range.lastPort() - range.firstPort() + 1;
     return IntStream.range(0, size)
-        .map(i -> range.firstPort() + Math.floorMod((long) key.hashCode() + i, size))
+        .map(i -> range.firstPort() + Math.floorMod(start + i, size))
         .filter(port -> !taken.contains(port) && FreePorts.tryBind(bind, port) != 0)
         .findFirst()
         .orElseThrow(

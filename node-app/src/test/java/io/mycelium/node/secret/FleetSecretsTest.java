@@ -5,21 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.KeyValueStore;
-import io.mycelium.api.KeyValueStore.Entry;
-import io.mycelium.api.Registration;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
+import io.mycelium.node.context.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +22,7 @@ final class FleetSecretsTest {
   private static final Principal OLGA = new Principal("olga", Role.OPERATOR);
   private static final byte[] VALUE = "correct horse".getBytes(UTF_8);
 
-  private final Store store = new Store();
+  private final MemoryStore store = new MemoryStore();
   private final List<SecretKeys> reachable = new ArrayList<>();
 
   @TempDir private Path folder;
@@ -82,41 +76,5 @@ final class FleetSecretsTest {
     assertThat(node.list())
         .singleElement()
         .satisfies(each -> assertThat(each.text("version")).isEqualTo("2"));
-  }
-
-  /** A store in memory whose watch tells only the present entries. */
-  private static final class Store implements KeyValueStore {
-    private final Map<String, Entry> entries = new TreeMap<>();
-
-    @Override
-    public Optional<Entry> get(String key) {
-      return Optional.ofNullable(entries.get(key));
-    }
-
-    @Override
-    public List<Entry> list(String prefix) {
-      return List.copyOf(entries.values());
-    }
-
-    @Override
-    public WriteResult put(String key, byte[] value, long expectedVersion) {
-      long version = get(key).map(Entry::version).orElse(0L);
-      if (version != expectedVersion) {
-        return new WriteResult.Conflict(version);
-      }
-      entries.put(key, new Entry(key, value, version + 1, false));
-      return new WriteResult.Written(version + 1);
-    }
-
-    @Override
-    public WriteResult delete(String key, long expectedVersion) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Registration watch(String prefix, Consumer<Entry> listener) {
-      entries.values().forEach(listener);
-      return () -> {};
-    }
   }
 }

@@ -1,0 +1,45 @@
+package io.mycelium.node.context;
+
+import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.Registration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** A store in memory whose watch tells only the present entries. */
+public final class MemoryStore implements KeyValueStore {
+  private final Map<String, Entry> entries = new TreeMap<>();
+
+  @Override
+  public Optional<Entry> get(String key) {
+    return Optional.ofNullable(entries.get(key));
+  }
+
+  @Override
+  public List<Entry> list(String prefix) {
+    return entries.values().stream().filter(entry -> entry.key().startsWith(prefix)).toList();
+  }
+
+  @Override
+  public WriteResult put(String key, byte[] value, long expectedVersion) {
+    long version = get(key).map(Entry::version).orElse(0L);
+    if (version != expectedVersion) {
+      return new WriteResult.Conflict(version);
+    }
+    entries.put(key, new Entry(key, value, version + 1, false));
+    return new WriteResult.Written(version + 1);
+  }
+
+  @Override
+  public WriteResult delete(String key, long expectedVersion) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Registration watch(String prefix, Consumer<Entry> listener) {
+    entries.values().forEach(listener);
+    return () -> {};
+  }
+}
