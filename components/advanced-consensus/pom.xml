@@ -46,12 +46,24 @@
           <memory>256 MiB</memory>
           <!-- Ratis keeps static thread pools and loads native code, so it can't unload from a layer. -->
           <isolation>process</isolation>
+          <provides>
+            <io.mycelium.consensus.api.Coordination>1.0.0</io.mycelium.consensus.api.Coordination>
+          </provides>
           <operations>
             <bft.submit>Orders a value in the BFT group, and returns its index and certificate.</bft.submit>
             <bft.verify>Checks a certificate, and returns its value and index.</bft.verify>
             <bft.status>Shows the members of the BFT group, and how many faults it tolerates.</bft.status>
             <trust.scores>Shows the trust score of each node, with the committed evidence.</trust.scores>
             <serve>Runs this node's members of the consensus groups until it is cancelled.</serve>
+            <raft.put>Sets a key.</raft.put>
+            <raft.get>Reads a key.</raft.get>
+            <raft.delete>Removes a key.</raft.delete>
+            <raft.cas>Sets a key if it has the expected value; without one, if it does not exist.</raft.cas>
+            <raft.lock>Takes or renews a lock for ttl seconds, and returns its fencing token.</raft.lock>
+            <raft.unlock>Releases a lock that is held under this token.</raft.unlock>
+            <raft.elect>Stands for an election for ttl seconds; without a candidate, shows the leader.</raft.elect>
+            <raft.status>Shows the members of the Raft group, its leader, and whether it has a quorum.</raft.status>
+            <raft.recover>Founds a new Raft group from one member's data, after a majority is lost for good.</raft.recover>
           </operations>
           <inputs>
             <bft.submit>value:text</bft.submit>
@@ -59,6 +71,15 @@
             <bft.status/>
             <trust.scores/>
             <serve/>
+            <raft.put>key:text value:text</raft.put>
+            <raft.get>key:text</raft.get>
+            <raft.delete>key:text</raft.delete>
+            <raft.cas>key:text expected?:text value:text</raft.cas>
+            <raft.lock>name:text owner?:text ttl?:number</raft.lock>
+            <raft.unlock>name:text token:number</raft.unlock>
+            <raft.elect>name:text candidate?:text ttl?:number</raft.elect>
+            <raft.status/>
+            <raft.recover>confirm?:boolean</raft.recover>
           </inputs>
         </configuration>
       </plugin>

@@ -6,6 +6,7 @@ import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
 import io.mycelium.consensus.bft.BFTConsensusEngine;
 import io.mycelium.consensus.part.Part;
+import io.mycelium.consensus.raft.RaftCoordinator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class AdvancedConsensus implements Component {
   @Override
   public void start(ComponentContext context) throws Exception {
     parts.add(new BFTConsensusEngine(context));
+    parts.add(new RaftCoordinator(context));
   }
 
   @Override
@@ -35,9 +37,7 @@ public final class AdvancedConsensus implements Component {
         return part.run(task);
       }
     }
-    throw new IllegalArgumentException(
-        "operation '%s' is unknown; 'mycelium describe component advanced-consensus' lists them"
-            .formatted(task.operation()));
+    throw Part.unknown(task.operation());
   }
 
   @Override

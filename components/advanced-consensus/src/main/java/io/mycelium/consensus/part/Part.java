@@ -18,4 +18,11 @@ public interface Part {
 
   /** Releases what the part holds when the component unloads. */
   default void stop() throws Exception {}
+
+  /** The refusal of an operation that no part has. */
+  static IllegalArgumentException unknown(String operation) {
+    return new IllegalArgumentException(
+        "operation '%s' is unknown; 'mycelium describe component advanced-consensus' lists them"
+            .formatted(operation));
+  }
 }

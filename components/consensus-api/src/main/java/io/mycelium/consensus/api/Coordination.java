@@ -21,13 +21,6 @@ public interface Coordination {
   Duration MAX_TTL = Duration.ofHours(24);
 
   /**
-   * The outcome of {@link #compareAndSet}.
-   *
-   * @param value the key's value after the call
-   */
-  record Swap(boolean swapped, Optional<String> value) {}
-
-  /**
    * Who holds a lock.
    *
    * @param token the fencing token, which is greater for each later holder
@@ -43,8 +36,12 @@ public interface Coordination {
   /** Removes a key, and returns whether it existed. */
   boolean delete(String key);
 
-  /** Sets a key if it has the expected value; empty expects that the key does not exist. */
-  Swap compareAndSet(String key, Optional<String> expected, String value);
+  /**
+   * Sets a key if it has the expected value, and returns whether it had.
+   *
+   * @param expected empty if the key must not exist
+   */
+  boolean compareAndSet(String key, Optional<String> expected, String value);
 
   /**
    * Takes a lock if it is free, or renews it under the same token if the owner holds it. It does

@@ -1,0 +1,142 @@
+package io.mycelium.consensus.raft;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.AtomicFileOutputStream;
+import org.apache.ratis.util.LifeCycle.State;
+import org.apache.ratis.util.MD5FileUtil;
+
+/** Connects {@link CoordinationState} to the log and the snapshots of Ratis. */
+final class CoordinationStateMachine extends BaseStateMachine {
+  private final SimpleStateMachineStorage snapshots = new SimpleStateMachineStorage();
+  private CoordinationState state = new CoordinationState();
+
+  @Override
+  public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
+      throws IOException {
+    super.initialize(server, group, storage);
+    snapshots.init(storage);
+    reinitialize();
+  }
+
+  @Override
+  public void pause() {
+    if (getLifeCycle().compareAndTransition(State.RUNNING, State.PAUSING)) {
+      getLifeCycle().transition(State.PAUSED);
+    }
+  }
+
+  @Override
+  public void reinitialize() throws IOException {
+    getLifeCycle().startAndTransition(this::loadSnapshot, IOException.class);
+  }
+
+  private synchronized void loadSnapshot() throws IOException {
+    SingleFileSnapshotInfo snapshot = snapshots.loadLatestSnapshot();
+    if (snapshot == null) {
+      return;
+    }
+    Path file = snapshot.getFile().getPath();
+    // A crash may have come between the snapshot and its digest.
+    if (snapshot.getFile().getFileDigest() != null) {
+      MD5FileUtil.verifySavedMD5(file.toFile(), MD5FileUtil.computeMd5ForFile(file.toFile()));
+    }
+    try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+      state = CoordinationState.read(in);
+    }
+    setLastAppliedTermIndex(snapshot.getTermIndex());
+  }
+
+  /** Runs on the leader, and puts its time in front of the command. */
+  @Override
+  public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
+    // A command that the members could not apply must not reach the log.
+    Command command =
+        Command.read(new DataInputStream(request.getMessage().getContent().newInput()));
+    ByteString.Output entry = ByteString.newOutput();
+    var out = new DataOutputStream(entry);
+    out.writeLong(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    command.write(out);
+    return TransactionContext.newBuilder()
+        .setStateMachine(this)
+        .setClientRequest(request)
+        .setLogData(entry.toByteString())
+        .build();
+  }
+
+  @Override
+  public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+    LogEntryProto entry = transaction.getLogEntry();
+    try {
+      var in = new DataInputStream(entry.getStateMachineLogEntry().getLogData().newInput());
+      long acceptedMs = in.readLong();
+      Outcome outcome = state.apply(Command.read(in), entry.getTerm(), acceptedMs);
+      updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+      ByteString.Output reply = ByteString.newOutput();
+      outcome.write(new DataOutputStream(reply));
+      return CompletableFuture.completedFuture(Message.valueOf(reply.toByteString()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public synchronized long takeSnapshot() throws IOException {
+    TermIndex applied = getLastAppliedTermIndex();
+    FileInfo file = save(snapshots.getSnapshotFile(applied.getTerm(), applied.getIndex()));
+    snapshots.updateLatestSnapshot(new SingleFileSnapshotInfo(file, applied));
+    return applied.getIndex();
+  }
+
+  /** Writes the state as the first snapshot of a recovered group, into that group's directory. */
+  synchronized void seed(Path groupDirectory, long epoch) throws IOException {
+    state.beginEpoch(epoch);
+    Path folder = Files.createDirectories(groupDirectory.resolve("sm"));
+    var _ = save(folder.resolve(SimpleStateMachineStorage.getSnapshotFileName(1, 1)).toFile());
+  }
+
+  private FileInfo save(File file) throws IOException {
+    var target = new AtomicFileOutputStream(file);
+    try {
+      var out = new DataOutputStream(new BufferedOutputStream(target));
+      state.write(out);
+      out.flush();
+    } catch (IOException e) {
+      target.abort();
+      throw e;
+    }
+    target.close();
+    return new FileInfo(file.toPath(), MD5FileUtil.computeAndSaveMd5ForFile(file));
+  }
+
+  synchronized boolean hasLocks() {
+    return state.hasLocks();
+  }
+
+  @Override
+  public SimpleStateMachineStorage getStateMachineStorage() {
+    return snapshots;
+  }
+}

@@ -1,0 +1,126 @@
+package io.mycelium.consensus.raft;
+
+import io.mycelium.consensus.raft.Roster.Candidate;
+import io.mycelium.consensus.raft.Roster.Charter;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.jspecify.annotations.Nullable;
+
+/** The operations {@code raft.status} and {@code raft.recover}, which need no quorum. */
+record GroupAdministration(Roster roster, GroupClient client, ExecutorService executor) {
+  private static final Duration STATUS_LIMIT = Duration.ofSeconds(10);
+
+  private record Answer(Peer peer, GroupInfoReply info) {
+    long applied() {
+      return info.getLogInfoProto().hasApplied()
+          ? info.getLogInfoProto().getApplied().getIndex()
+          : -1;
+    }
+
+    boolean leads() {
+      return info.getRoleInfoProto().getRole() == RaftPeerRole.LEADER;
+    }
+
+    long term() {
+      return info.getRoleInfoProto().getLeaderInfo().getTerm();
+    }
+  }
+
+  Map<String, @Nullable Object> status() throws InterruptedException, ExecutionException {
+    Charter charter = client.awaitCharter();
+    boolean quorum = client.hasQuorum(STATUS_LIMIT);
+    Map<String, Answer> answers = askAll();
+    Optional<Answer> newest =
+        answers.values().stream()
+            .max(Comparator.comparingLong(Answer::term).thenComparingLong(Answer::applied));
+    List<Peer> members =
+        newest
+            .map(answer -> answer.info().getGroup().getPeers().stream().map(Peer::of).toList())
+            .filter(peers -> !peers.isEmpty())
+            .orElseGet(() -> roster.candidates().stream().map(Candidate::peer).toList());
+    Optional<Answer> leader = newest.filter(answer -> quorum && answer.leads());
+    Map<String, @Nullable Object> status = new LinkedHashMap<>();
+    status.put("quorum", quorum);
+    status.put("leader", leader.map(answer -> answer.peer().node().value()).orElse(null));
+    status.put("term", leader.map(Answer::term).orElse(null));
+    status.put(
+        "members",
+        members.stream()
+            .sorted(Comparator.comparing(Peer::id))
+            .map(peer -> describe(roster.located(peer), answers.get(peer.id())))
+            .toList());
+    status.put("group", charter.group());
+    status.put("recoveries", charter.epoch());
+    return status;
+  }
+
+  /** Founds a new group with the state of the running member that has applied the most. */
+  Map<String, @Nullable Object> recover(boolean confirmed)
+      throws InterruptedException, ExecutionException {
+    Charter old = client.awaitCharter();
+    if (client.hasQuorum(GroupClient.QUORUM_LIMIT)) {
+      throw new IllegalStateException("the group has a quorum, so it needs no recovery");
+    }
+    Answer seed =
+        askAll().values().stream()
+            .max(Comparator.comparingLong(Answer::applied))
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "no Raft member answers; check 'mycelium get residents'"));
+    if (!confirmed) {
+      throw new IllegalArgumentException(
+          ("a recovery would continue with %s on node %s and lose all later writes; if the missing"
+                  + " members can't return, repeat with confirm=true")
+              .formatted(
+                  seed.applied() < 0 ? "an empty store" : "the log up to entry " + seed.applied(),
+                  seed.peer().node()));
+    }
+    Peer founder = new Peer(Peer.newId(seed.peer().node()), seed.peer().address());
+    roster.replace(
+        Optional.of(old),
+        new Charter(
+            UUID.randomUUID().toString(), old.epoch() + 1, List.of(founder), seed.peer().id()));
+    var _ = client.hasQuorum(GroupClient.QUORUM_LIMIT);
+    return status();
+  }
+
+  private Map<String, Answer> askAll() throws InterruptedException, ExecutionException {
+    List<Future<Optional<Answer>>> asked =
+        roster.candidates().stream()
+            .map(Candidate::peer)
+            .map(peer -> executor.submit(() -> client.ask(peer).map(it -> new Answer(peer, it))))
+            .toList();
+    Map<String, Answer> answers = new LinkedHashMap<>();
+    for (Future<Optional<Answer>> future : asked) {
+      future.get().ifPresent(answer -> answers.put(answer.peer().id(), answer));
+    }
+    return answers;
+  }
+
+  private static Map<String, Object> describe(Peer peer, @Nullable Answer answer) {
+    Map<String, Object> member = new LinkedHashMap<>();
+    member.put("node", peer.node().value());
+    member.put("address", peer.address());
+    if (answer == null) {
+      member.put("role", "unreachable");
+    } else {
+      member.put(
+          "role", answer.info().getRoleInfoProto().getRole().name().toLowerCase(Locale.ROOT));
+      member.put("applied", answer.applied());
+      member.put("snapshot", answer.info().getLogInfoProto().getLastSnapshot().getIndex());
+    }
+    return member;
+  }
+}
