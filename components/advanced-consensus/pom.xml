@@ -26,6 +26,7 @@
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>${slf4j.version}</version><scope>runtime</scope></dependency>
 
     <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
@@ -43,7 +44,7 @@
         <configuration>
           <mainClass>io.mycelium.consensus.AdvancedConsensus</mainClass>
           <retention>1h</retention>
-          <memory>256 MiB</memory>
+          <memory>128 MiB</memory>
           <!-- Ratis keeps static thread pools and loads native code, so it can't unload from a layer. -->
           <isolation>process</isolation>
           <provides>

@@ -16,7 +16,7 @@ import java.util.UUID;
  * times of one leader. So no change or skew of a machine's clock ends a lock early.
  */
 final class CoordinationState {
-  static final long MAX_BYTES = 32L << 20;
+  static final long MAX_BYTES = 16L << 20;
   static final int MAX_LOCKS = 10_000;
   static final int MAX_REMEMBERED = 50_000;
 

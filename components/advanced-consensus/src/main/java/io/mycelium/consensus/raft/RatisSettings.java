@@ -45,12 +45,12 @@ final class RatisSettings {
     RaftServerConfigKeys.setSleepDeviationThreshold(p, millis(1000));
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, millis(3000));
     // CoordinationState recognizes repeated writes, also after a restart.
-    RaftServerConfigKeys.RetryCache.setExpiryTime(p, millis(1000));
+    RaftServerConfigKeys.RetryCache.setExpiryTime(p, millis(200));
 
-    RaftServerConfigKeys.Write.setByteLimit(p, SizeInBytes.valueOf("16MB"));
-    Log.setQueueByteLimit(p, SizeInBytes.valueOf("16MB"));
+    RaftServerConfigKeys.Write.setByteLimit(p, SizeInBytes.valueOf("8MB"));
+    Log.setQueueByteLimit(p, SizeInBytes.valueOf("8MB"));
     Log.setSegmentSizeMax(p, SizeInBytes.valueOf("4MB"));
-    Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf("16MB"));
+    Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf("8MB"));
     Log.setWriteBufferSize(p, SizeInBytes.valueOf("2MB"));
     Log.Appender.setBufferByteLimit(p, SizeInBytes.ONE_MB);
     Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.ONE_MB);

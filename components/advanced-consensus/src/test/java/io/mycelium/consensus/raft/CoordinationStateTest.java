@@ -88,7 +88,7 @@ class CoordinationStateTest {
     while (keys < 2000 && apply(Command.put(next(), "k" + keys, value)).yes()) {
       keys++;
     }
-    assertThat(apply(Command.put(next(), "more", value)).text()).contains("limit is 33554432");
+    assertThat(apply(Command.put(next(), "more", value)).text()).contains("limit is 16777216");
     assertThat(apply(Command.get("more")).yes()).isFalse();
     assertThat(apply(Command.put(next(), "k0", value)).yes()).isTrue();
     apply(Command.delete(next(), "k0"));

@@ -220,6 +220,7 @@ class RaftGroupEndToEnd {
 
   private List<Fields> members() {
     Object members = Json.object(a.slot.run("raft.status", "{}").getBytes(UTF_8)).get("members");
-    return ((List<?>) requireNonNull(members)).stream().map(member -> Fields.of(Json.bytes(member))).toList();
+    return ((List<?>) requireNonNull(members))
+        .stream().map(member -> Fields.of(Json.bytes(member))).toList();
   }
 }

@@ -77,6 +77,7 @@ public final class RunCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ApiClient client = fleet.client();
     TaskSubmission task = task(client);
+    ConsensusResident.ensureFor(component, operation, client, spec.commandLine().getErr());
     var _ = client.postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
     JsonNode ended =
         new TaskWaiting(limit, spec).await(client, task.id(), spec.commandLine().getErr());
