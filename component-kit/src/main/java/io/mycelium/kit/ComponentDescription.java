@@ -6,6 +6,7 @@ import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Retention;
 import io.mycelium.distribution.bundle.Service;
 import io.mycelium.distribution.trust.VerificationException;
@@ -86,7 +87,7 @@ record ComponentDescription(
           mainClass,
           module,
           read("api", api, VersionRange::parse),
-          platform,
+          read("platform", platform, Platform::require),
           links(
               "dependencies",
               links.dependencies(),

@@ -192,6 +192,15 @@ class BundleMojoTest {
   }
 
   @Test
+  void platform_inAUsualSpelling_isNamedAsNodesDo_andAnUnknownOneIsRefused() throws Exception {
+    mojo.platform = "linux";
+    assertRefused("<platform>", "no node has the platform 'linux'");
+
+    mojo.platform = "Darwin-arm64";
+    assertThat(prepared().declaration().platform()).isEqualTo("macosx-aarch64");
+  }
+
+  @Test
   void api_thatIsNotWritten_isThatOfTheDependency() throws Exception {
     mojo.api = "";
     assertRefused("<api> is missing", "component-api");

@@ -105,7 +105,7 @@ final class DeclarationJson {
               fields.text("mainClass"),
               fields.text("moduleName"),
               VersionRange.parse(fields.text("api")),
-              fields.text("platform"),
+              Platform.require(fields.text("platform")),
               fields.links(
                   "dependencies",
                   COMPONENT,

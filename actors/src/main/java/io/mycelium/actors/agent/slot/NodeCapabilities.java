@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.slot;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.Platform;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -17,7 +18,7 @@ record NodeCapabilities(Version api, String platform) {
   /** The platform in the words of manifests. */
   static String platformOf(String operatingSystem, String machine) {
     String name = operatingSystem.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "");
-    return name + "-" + (machine.equals("amd64") ? "x86_64" : machine.toLowerCase(Locale.ROOT));
+    return Platform.canonical(name + "-" + machine.toLowerCase(Locale.ROOT));
   }
 
   /** Why a component can't work here; empty when it can. */
@@ -29,7 +30,7 @@ record NodeCapabilities(Version api, String platform) {
               .formatted(release, manifest.api(), api));
     }
     if (!manifest.platform().equals(Declaration.ANY_PLATFORM)
-        && !manifest.platform().equals(platform)) {
+        && !Platform.canonical(manifest.platform()).equals(platform)) {
       return Optional.of(
           "%s is for %s, this node is %s: publish a release for it"
               .formatted(release, manifest.platform(), platform));

@@ -70,6 +70,12 @@ class NodeCapabilitiesTest {
   }
 
   @Test
+  void component_withAnotherSpellingOfThePlatform_isAccepted() {
+    assertThat(refusal("*", "linux-amd64", List.of(), List.of())).isEmpty();
+    assertThat(refusal("*", "plan9-amd64", List.of(), List.of())).isPresent();
+  }
+
+  @Test
   void platform_isNamedAsInManifests() {
     assertThat(NodeCapabilities.platformOf("Linux", "amd64")).isEqualTo("linux-x86_64");
     assertThat(NodeCapabilities.platformOf("Mac OS X", "aarch64")).isEqualTo("macosx-aarch64");
