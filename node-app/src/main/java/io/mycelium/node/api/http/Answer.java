@@ -48,6 +48,9 @@ final class Answer {
 
   void stream(ApiResponse.Source source) {
     begin(200, EVENT_STREAM);
+    if (endsWithTheHead()) {
+      return;
+    }
     try (OutputStream out = Content.Sink.asOutputStream(response)) {
       source.writeTo(new Lines(out));
     } catch (IOException e) {
@@ -63,6 +66,9 @@ final class Answer {
   /** A failure aborts the response, so that the caller can't take a part for the whole. */
   void download(ApiResponse.Download file) {
     begin(200, file.contentType());
+    if (endsWithTheHead()) {
+      return;
+    }
     try {
       OutputStream out = Content.Sink.asOutputStream(response);
       file.content().writeTo(out);
@@ -77,6 +83,15 @@ final class Answer {
       return;
     }
     callback.succeeded();
+  }
+
+  /** Answers a HEAD request without making the body, and so without a length. */
+  private boolean endsWithTheHead() {
+    boolean head = response.getRequest().getMethod().equals("HEAD");
+    if (head) {
+      response.write(false, ByteBuffer.allocate(0), callback);
+    }
+    return head;
   }
 
   void raw(ApiResponse.RawHandler handler) {

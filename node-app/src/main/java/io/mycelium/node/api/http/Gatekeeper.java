@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
@@ -61,6 +62,9 @@ final class Gatekeeper extends Handler.Abstract {
     try {
       result = passGates(request);
     } catch (ApiException e) {
+      if (e.error() == ApiError.METHOD_NOT_ALLOWED) {
+        response.getHeaders().put(HttpHeader.ALLOW, allowed(request.getHttpURI().getPath()));
+      }
       refusal.error(e.error(), String.valueOf(e.getMessage()));
       return true;
     } catch (IllegalArgumentException e) {
@@ -144,7 +148,7 @@ final class Gatekeeper extends Handler.Abstract {
       Optional<Map<String, String>> values = route.match(path);
       if (values.isPresent()) {
         known = true;
-        if (route.method().equals(method) || route.method().equals(Route.ANY_METHOD)) {
+        if (methods(route).contains(method) || route.method().equals(Route.ANY_METHOD)) {
           return new Matched(route, values.get());
         }
       }
@@ -156,13 +160,26 @@ final class Gatekeeper extends Handler.Abstract {
         : new ApiException(ApiError.NOT_FOUND, "there is no path " + path);
   }
 
+  private static List<String> methods(Route route) {
+    return route.method().equals("GET") ? List.of("GET", "HEAD") : List.of(route.method());
+  }
+
+  private String allowed(String path) {
+    return routes.stream()
+        .filter(route -> route.match(path).isPresent())
+        .flatMap(route -> methods(route).stream())
+        .distinct()
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+
   private Principal authorised(Route route, Request request) {
     Optional<Role> needed = route.access().role();
     if (needed.isEmpty()) {
       return ANONYMOUS;
     }
     String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
-    if (header == null || !header.startsWith(BEARER)) {
+    if (header == null || !header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
       throw new ApiException(
           ApiError.UNAUTHENTICATED, "the header 'Authorization: Bearer TOKEN' is missing");
     }

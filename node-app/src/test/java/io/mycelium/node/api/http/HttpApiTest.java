@@ -20,6 +20,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -211,6 +212,42 @@ final class HttpApiTest {
     assertThat(get("/v1/planets", "vic").statusCode()).isEqualTo(404);
     assertThat(get("/v1/nodes/nobody", "vic").statusCode()).isEqualTo(404);
     assertThat(post("/metrics", "alice", new byte[0]).statusCode()).isEqualTo(405);
+  }
+
+  @Test
+  void method_thatIsNotAllowed_isAnsweredWithThoseThatAre() throws Exception {
+    assertThat(post("/metrics", "alice", new byte[0]).headers().allValues("Allow"))
+        .containsExactly("GET, HEAD");
+  }
+
+  @Test
+  void head_isAnsweredLikeGet_withoutABody() throws Exception {
+    HttpResponse<String> head = send(request("/metrics", "vic").HEAD());
+    assertThat(head.statusCode()).isEqualTo(200);
+    assertThat(head.headers().firstValueAsLong("Content-Length"))
+        .hasValue(get("/metrics", "vic").body().length());
+    assertThat(send(request("/metrics", "").HEAD()).statusCode()).isEqualTo(401);
+
+    // Only one stream may be open, so the second request shows that the first holds none.
+    for (int i = 0; i < 2; i++) {
+      Awaitility.await()
+          .pollDelay(Duration.ZERO)
+          .untilAsserted(
+              () -> {
+                HttpResponse<String> stream =
+                    send(request("/v1/events", "vic").header("Accept", "text/event-stream").HEAD());
+                assertThat(stream.headers().allValues("Content-Type"))
+                    .containsExactly("text/event-stream");
+              });
+    }
+  }
+
+  @Test
+  void bearer_inAnyCase_isAccepted() throws Exception {
+    assertThat(
+            send(request("/metrics", "").header("Authorization", "bEARER secret-of-vic"))
+                .statusCode())
+        .isEqualTo(200);
   }
 
   @Test
