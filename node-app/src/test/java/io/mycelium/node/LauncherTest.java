@@ -38,6 +38,17 @@ final class LauncherTest {
   }
 
   @Test
+  void launcher_withHomebrew_usesItsJdk() throws Exception {
+    Path keg =
+        Files.createDirectories(temp.resolve("brew/opt/openjdk@25/libexec/openjdk.jdk/Contents"));
+    Files.move(temp.resolve("jdks/jdk-25"), keg.resolve("Home"));
+    checkout.environment().remove("MYCELIUM_JDK_FOLDERS");
+    checkout.environment().put("HOMEBREW_PREFIX", temp.resolve("brew").toString());
+
+    assertThat(checkout.done("doctor")).contains("this is 25");
+  }
+
+  @Test
   void heap_asAShare_replacesTheFixedSize_andIsRefusedOutOfRange() throws Exception {
     checkout.environment().put("MYCELIUM_HEAP", "50%");
     assertThat(checkout.done("doctor"))
