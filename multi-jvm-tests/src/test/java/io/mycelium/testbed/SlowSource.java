@@ -2,6 +2,9 @@ package io.mycelium.testbed;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -29,6 +32,7 @@ final class SlowSource implements AutoCloseable {
   private final CountDownLatch goOn = new CountDownLatch(1);
   private final CountDownLatch stuck = new CountDownLatch(1);
   private final AtomicLong sent = new AtomicLong();
+  private volatile int chunkBytes;
   private volatile long pauseAfter = Long.MAX_VALUE;
 
   SlowSource() {
@@ -50,6 +54,10 @@ final class SlowSource implements AutoCloseable {
   /** Serves this file by its name, half of it at first. */
   void offerHalf(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
+    try (BundleReader bundle = BundleReader.open(file)) {
+      chunkBytes =
+          ContentLayout.of(ComponentSignatureVerifier.claim(bundle.envelope())).longestChunkBytes();
+    }
     pauseAfter = bytes.length / 2;
     files.put("/" + file.getFileName(), bytes);
   }
@@ -83,6 +91,11 @@ final class SlowSource implements AutoCloseable {
       }
       int first = Integer.parseInt(range.group(1));
       int length = Integer.parseInt(range.group(2)) - first + 1;
+      if (length > chunkBytes && goOn.getCount() > 0) {
+        // The connection is closed. The node then asks for one chunk after the other, so it has
+        // read all that was sent.
+        return;
+      }
       if (sent.get() >= pauseAfter && !awaitGoOn()) {
         return;
       }

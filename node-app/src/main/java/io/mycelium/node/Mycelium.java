@@ -1,5 +1,6 @@
 package io.mycelium.node;
 
+import io.mycelium.distribution.source.access.Proxies;
 import io.mycelium.node.boot.BootstrapAgent;
 import io.mycelium.node.cli.CommandProvider;
 import io.mycelium.node.cli.MissingBenchCommand;
@@ -29,6 +30,7 @@ public final class Mycelium {
   public static void main(String[] arguments) {
     // Digits and the case of letters must not depend on the user's language.
     Locale.setDefault(Locale.ENGLISH);
+    Proxies.allowLoginForTunnels();
     boolean node = List.of(arguments).equals(List.of(OwnProgram.NODE));
     System.exit(node ? runNode() : ProcessConsole.execute(commandLineFor(arguments), arguments));
   }

@@ -11,6 +11,7 @@ import io.mycelium.distribution.source.SourceId;
 import io.mycelium.distribution.source.SourceSession;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -65,6 +66,9 @@ final class SourceWorker implements Runnable {
   /** Who has it listens to the session. */
   private final Lock turn = new ReentrantLock();
 
+  /** What the source was and probably will be asked for, in order. */
+  private volatile List<Integer> upcoming = List.of();
+
   /** Why the session says no more. */
   private volatile @Nullable Report ending;
 
@@ -97,6 +101,11 @@ final class SourceWorker implements Runnable {
   /** How much has come from the source, also of an unfinished chunk. */
   long receivedBytes() {
     return session.receivedBytes();
+  }
+
+  /** Says which chunks the source was and probably will be asked for, in order. */
+  void expect(List<Integer> chunks) {
+    upcoming = chunks;
   }
 
   /** Asks for a chunk after those that were asked before. */
@@ -227,6 +236,9 @@ final class SourceWorker implements Runnable {
       if (buffer.capacity() == 0) {
         buffer = arena.allocate(partial.layout().longestChunkBytes()).asByteBuffer();
       }
+      List<Integer> expected = upcoming;
+      int at = expected.indexOf(chunk);
+      session.prefetch(at < 0 ? List.of(chunk) : expected.subList(at, expected.size()));
       session.fetch(chunk, buffer.clear().limit(partial.layout().span(chunk).lengthBytes()));
       long now = nanos.getAsLong();
       Long asked = askedAtNanos.remove(chunk);

@@ -236,8 +236,14 @@ final class Transfer {
     for (TransferEffect effect : scheduler.on(fact, nanos.getAsLong())) {
       switch (effect) {
         case TransferEffect.Open(SourceId id) -> open(id);
-        case TransferEffect.Request(SourceId id, int chunk) -> worker(id).request(chunk);
-        case TransferEffect.Withdraw(SourceId id, int chunk) -> worker(id).withdraw(chunk);
+        case TransferEffect.Request(SourceId id, int chunk) -> {
+          worker(id).expect(scheduler.upcoming(id));
+          worker(id).request(chunk);
+        }
+        case TransferEffect.Withdraw(SourceId id, int chunk) -> {
+          worker(id).expect(scheduler.upcoming(id));
+          worker(id).withdraw(chunk);
+        }
         case TransferEffect.Cancel(SourceId id, String reason) -> {
           tally.letGo(id, reason);
           worker(id).cancel();

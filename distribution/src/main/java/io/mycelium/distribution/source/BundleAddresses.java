@@ -13,12 +13,7 @@ interface BundleAddresses {
    *
    * @param pieces where the list of its pieces may be; null if it has none
    */
-  record Place(URI bundle, @Nullable URI pieces) {
-    /** A file with the list beside it. */
-    static Place ofFile(URI bundle) {
-      return new Place(bundle, URI.create(PieceFile.nameFor(bundle.toString())));
-    }
-  }
+  record Place(URI bundle, @Nullable URI pieces) {}
 
   /**
    * The places to try, best first.
@@ -33,8 +28,10 @@ interface BundleAddresses {
     return files(BundleFiles.names(layout), site);
   }
 
-  /** Files of a site by their names. */
+  /** Files of a site by their names, each with the list beside it. */
   static List<Place> files(List<String> names, WebSite site) {
-    return names.stream().map(site.base()::resolve).map(Place::ofFile).toList();
+    return names.stream()
+        .map(name -> new Place(site.resolve(name), site.resolve(PieceFile.nameFor(name))))
+        .toList();
   }
 }

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +58,10 @@ final class DeltaSession extends AnsweringSession {
   /** The chunks that were asked for, fetched ahead, or not worth it. */
   private final BitSet seen = new BitSet();
 
+  /** Whether a chunk has nothing on this node, for those that were looked at. */
+  private final Map<Integer, Boolean> isNew = new HashMap<>();
+
+  private List<Integer> upcoming = List.of();
   private volatile boolean closed;
   private volatile @Nullable OlderPieces older;
   private final ByteArrayOutputStream list = new ByteArrayOutputStream();
@@ -88,6 +93,11 @@ final class DeltaSession extends AnsweringSession {
   }
 
   @Override
+  public void prefetch(List<Integer> chunks) {
+    upcoming = chunks;
+  }
+
+  @Override
   public void fetch(int index, ByteBuffer target) {
     if (!prepared) {
       prepared = isPrepared();
@@ -102,8 +112,21 @@ final class DeltaSession extends AnsweringSession {
       target.position(begin);
     }
     if (reusedBytes == 0) {
+      session.prefetch(wholeFrom(index));
       session.fetch(index, target);
     }
+  }
+
+  /** This chunk and the upcoming ones that are known to be fetched whole as well. */
+  private List<Integer> wholeFrom(int index) {
+    return Stream.concat(
+            Stream.of(index),
+            upcoming.stream().filter(chunk -> prepared && chunk != index && isNew(chunk)))
+        .toList();
+  }
+
+  private boolean isNew(int index) {
+    return isNew.computeIfAbsent(index, chunk -> runs(chunk).stream().allMatch(Run::isMissing));
   }
 
   /** Looks for older pieces; false if the list of those that are wanted takes longer than that. */

@@ -3,6 +3,7 @@ package io.mycelium.distribution.source;
 import io.mycelium.distribution.ChunkSet;
 import io.mycelium.distribution.delta.OlderIndex;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /** Says and does what another session does, except for what a subclass changes. */
@@ -42,6 +43,11 @@ public abstract class ForwardingSession implements SourceSession {
   @Override
   public void request(int chunk) {
     session.request(chunk);
+  }
+
+  @Override
+  public void prefetch(List<Integer> chunks) {
+    session.prefetch(chunks);
   }
 
   @Override

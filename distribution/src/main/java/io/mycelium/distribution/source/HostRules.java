@@ -1,12 +1,16 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.source.access.Addresses;
+import io.mycelium.distribution.source.access.NoProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Where a source may send a node: anywhere on its own host and port, and to the hosts that the
@@ -30,8 +34,16 @@ final class HostRules {
   private final URI home;
   private final Set<String> hosts;
   private final Lookup lookup;
+  private final Predicate<URI> isProxied;
 
-  HostRules(URI home, Set<String> hosts, Lookup lookup) {
+  /**
+   * The rules of a source.
+   *
+   * @param hosts names, or {@code *.suffix} for all names below one
+   * @param isProxied whether an address is reached through a proxy
+   */
+  HostRules(URI home, Set<String> hosts, Lookup lookup, Predicate<URI> isProxied) {
+    this.isProxied = isProxied;
     this.home = home;
     this.hosts = hosts;
     this.lookup = lookup;
@@ -53,9 +65,9 @@ final class HostRules {
   URI follow(URI from, String location, String what) {
     URI to;
     try {
-      to = from.resolve(location);
+      to = from.resolve(Addresses.parse(location));
     } catch (IllegalArgumentException e) {
-      throw new SourceException("%s %s to '%s'".formatted(from, what, location), e);
+      throw new SourceException("%s %s, but %s".formatted(from, what, e.getMessage()), e);
     }
     if (!isWeb(to)) {
       throw new SourceException("%s %s to %s, which is not an HTTP URL".formatted(from, what, to));
@@ -66,13 +78,29 @@ final class HostRules {
     if (from.getScheme().equalsIgnoreCase("https") && !to.getScheme().equalsIgnoreCase("https")) {
       throw new SourceException("%s %s from https to %s".formatted(from, what, to));
     }
-    if (!hosts.contains(to.getHost())) {
+    if (!isNamed(to.getHost())) {
       throw new SourceException(
           "%s %s to another host, %s: add it to 'hosts' of the source if this is intended"
               .formatted(from, what, to));
     }
     requireReach(from, to, what);
     return to;
+  }
+
+  /** Checks the target of an earlier redirect again, since its name may have a new address. */
+  URI again(URI from, URI to) {
+    if (!isHome(to) && !isProxied.test(to)) {
+      requireReach(from, to, "redirects");
+    }
+    return to;
+  }
+
+  private boolean isNamed(String host) {
+    String name = host.toLowerCase(Locale.ROOT);
+    return hosts.stream()
+        .map(each -> each.toLowerCase(Locale.ROOT))
+        .anyMatch(
+            each -> each.startsWith("*.") ? name.endsWith(each.substring(1)) : name.equals(each));
   }
 
   static boolean isWeb(URI address) {
@@ -101,6 +129,10 @@ final class HostRules {
       kinds.addAll(reached);
       return kinds;
     } catch (IOException e) {
+      if (isProxied.test(address)) {
+        // Only the proxy can resolve the name, so its own rules must keep it out of its network.
+        return EnumSet.of(NoProxy.isLoopback(address.getHost()) ? Reach.LOOPBACK : Reach.PUBLIC);
+      }
       throw new SourceException("%s has no address: %s".formatted(address.getHost(), e), e);
     }
   }

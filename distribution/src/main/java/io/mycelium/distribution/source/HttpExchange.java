@@ -1,35 +1,37 @@
 package io.mycelium.distribution.source;
 
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CancellationException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One request at a time to one source. It logs in when the source asks, follows redirects where the
- * operator allows them, and can be ended by another thread.
+ * The requests of one session to one source. It logs in when the source asks, follows redirects
+ * where the operator allows them, and repeats requests after temporary errors. Safe for several
+ * threads.
  */
 final class HttpExchange {
-  /** The slowest upload that is waited for. */
-  private static final long MIN_UPLOAD_BYTES_PER_SECOND = 64 << 10;
+  private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
+  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+
+  /** How long the body of an error is waited for. */
+  private static final Duration ERROR_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Pattern CONTENT_RANGE =
       Pattern.compile("bytes (\\d{1,18})-(\\d{1,18})/(\\d{1,18})");
@@ -47,6 +49,10 @@ final class HttpExchange {
     private Request at(URI other) {
       return new Request(method, other, headers, body);
     }
+
+    private boolean isRead() {
+      return method.equals("GET") || method.equals("HEAD");
+    }
   }
 
   /**
@@ -59,47 +65,23 @@ final class HttpExchange {
    */
   record Answer(int status, long first, long last, OptionalLong fileBytes, InputStream body) {}
 
-  /** Counts what is read of a body. */
-  private final class Counted extends FilterInputStream {
-    Counted(InputStream body) {
-      super(body);
-    }
-
-    @Override
-    public int read() throws IOException {
-      int next = super.read();
-      received.addAndGet(next < 0 ? 0 : 1);
-      return next;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      int count = super.read(target, offset, length);
-      received.addAndGet(Math.max(0, count));
-      return count;
-    }
-
-    @Override
-    public long skip(long count) throws IOException {
-      long skipped = super.skip(count);
-      received.addAndGet(skipped);
-      return skipped;
-    }
-  }
-
   private final WebSite site;
   private final HttpSettings settings;
-  private final AtomicLong received = new AtomicLong();
-  private volatile boolean closed;
-  private volatile @Nullable CompletableFuture<HttpResponse<InputStream>> pending;
-  private volatile @Nullable InputStream body;
+  private final HttpCalls calls;
+
+  /** Where the redirects of an address have led. */
+  private final Map<URI, URI> targets = new ConcurrentHashMap<>();
 
   HttpExchange(WebSite site, HttpSettings settings) {
     this.site = site;
     this.settings = settings;
+    this.calls = new HttpCalls(site, settings.answerTimeout());
   }
 
-  /** Asks for a range; 404 and the like are an empty-handed {@link SourceException}. */
+  /**
+   * Asks for a range, of which a server may send only the beginning; 404 and the like are a {@link
+   * SourceException}.
+   */
   Answer get(URI address, long first, long last) {
     HttpResponse<InputStream> response =
         send(Request.get(address, Map.of("Range", "bytes=%d-%d".formatted(first, last))));
@@ -111,11 +93,16 @@ final class HttpExchange {
 
   /** Reads a small document; its rest may take as long as its head. */
   byte[] document(HttpResponse<InputStream> response, int maxBytes) {
+    return document(response, maxBytes, settings.answerTimeout());
+  }
+
+  private static byte[] document(
+      HttpResponse<InputStream> response, int maxBytes, Duration timeout) {
     InputStream body = response.body();
     // The timeout of a request ends with the head of its answer.
     CompletableFuture<Void> late =
         new CompletableFuture<Void>()
-            .completeOnTimeout(null, settings.answerTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
     CompletableFuture<Void> _ = late.thenRun(() -> discard(body));
     try (body) {
       byte[] bytes = body.readNBytes(maxBytes + 1);
@@ -125,49 +112,107 @@ final class HttpExchange {
       }
       return bytes;
     } catch (IOException e) {
-      String why = late.isDone() ? "nothing more within " + settings.answerTimeout() : e.toString();
+      String why = late.isDone() ? "nothing more within " + timeout : e.toString();
       throw new SourceException("%s broke off: %s".formatted(response.uri(), why), e);
     } finally {
       late.cancel(false);
     }
   }
 
-  /**
-   * Sends a request and returns what is not a question who we are. Only a GET follows redirects:
-   * for a HEAD the answer is that there is something, and an upload is for this host alone.
-   */
+  /** Sends a request and returns the answer after logins, redirects and retries. */
   HttpResponse<InputStream> send(Request request) {
-    URI target = request.target();
-    boolean loggedIn = false;
-    boolean forgotten = false;
-    int hops = 0;
-    while (true) {
-      Optional<String> login = authorization(target);
-      HttpResponse<InputStream> response = once(request.at(target), login);
-      int status = response.statusCode();
-      if (status == 401 && !loggedIn && site.rules().isHome(target)) {
-        String challenge = response.headers().firstValue("WWW-Authenticate").orElse("");
-        discard(response.body());
-        site.login().answer(target, challenge, site.rules(), this::document);
-        loggedIn = true;
-      } else if (login.isPresent() && !loggedIn && !forgotten && mayHaveEnded(request, status)) {
-        // Without a login the server asks for one, and gets a new one.
-        discard(response.body());
-        site.login().forget(login.get());
-        forgotten = true;
-      } else if (status > 300 && status <= 308 && status != 304 && request.method().equals("GET")) {
-        discard(response.body());
-        target = redirected(target, response);
-        hops++;
-        if (hops > settings.maxRedirects()) {
-          throw new SourceException(
-              "%s redirects more than %d times"
-                  .formatted(request.target(), settings.maxRedirects()));
-        }
-      } else {
+    return retried(() -> sendOnce(request));
+  }
+
+  private HttpResponse<InputStream> retried(Supplier<HttpResponse<InputStream>> attempt) {
+    for (int repeated = 0; ; repeated++) {
+      HttpResponse<InputStream> response = attempt.get();
+      if (!Retries.isTemporary(response.statusCode()) || repeated == settings.retries().max()) {
         return response;
       }
+      backOff(response.uri(), refused(response), repeated);
     }
+  }
+
+  /** Waits before an attempt that follows a temporary failure. */
+  void backOff(URI target, SourceException failure, int repeated) {
+    LOG.info("{}; trying again", failure.getMessage());
+    calls.pause(target, settings.retries().backoff(repeated));
+  }
+
+  /** Sends a request without retries. A GET goes where its redirects led before, until refused. */
+  HttpResponse<InputStream> sendOnce(Request request) {
+    URI address = request.target();
+    boolean get = request.method().equals("GET");
+    URI known = get ? targets.get(address) : null;
+    if (known != null) {
+      try {
+        HttpResponse<InputStream> response = follow(request.at(site.rules().again(address, known)));
+        if (response.statusCode() < 400 || Retries.isTemporary(response.statusCode())) {
+          return response;
+        }
+        discard(response.body());
+      } catch (SourceException e) {
+        LOG.debug("{}; asking the source for a new address", e.getMessage());
+      }
+      targets.remove(address, known);
+    }
+    HttpResponse<InputStream> response = follow(request);
+    if (get && response.statusCode() < 300 && !response.uri().equals(address)) {
+      targets.put(address, response.uri());
+    }
+    return response;
+  }
+
+  private HttpResponse<InputStream> follow(Request request) {
+    URI target = request.target();
+    for (int hops = 0; hops <= settings.maxRedirects(); hops++) {
+      HttpResponse<InputStream> response =
+          site.rules().isHome(target)
+              ? loggedIn(request.at(target))
+              : call(request.at(target), Optional.empty());
+      int status = response.statusCode();
+      // A 303 asks for a GET, which would upload nothing.
+      if (!REDIRECTS.contains(status) || (status == 303 && !request.isRead())) {
+        return response;
+      }
+      discard(response.body());
+      String location = response.headers().firstValue("Location").orElse("");
+      target = site.rules().follow(target, location, "redirects");
+    }
+    throw new SourceException(
+        "%s redirects more than %d times".formatted(request.target(), settings.maxRedirects()));
+  }
+
+  /** Sends a request to the source's own host, with a login if the host needs one. */
+  private HttpResponse<InputStream> loggedIn(Request request) {
+    WebLogin login = site.login();
+    Optional<String> sent = login.authorization();
+    HttpResponse<InputStream> response = call(request, sent);
+    if (sent.isPresent() && mayHaveEnded(request, response.statusCode())) {
+      // Without a login the server asks for one, and gets a new one.
+      discard(response.body());
+      login.forget(sent.get());
+      sent = Optional.empty();
+      response = call(request, sent);
+    }
+    if (sent.isEmpty() && (response.statusCode() == 403 || response.statusCode() == 404)) {
+      // Some servers hide what they would show to a known user.
+      sent = login.basic();
+      if (sent.isPresent()) {
+        discard(response.body());
+        response = call(request, sent);
+      }
+    }
+    if (response.statusCode() == 401) {
+      discard(response.body());
+      sent = Optional.of(login.answer(response, site.rules(), this::token));
+      response = call(request, sent);
+    }
+    if (response.statusCode() != 401) {
+      sent.ifPresent(login::keep);
+    }
+    return response;
   }
 
   /**
@@ -175,74 +220,44 @@ final class HttpExchange {
    * upload these have other reasons, such as a quota, since a GET has come before it.
    */
   private static boolean mayHaveEnded(Request request, int status) {
-    return (status == 400 || status == 403)
-        && (request.method().equals("GET") || request.method().equals("HEAD"));
+    return (status == 400 || status == 403) && request.isRead();
   }
 
-  private URI redirected(URI from, HttpResponse<?> response) {
-    String location = response.headers().firstValue("Location").orElse("");
-    return site.rules().follow(from, location, "redirects");
-  }
-
-  private Optional<String> authorization(URI target) {
-    return site.rules().isHome(target) ? site.login().authorization() : Optional.empty();
-  }
-
-  private byte[] document(URI address, Optional<String> authorization) {
-    HttpResponse<InputStream> response = once(Request.get(address, Map.of()), authorization);
+  private byte[] token(Request request, Optional<String> authorization) {
+    HttpResponse<InputStream> response = retried(() -> call(request, authorization));
     if (response.statusCode() != 200) {
       throw refused(response);
     }
     return document(response, WebLogin.MAX_BYTES);
   }
 
-  /** Says what the server answered, and lets go of its body. */
-  SourceException refused(HttpResponse<InputStream> response) {
-    discard(response.body());
-    return new SourceException("%s answered %d".formatted(response.uri(), response.statusCode()));
-  }
-
-  private HttpResponse<InputStream> once(Request request, Optional<String> authorization) {
-    HttpRequest.Builder builder =
-        HttpRequest.newBuilder(request.target())
-            .method(request.method(), request.body())
-            .timeout(patience(request.body()))
-            .header("Accept-Encoding", "identity");
-    request.headers().forEach(builder::header);
-    authorization.ifPresent(value -> builder.header("Authorization", value));
-    CompletableFuture<HttpResponse<InputStream>> sent =
-        site.client()
-            .sendAsync(
-                builder.build(),
-                head -> BodySubscribers.mapping(BodySubscribers.ofInputStream(), Counted::new));
-    pending = sent;
-    if (closed) {
-      sent.cancel(true);
+  private HttpResponse<InputStream> call(Request request, Optional<String> authorization) {
+    HttpResponse<InputStream> response = calls.send(request, authorization);
+    if (Retries.isTemporary(response.statusCode())) {
+      response
+          .headers()
+          .firstValue("Retry-After")
+          .flatMap(value -> settings.retries().asked(value, InstantSource.system().instant()))
+          .ifPresent(calls::holdSite);
     }
-    HttpResponse<InputStream> response = await(request.target(), sent);
-    body = response.body();
     return response;
   }
 
-  private Duration patience(BodyPublisher upload) {
-    long bytes = Math.max(0, upload.contentLength());
-    return settings.answerTimeout().plusSeconds(bytes / MIN_UPLOAD_BYTES_PER_SECOND);
-  }
-
-  private static HttpResponse<InputStream> await(
-      URI target, CompletableFuture<HttpResponse<InputStream>> sent) {
+  /** Says what the server answered, with its error code and text, and closes the body. */
+  SourceException refused(HttpResponse<InputStream> response) {
+    String error;
     try {
-      return sent.get();
-    } catch (ExecutionException e) {
-      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-      throw new SourceException("no answer from %s: %s".formatted(target, cause), cause);
-    } catch (CancellationException e) {
-      throw new SourceException("the request to %s was ended".formatted(target), e);
-    } catch (InterruptedException e) {
-      sent.cancel(true);
-      Thread.currentThread().interrupt();
-      throw new SourceException("interrupted while waiting for %s".formatted(target), e);
+      byte[] body = document(response, ServerError.MAX_BYTES, ERROR_TIMEOUT);
+      error = ServerError.of(body, response.request());
+    } catch (SourceException e) {
+      error = "";
     }
+    int status = response.statusCode();
+    String message =
+        "%s answered %d%s".formatted(response.uri(), status, error.isEmpty() ? "" : ": " + error);
+    return Retries.isTemporary(status)
+        ? SourceException.temporary(message, null)
+        : new SourceException(message);
   }
 
   private static Answer read(HttpResponse<InputStream> response, long first, long last) {
@@ -250,15 +265,18 @@ final class HttpExchange {
       OptionalLong length = response.headers().firstValueAsLong("Content-Length");
       return new Answer(200, 0, length.orElse(0) - 1, length, response.body());
     }
-    String range = response.headers().firstValue("Content-Range").orElse("nothing");
-    if (!isRange(range, first, last)) {
+    String announced = response.headers().firstValue("Content-Range").orElse("nothing");
+    Matcher range = CONTENT_RANGE.matcher(announced);
+    if (!range.matches()
+        || Long.parseLong(range.group(1)) != first
+        || Long.parseLong(range.group(2)) > last) {
       discard(response.body());
       throw new SourceException(
           "%s was asked for bytes %d-%d and announces '%s'"
-              .formatted(response.uri(), first, last, range));
+              .formatted(response.uri(), first, last, announced));
     }
-    long file = Long.parseLong(range.substring(range.indexOf('/') + 1));
-    return new Answer(206, first, last, OptionalLong.of(file), response.body());
+    OptionalLong file = OptionalLong.of(Long.parseLong(range.group(3)));
+    return new Answer(206, first, Long.parseLong(range.group(2)), file, response.body());
   }
 
   /** Whether a server announces these bytes. */
@@ -280,19 +298,11 @@ final class HttpExchange {
 
   /** How many bytes of answers were read until now; any thread may ask. */
   long receivedBytes() {
-    return received.get();
+    return calls.receivedBytes();
   }
 
-  /** Ends the current request; later ones fail. Safe from any thread. */
+  /** Ends the current requests; later ones fail. Safe from any thread. */
   void close() {
-    closed = true;
-    CompletableFuture<HttpResponse<InputStream>> sent = pending;
-    if (sent != null) {
-      sent.cancel(true);
-    }
-    InputStream open = body;
-    if (open != null) {
-      discard(open);
-    }
+    calls.close();
   }
 }

@@ -2,13 +2,13 @@ package io.mycelium.distribution.source;
 
 import io.mycelium.distribution.ChunkSet;
 import io.mycelium.distribution.bundle.ContentLayout;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.ReadableByteChannel;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ final class HttpSession extends AnsweringSession {
 
   private URI address = URI.create("");
   private @Nullable URI pieces;
-  private boolean connected;
+  private @Nullable ChunkRanges ranges;
   private long contentStart;
   private @Nullable InputStream stream;
   private long streamPosition;
@@ -50,11 +50,16 @@ final class HttpSession extends AnsweringSession {
 
   @Override
   public ChunkSet available() {
-    if (!connected) {
-      connect();
-      connected = true;
-    }
+    var _ = connected();
     return ChunkSet.all(layout.chunkCount());
+  }
+
+  private ChunkRanges connected() {
+    if (ranges == null) {
+      connect();
+      ranges = new ChunkRanges(exchange, address, contentStart, layout);
+    }
+    return ranges;
   }
 
   private void connect() {
@@ -66,6 +71,10 @@ final class HttpSession extends AnsweringSession {
         probe();
         return;
       } catch (SourceException e) {
+        if (e.isTemporary()) {
+          // Another name would get the same answer.
+          throw e;
+        }
         if (first == null) {
           first = e;
         } else {
@@ -121,38 +130,29 @@ final class HttpSession extends AnsweringSession {
   }
 
   @Override
+  public void prefetch(List<Integer> chunks) {
+    if (stream == null) {
+      connected().prefetch(chunks);
+    }
+  }
+
+  @Override
   public void fetch(int index, ByteBuffer target) {
-    long first = contentStart + layout.span(index).offset();
     try {
       if (stream == null) {
-        fetchRange(index, first, target);
+        connected().fetch(index, target);
       } else {
-        fetchFromStream(index, first, target);
+        fetchFromStream(contentStart + layout.span(index).offset(), target);
       }
+    } catch (EOFException e) {
+      String how = Objects.requireNonNullElse(e.getMessage(), "at its beginning");
+      throw new SourceException("%s broke off in chunk %d %s".formatted(address, index, how), e);
     } catch (IOException e) {
       throw new SourceException("%s broke off in chunk %d: %s".formatted(address, index, e), e);
     }
   }
 
-  private void fetchRange(int index, long first, ByteBuffer target) throws IOException {
-    long last = first + target.remaining() - 1;
-    HttpExchange.Answer answer = exchange.get(address, first, last);
-    if (answer.status() != 206) {
-      answer.body().close();
-      throw new SourceException("%s no longer honours range requests".formatted(address));
-    }
-    try (InputStream body = answer.body()) {
-      fill(index, body, target);
-      // Reading to the end gives the connection back to the pool.
-      if (body.read() >= 0) {
-        throw new SourceException(
-            "%s sends more than the %d bytes of chunk %d"
-                .formatted(address, layout.span(index).lengthBytes(), index));
-      }
-    }
-  }
-
-  private void fetchFromStream(int index, long first, ByteBuffer target) throws IOException {
+  private void fetchFromStream(long first, ByteBuffer target) throws IOException {
     InputStream open = stream;
     if (open == null || first < streamPosition) {
       open = restart();
@@ -160,7 +160,7 @@ final class HttpSession extends AnsweringSession {
     open.skipNBytes(first - streamPosition);
     streamPosition = first;
     int length = target.remaining();
-    fill(index, open, target);
+    connected().fill(open, target);
     streamPosition += length;
   }
 
@@ -179,18 +179,6 @@ final class HttpSession extends AnsweringSession {
     stream = opened;
     streamPosition = 0;
     return opened;
-  }
-
-  private void fill(int index, InputStream body, ByteBuffer target) throws IOException {
-    int wanted = target.remaining();
-    ReadableByteChannel channel = Channels.newChannel(body);
-    while (target.hasRemaining()) {
-      if (channel.read(target) < 0) {
-        throw new SourceException(
-            "%s broke off in chunk %d after %d of %d bytes"
-                .formatted(address, index, wanted - target.remaining(), wanted));
-      }
-    }
   }
 
   @Override

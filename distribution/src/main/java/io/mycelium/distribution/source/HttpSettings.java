@@ -1,5 +1,6 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.source.access.Environment;
 import java.time.Duration;
 
 /**
@@ -9,11 +10,29 @@ import java.time.Duration;
  * @param answerTimeout how long the server may think before it sends the head of its answer
  * @param maxRedirects how many redirects are followed in a row
  * @param maxRestarts how often a server that ignores ranges is read again from the start
+ * @param retries for answers such as 429 and 503
+ * @param environment names proxies and the folders of credential helpers
  */
 public record HttpSettings(
-    Duration connectTimeout, Duration answerTimeout, int maxRedirects, int maxRestarts) {
+    Duration connectTimeout,
+    Duration answerTimeout,
+    int maxRedirects,
+    int maxRestarts,
+    Retries retries,
+    Environment environment) {
+  /** Without retries and without environment variables. */
+  HttpSettings(Duration connectTimeout, Duration answerTimeout, int maxRedirects, int maxRestarts) {
+    this(connectTimeout, answerTimeout, maxRedirects, maxRestarts, Retries.NONE, name -> null);
+  }
+
   /** For servers on the Internet. */
   public static HttpSettings defaults() {
-    return new HttpSettings(Duration.ofSeconds(5), Duration.ofSeconds(15), 3, 3);
+    return new HttpSettings(
+        Duration.ofSeconds(5),
+        Duration.ofSeconds(30),
+        3,
+        3,
+        Retries.defaults(),
+        Environment.SYSTEM);
   }
 }

@@ -2,6 +2,7 @@ package io.mycelium.distribution.source;
 
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.source.access.Addresses;
 import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -27,7 +28,7 @@ public record MavenCoordinates(String group, String artifact, String version) {
   public static URI repository(URI address) {
     String text = address.toString().substring(SCHEME.length());
     int fragment = text.indexOf('#');
-    return URI.create(fragment < 0 ? text : text.substring(0, fragment));
+    return Addresses.parse(fragment < 0 ? text : text.substring(0, fragment));
   }
 
   /** The group of an address. */
@@ -36,7 +37,7 @@ public record MavenCoordinates(String group, String artifact, String version) {
     if (address.getFragment() == null || !GROUP.matcher(group).matches()) {
       throw new IllegalArgumentException(
           "'%s' names no group; expected is maven+https://repo.example/releases#com.acme"
-              .formatted(address));
+              .formatted(Addresses.shown(address)));
     }
     return group;
   }

@@ -3,12 +3,16 @@ package io.mycelium.distribution.source;
 import io.mycelium.distribution.bundle.ContentLayout;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** A source over a link that costs: it is asked only for what its budget has left. */
 public final class MeteredSource implements Source {
+  /** How much is charged and requested at once. What is not read after all stays charged. */
+  private static final long MAX_BATCH_BYTES = 4 << 20;
+
   private final Source source;
   private final ByteBudget budget;
 
@@ -30,13 +34,40 @@ public final class MeteredSource implements Source {
 
   @Override
   public SourceSession session(ContentLayout layout) {
-    return new Session(source.session(layout));
+    return new Session(source.session(layout), layout);
   }
 
   private final class Session extends ForwardingSession {
+    private final ContentLayout layout;
 
-    Session(SourceSession session) {
+    /** The chunks that were charged and not fetched yet; only these are requested ahead. */
+    private final BitSet charged = new BitSet();
+
+    Session(SourceSession session, ContentLayout layout) {
       super(session);
+      this.layout = layout;
+    }
+
+    @Override
+    public void prefetch(List<Integer> chunks) {
+      if (!isSequential() && !charged.get(chunks.getFirst())) {
+        charge(chunks);
+      }
+      super.prefetch(chunks.stream().filter(charged::get).toList());
+    }
+
+    private void charge(List<Integer> chunks) {
+      charged.clear();
+      long room = MAX_BATCH_BYTES;
+      for (int chunk : chunks) {
+        int bytes = layout.span(chunk).lengthBytes();
+        if (bytes > Math.min(room, budget.leftBytes())) {
+          return;
+        }
+        budget.take(bytes);
+        charged.set(chunk);
+        room -= bytes;
+      }
     }
 
     @Override
@@ -46,7 +77,10 @@ public final class MeteredSource implements Source {
 
     @Override
     public void fetch(int chunk, ByteBuffer target) {
-      budget.take(bytesInVain(chunk) + target.remaining());
+      if (!charged.get(chunk)) {
+        budget.take(bytesInVain(chunk) + target.remaining());
+      }
+      charged.clear(chunk);
       super.fetch(chunk, target);
     }
   }

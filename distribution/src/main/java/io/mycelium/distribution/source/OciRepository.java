@@ -3,6 +3,8 @@ package io.mycelium.distribution.source;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.source.HttpExchange.Request;
+import io.mycelium.distribution.source.access.Addresses;
+import io.mycelium.distribution.source.access.DockerHub;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,6 +18,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -28,9 +31,6 @@ final class OciRepository implements BundleTarget {
 
   /** The scheme of a registry over http, for one on the same machine or network. */
   static final String PLAIN_SCHEME = "oci+http";
-
-  /** A registry that keeps its blobs in the storage of a cloud redirects there if it has one. */
-  private static final Set<Integer> BLOB_IS_KNOWN = Set.of(200, 302, 307);
 
   /** What registries answer that take only types of configurations that they know. */
   private static final Set<Integer> MAY_TAKE_NO_LIST = Set.of(400, 403, 405, 415);
@@ -47,15 +47,22 @@ final class OciRepository implements BundleTarget {
 
   /** Where the API of a repository is that is written as {@code oci://registry/name}. */
   static URI base(URI address) {
-    String path = String.valueOf(address.getPath()).replaceAll("^/+|/+$", "");
+    String path = String.valueOf(address.getRawPath()).replaceAll("^/+|/+$", "");
     if (path.isEmpty() || address.getHost() == null) {
       throw new IllegalArgumentException(
           "'%s' names no repository; expected is oci://registry.example/fleet/bundles"
-              .formatted(address));
+              .formatted(Addresses.shown(address)));
+    }
+    String authority = address.getRawAuthority();
+    int host = authority.lastIndexOf('@') + 1;
+    if (DockerHub.isHub(authority.substring(host))) {
+      authority = authority.substring(0, host) + DockerHub.REGISTRY;
+      path = path.contains("/") ? path : "library/" + path;
     }
     boolean plain = PLAIN_SCHEME.equalsIgnoreCase(address.getScheme());
-    return URI.create(
-        "%s://%s/v2/%s/".formatted(plain ? "http" : "https", address.getAuthority(), path));
+    return WebSite.withQuery(
+        URI.create("%s://%s/v2/%s/".formatted(plain ? "http" : "https", authority, path)),
+        Objects.requireNonNullElse(address.getRawQuery(), ""));
   }
 
   /** Where the bundle's blob and that of its pieces are, after the manifest was read and judged. */
@@ -97,11 +104,11 @@ final class OciRepository implements BundleTarget {
   }
 
   private static URI manifestAddress(WebSite site, ContentLayout layout) {
-    return site.base().resolve("manifests/" + OciManifest.tag(layout));
+    return site.resolve("manifests/" + OciManifest.tag(layout));
   }
 
   private static URI blob(WebSite site, Digest digest) {
-    return site.base().resolve("blobs/" + OciManifest.written(digest));
+    return site.resolve("blobs/" + OciManifest.written(digest));
   }
 
   @Override
@@ -155,6 +162,9 @@ final class OciRepository implements BundleTarget {
   private static boolean isThere(
       HttpExchange exchange, URI address, OciManifest.Blob bundle, Digest root) {
     HttpResponse<InputStream> response = exchange.send(manifest(address));
+    if (Retries.isTemporary(response.statusCode())) {
+      throw exchange.refused(response);
+    }
     if (response.statusCode() != 200) {
       HttpExchange.discard(response.body());
       return false;
@@ -181,26 +191,43 @@ final class OciRepository implements BundleTarget {
     return Digest.ofRaw(sha256.digest());
   }
 
+  /** After a temporary failure it starts over: the registry may have dropped the upload. */
   private void putBlob(HttpExchange exchange, Digest digest, BodyPublisher bytes) {
-    Request known = new Request("HEAD", blob(site, digest), Map.of(), BodyPublishers.noBody());
-    if (BLOB_IS_KNOWN.contains(exchange.send(known).statusCode())) {
-      return;
+    for (int repeated = 0; !hasBlob(exchange, digest); repeated++) {
+      try {
+        upload(exchange, digest, bytes);
+        return;
+      } catch (SourceException e) {
+        if (!e.isTemporary() || repeated == settings.retries().max()) {
+          throw e;
+        }
+        exchange.backOff(site.base(), e, repeated);
+      }
     }
-    URI uploads = site.base().resolve("blobs/uploads/");
-    Request begin = new Request("POST", uploads, Map.of(), BodyPublishers.noBody());
-    String location =
-        require(exchange, exchange.send(begin), 202)
-            .headers()
-            .firstValue("Location")
-            .orElse("nowhere");
-    URI upload = site.rules().follow(uploads, location, "directs uploads");
-    URI whole =
-        URI.create(
-            "%s%sdigest=%s"
-                .formatted(
-                    upload, upload.getRawQuery() == null ? "?" : "&", OciManifest.written(digest)));
+  }
+
+  /** Only a 200 proves it. A redirect that may not be followed proves nothing. */
+  private boolean hasBlob(HttpExchange exchange, Digest digest) {
+    Request head = new Request("HEAD", blob(site, digest), Map.of(), BodyPublishers.noBody());
+    try {
+      HttpResponse<InputStream> response = exchange.sendOnce(head);
+      HttpExchange.discard(response.body());
+      return response.statusCode() == 200;
+    } catch (SourceException e) {
+      LOG.debug("the blob is uploaded, though it may exist: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  private void upload(HttpExchange exchange, Digest digest, BodyPublisher bytes) {
+    Request begin =
+        new Request("POST", site.resolve("blobs/uploads/"), Map.of(), BodyPublishers.noBody());
+    HttpResponse<?> begun = require(exchange, exchange.sendOnce(begin), 202);
+    String location = begun.headers().firstValue("Location").orElse("nowhere");
+    URI upload = site.rules().follow(begun.uri(), location, "directs uploads");
+    URI whole = WebSite.withQuery(upload, "digest=" + OciManifest.written(digest));
     Map<String, String> type = Map.of("Content-Type", "application/octet-stream");
-    require(exchange, exchange.send(new Request("PUT", whole, type, bytes)), 201);
+    require(exchange, exchange.sendOnce(new Request("PUT", whole, type, bytes)), 201);
   }
 
   private static HttpResponse<?> require(

@@ -1,15 +1,22 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.source.access.Environment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 /** A file of a few bytes, on the disk or on a web server, under the rules of a source. */
 public final class SmallFile {
+  /** Without retries: the caller reads again every few seconds, and other files must not wait. */
+  private static final HttpSettings SETTINGS =
+      new HttpSettings(
+          Duration.ofSeconds(5), Duration.ofSeconds(15), 3, 0, Retries.NONE, Environment.SYSTEM);
+
   private SmallFile() {}
 
   /**
@@ -21,7 +28,7 @@ public final class SmallFile {
   public static byte[] read(SourceSettings file, int maxBytes) {
     URI address = file.address();
     if (!"file".equalsIgnoreCase(address.getScheme())) {
-      return fetch(file, maxBytes, HttpSettings.defaults());
+      return fetch(file, maxBytes, SETTINGS);
     }
     try (InputStream in = Files.newInputStream(Path.of(address))) {
       byte[] bytes = in.readNBytes(maxBytes + 1);

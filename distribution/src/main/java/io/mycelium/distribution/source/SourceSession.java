@@ -3,6 +3,7 @@ package io.mycelium.distribution.source;
 import io.mycelium.distribution.ChunkSet;
 import io.mycelium.distribution.delta.OlderIndex;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -55,6 +56,12 @@ public interface SourceSession extends AutoCloseable {
 
   /** Asks for a chunk, after those that were asked for before. Does not block. */
   void request(int chunk);
+
+  /**
+   * Says which chunks will probably be fetched next, in order, beginning with that of the next
+   * {@link #fetch}. The source may request them ahead. Called by the thread that listens.
+   */
+  default void prefetch(List<Integer> chunks) {}
 
   /** Takes a request back; the chunk may come nevertheless. Does not block. */
   void cancel(int chunk);

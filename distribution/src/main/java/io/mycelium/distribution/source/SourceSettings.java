@@ -1,5 +1,7 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.source.access.Addresses;
+import io.mycelium.distribution.source.access.ProxySettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -11,19 +13,39 @@ import java.util.Set;
  * @param address where it is; its scheme says what it is, see {@link Sources}
  * @param ca a file of certificates in PEM that an https server is judged by, in place of those of
  *     the system
- * @param login a file with one line, {@code USER:PASSWORD}
+ * @param login a file with one line, {@code USER:PASSWORD}, a Docker {@code config.json} or a Maven
+ *     {@code settings.xml}
  * @param hosts other hosts that the source may send a node to, by redirects or for a token
  * @param budget what may come from it, for a link that costs
+ * @param server the id of its entry in a {@code settings.xml}
+ * @param proxy how it is reached
  */
 public record SourceSettings(
     URI address,
     Optional<Path> ca,
     Optional<Path> login,
     Set<String> hosts,
-    Optional<ByteBudget.Limit> budget) {
+    Optional<ByteBudget.Limit> budget,
+    Optional<String> server,
+    ProxySettings proxy) {
   /** Copies the hosts. */
   public SourceSettings {
     hosts = Set.copyOf(hosts);
+  }
+
+  /** A source that is reached as the environment says. */
+  public SourceSettings(
+      URI address,
+      Optional<Path> ca,
+      Optional<Path> login,
+      Set<String> hosts,
+      Optional<ByteBudget.Limit> budget) {
+    this(address, ca, login, hosts, budget, Optional.empty(), ProxySettings.DEFAULT);
+  }
+
+  @Override
+  public String toString() {
+    return Addresses.shown(address);
   }
 
   /** A source that needs nothing but its address. */

@@ -1,6 +1,7 @@
 package io.mycelium.distribution.source;
 
 import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.source.access.Addresses;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class Sources {
           throw new IllegalArgumentException(
               ("'%s' is not a source: it must begin with file:, http:, https:, oci: or"
                       + " maven+https:")
-                  .formatted(address));
+                  .formatted(source));
     };
   }
 
@@ -66,7 +67,8 @@ public final class Sources {
   private static Source web(
       SourceSettings source, HttpSettings settings, URI base, BundleAddresses addresses) {
     WebSite site = WebSite.open(base, source, settings);
-    return new HttpSource(new SourceId(source.address().toString()), site, settings, addresses);
+    return new HttpSource(
+        new SourceId(Addresses.shown(source.address())), site, settings, addresses);
   }
 
   /**
@@ -75,19 +77,21 @@ public final class Sources {
    * @throws IllegalArgumentException if the settings can't be used, or nothing can be put there
    */
   public static BundleTarget target(SourceSettings source) {
+    return target(source, HttpSettings.defaults());
+  }
+
+  static BundleTarget target(SourceSettings source, HttpSettings settings) {
     URI address = source.address();
     return switch (scheme(address)) {
       case "file" -> new DirectoryTarget(Path.of(address));
-      case OciRepository.SCHEME, OciRepository.PLAIN_SCHEME -> {
-        HttpSettings settings = HttpSettings.defaults();
-        yield new OciRepository(
-            WebSite.open(OciRepository.base(address), source, settings), settings);
-      }
+      case OciRepository.SCHEME, OciRepository.PLAIN_SCHEME ->
+          new OciRepository(
+              WebSite.open(OciRepository.base(address), source, settings, true), settings);
       default ->
           throw new IllegalArgumentException(
               ("'%s' is not a writable source: it must begin with file:, oci:, oci+http: or"
                       + " maven+https:")
-                  .formatted(address));
+                  .formatted(source));
     };
   }
 

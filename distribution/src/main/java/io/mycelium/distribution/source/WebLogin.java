@@ -1,146 +1,161 @@
 package io.mycelium.distribution.source;
 
 import io.mycelium.api.json.Json;
-import io.mycelium.distribution.TextFile;
-import java.io.IOException;
+import io.mycelium.distribution.source.HttpExchange.Request;
+import io.mycelium.distribution.source.access.Challenge;
+import io.mycelium.distribution.source.access.Credentials;
+import io.mycelium.distribution.source.access.Login;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Base64;
-import java.util.HashMap;
-import java.util.Locale;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers a server that asks who we are (RFC 7235): by name and password (RFC 7617), or by a token
- * (RFC 6750) that a registry has us fetch elsewhere. Without a login file a token is fetched
+ * Answers a server that asks who we are (RFC 9110, 11): by name and password (RFC 7617), or by a
+ * token (RFC 6750) that a registry has us fetch elsewhere. Without credentials a token is fetched
  * without a name, as registries allow for public content.
  */
 final class WebLogin {
-  /** The longest login file and the longest answer with a token. */
+  /** The longest answer with a token. */
   static final int MAX_BYTES = 64 << 10;
 
-  private static final Pattern PARAMETER = Pattern.compile("([A-Za-z_]+)=\"([^\"]*)\"");
-
-  /** Fetches a small document. */
+  /** Fetches a small document from a token service. */
   @FunctionalInterface
   interface Documents {
-    byte[] get(URI address, Optional<String> authorization);
+    byte[] get(Request request, Optional<String> authorization);
   }
 
-  private final @Nullable Path file;
-  private volatile @Nullable String current;
+  private final Login login;
+  private final boolean pushes;
+  private final AtomicReference<@Nullable String> current = new AtomicReference<>();
 
   /**
    * A login that nobody has asked for yet.
    *
-   * @throws IllegalArgumentException if the file can't be used as it is now
+   * @param pushes whether each token is requested for uploads too
    */
-  WebLogin(Optional<Path> file) {
-    this.file = file.orElse(null);
-    file.ifPresent(WebLogin::read);
+  WebLogin(Login login, boolean pushes) {
+    this.login = login;
+    this.pushes = pushes;
   }
 
-  /** What the file says now: a login that ends is renewed there. */
-  private Optional<String> basic() {
+  /** What to send with a request to the source now; empty until it has asked. */
+  Optional<String> authorization() {
+    return Optional.ofNullable(current.get());
+  }
+
+  /** Remembers an authorization that the source has not refused. */
+  void keep(String authorization) {
+    current.set(authorization);
+  }
+
+  /** Lets go of a login that was refused, unless another thread has a new one already. */
+  void forget(String refused) {
+    current.updateAndGet(now -> refused.equals(now) ? null : now);
+  }
+
+  /** The name and password as the login file has them now. */
+  Optional<String> basic() {
+    return basic(credentials());
+  }
+
+  private static Optional<String> basic(Optional<Credentials> credentials) {
+    return credentials.filter(each -> !each.isIdentityToken()).map(Credentials::basic);
+  }
+
+  private Optional<Credentials> credentials() {
     try {
-      return Optional.ofNullable(file).map(WebLogin::read);
+      return login.read();
     } catch (IllegalArgumentException e) {
       throw new SourceException(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private static String read(Path file) {
-    try {
-      long length = Files.size(file);
-      if (length > MAX_BYTES) {
-        throw new IllegalArgumentException(
-            "the login file %s has %d bytes, the limit is %d".formatted(file, length, MAX_BYTES));
-      }
-      String line = TextFile.read(file).strip();
-      if (line.indexOf(':') < 1 || line.lines().count() != 1) {
-        throw new IllegalArgumentException(
-            "the login file %s must have one line, USER:PASSWORD".formatted(file));
-      }
-      return "Basic " + Base64.getEncoder().encodeToString(line.getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      throw new IllegalArgumentException("the login file can't be read: " + e, e);
-    }
-  }
-
-  /** What to send with a request to the source now; empty until it has asked. */
-  Optional<String> authorization() {
-    return Optional.ofNullable(current);
-  }
-
-  /** Lets go of a login that was refused, unless another thread has a new one already. */
-  void forget(String refused) {
-    if (refused.equals(current)) {
-      current = null;
-    }
-  }
-
   /**
-   * Finds an answer to a challenge.
+   * The authorization for the first challenge of a 401 that can be answered.
    *
-   * @param from who asks
-   * @param challenge the header {@code WWW-Authenticate}
    * @throws SourceException if there is none
    */
-  void answer(URI from, String challenge, HostRules rules, Documents documents) {
-    String scheme = challenge.split(" ", 2)[0].toLowerCase(Locale.ROOT);
-    Optional<String> basic = basic();
-    if (scheme.equals("bearer")) {
-      current =
-          "Bearer " + token(from, parameters(challenge), rules, at -> documents.get(at, basic));
-    } else if (scheme.equals("basic") && basic.isPresent()) {
-      current = basic.get();
-    } else {
-      throw new SourceException(
-          "%s wants a login ('%s'): name a file with USER:PASSWORD as 'login' of the source"
-              .formatted(from, challenge));
-    }
-  }
-
-  private static Map<String, String> parameters(String challenge) {
-    Map<String, String> parameters = new HashMap<>();
-    Matcher matcher = PARAMETER.matcher(challenge);
-    while (matcher.find()) {
-      parameters.put(matcher.group(1).toLowerCase(Locale.ROOT), matcher.group(2));
-    }
-    return parameters;
-  }
-
-  private String token(
-      URI from, Map<String, String> parameters, HostRules rules, Function<URI, byte[]> documents) {
-    String realm = parameters.getOrDefault("realm", "");
-    URI desk = rules.follow(from, realm, "directs token requests");
-    StringBuilder query = new StringBuilder(realm.contains("?") ? "&" : "?");
-    for (String name : new String[] {"service", "scope"}) {
-      String value = parameters.get(name);
-      if (value != null) {
-        query.append(name).append('=').append(URLEncoder.encode(value, StandardCharsets.UTF_8));
-        query.append('&');
+  String answer(HttpResponse<?> refusal, HostRules rules, Documents documents) {
+    List<Challenge> challenges = Challenge.parse(refusal.headers().allValues("WWW-Authenticate"));
+    Optional<Credentials> credentials = credentials();
+    Optional<String> basic = basic(credentials);
+    for (Challenge challenge : challenges) {
+      if (challenge.namesTokenService()) {
+        URI service =
+            rules.follow(refusal.uri(), challenge.parameter("realm"), "directs token requests");
+        Request request = tokenRequest(service, challenge, credentials);
+        return "Bearer " + token(service, documents.get(request, basic));
+      }
+      if (challenge.scheme().equals("basic") && basic.isPresent()) {
+        return basic.get();
       }
     }
-    query.setLength(query.length() - 1);
-    byte[] answer = documents.apply(URI.create(desk + query.toString()));
+    if (challenges.isEmpty() && basic.isPresent()) {
+      return basic.get();
+    }
+    throw new SourceException(
+        "%s wants a login %s: %s"
+            .formatted(
+                refusal.uri(),
+                ServerError.printable(
+                    challenges.stream().map(Challenge::scheme).toList().toString()),
+                basic.isEmpty()
+                    ? login.remedy()
+                    : "only Basic and the tokens of registries are supported"));
+  }
+
+  private Request tokenRequest(
+      URI service, Challenge challenge, Optional<Credentials> credentials) {
+    List<String> scopes =
+        Stream.of(challenge.parameter("scope").split(" "))
+            .filter(scope -> !scope.isEmpty())
+            .map(
+                scope -> pushes ? scope.replaceFirst("^(repository:.+):.*", "$1:pull,push") : scope)
+            .toList();
+    List<String> fields = new ArrayList<>();
+    if (!challenge.parameter("service").isEmpty()) {
+      fields.add(field("service", challenge.parameter("service")));
+    }
+    Optional<Credentials> identity = credentials.filter(Credentials::isIdentityToken);
+    if (identity.isEmpty()) {
+      scopes.forEach(scope -> fields.add(field("scope", scope)));
+      return Request.get(WebSite.withQuery(service, String.join("&", fields)), Map.of());
+    }
+    fields.add(field("scope", String.join(" ", scopes)));
+    fields.add("grant_type=refresh_token&client_id=mycelium");
+    fields.add(field("refresh_token", identity.get().secret()));
+    return new Request(
+        "POST",
+        service,
+        Map.of("Content-Type", "application/x-www-form-urlencoded"),
+        BodyPublishers.ofString(String.join("&", fields)));
+  }
+
+  private static String field(String name, String value) {
+    return name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
+  }
+
+  @SuppressWarnings("UnusedException") // The parser's message can quote the token.
+  private static String token(URI service, byte[] answer) {
+    Map<String, @Nullable Object> fields;
     try {
-      Map<String, @Nullable Object> fields = Json.object(answer);
-      Object token = fields.getOrDefault("token", fields.get("access_token"));
-      if (token instanceof String text && !text.isBlank()) {
-        return text;
-      }
-      throw new SourceException("%s gave no token".formatted(desk));
+      fields = Json.object(answer);
     } catch (IllegalArgumentException e) {
-      throw new SourceException("%s gave no token: %s".formatted(desk, e.getMessage()), e);
+      throw new SourceException("%s gave no token: its answer is not JSON".formatted(service));
     }
+    return Stream.of("token", "access_token")
+        .map(name -> fields.get(name) instanceof String text ? text : "")
+        .filter(text -> text.matches("\\p{Graph}+"))
+        .findFirst()
+        .orElseThrow(() -> new SourceException("%s gave no token".formatted(service)));
   }
 }

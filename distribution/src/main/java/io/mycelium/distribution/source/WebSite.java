@@ -1,5 +1,9 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.source.access.Addresses;
+import io.mycelium.distribution.source.access.DockerHub;
+import io.mycelium.distribution.source.access.Login;
+import io.mycelium.distribution.source.access.Proxies;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -11,15 +15,28 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
  * What all requests to one source share: the connections, the login, and where it may send us.
  *
- * @param base an http or https address that ends with a slash
+ * @param base an http or https address that ends with a slash, without user and query
+ * @param query of the source's address, or empty; often a signature
+ * @param heldUntilNanos no request is sent before, because the server has asked for that
  */
-record WebSite(URI base, HttpClient client, HostRules rules, WebLogin login)
+record WebSite(
+    URI base,
+    String query,
+    HttpClient client,
+    Proxies proxies,
+    HostRules rules,
+    WebLogin login,
+    AtomicLong heldUntilNanos)
     implements AutoCloseable {
 
   /**
@@ -28,23 +45,56 @@ record WebSite(URI base, HttpClient client, HostRules rules, WebLogin login)
    * @param base an address of a folder, in place of that of the settings
    */
   static WebSite open(URI base, SourceSettings source, HttpSettings settings) {
+    return open(base, source, settings, false);
+  }
+
+  /** The same, with tokens that allow uploads if it {@code pushes}. */
+  static WebSite open(URI base, SourceSettings source, HttpSettings settings, boolean pushes) {
     if (!HostRules.isWeb(base)) {
       throw new IllegalArgumentException(
-          "'%s' is not an http or https address with a host".formatted(base));
+          "'%s' is not an http or https address with a host".formatted(Addresses.shown(base)));
     }
+    Login login = new Login(base, source.login(), source.server(), settings.environment());
+    Proxies proxies = new Proxies(source.proxy(), settings.environment());
+    Proxies.allowLoginForTunnels();
     HttpClient.Builder client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
+            .proxy(proxies)
             .connectTimeout(settings.connectTimeout());
     source.ca().ifPresent(file -> client.sslContext(trusting(file)));
-    String text = base.toString();
-    URI folder = text.endsWith("/") ? base : URI.create(text + "/");
+    String text = Addresses.shown(base).replaceFirst("#.*", "");
+    URI folder = URI.create(text.endsWith("/") ? text : text + "/");
+    Set<String> hosts = new HashSet<>(source.hosts());
+    if (DockerHub.isHub(folder.getAuthority())) {
+      hosts.addAll(DockerHub.HOSTS);
+    }
     return new WebSite(
         folder,
+        Objects.requireNonNullElse(base.getRawQuery(), ""),
         client.build(),
-        new HostRules(folder, source.hosts(), InetAddress::getAllByName),
-        new WebLogin(source.login()));
+        proxies,
+        new HostRules(folder, hosts, InetAddress::getAllByName, to -> proxies.of(to).isPresent()),
+        new WebLogin(login, pushes),
+        new AtomicLong(System.nanoTime()));
+  }
+
+  /** The address of a path below the base, with the query of the source. */
+  URI resolve(String path) {
+    return withQuery(base.resolve(path), query);
+  }
+
+  /** An address with more fields in its query. */
+  static URI withQuery(URI address, String fields) {
+    return fields.isEmpty()
+        ? address
+        : URI.create(address + (address.getRawQuery() == null ? "?" : "&") + fields);
+  }
+
+  @Override
+  public String toString() {
+    return base.toString();
   }
 
   private static SSLContext trusting(Path file) {

@@ -2,6 +2,7 @@ package io.mycelium.distribution.swarm;
 
 import io.mycelium.distribution.ChunkSet;
 import io.mycelium.distribution.source.SourceKind;
+import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 
 /** Knows which chunks are missing, who has them and what is on its way, and picks the next one. */
@@ -24,6 +25,9 @@ final class ChunkPicker {
   private SourceTurns turns = SourceTurns.alone();
 
   private int missingCount;
+
+  /** How many sources have said what they have, and are still used. */
+  private int connected;
 
   /** How many peers had everything from the beginning. */
   private int wholePeers;
@@ -112,6 +116,7 @@ final class ChunkPicker {
     short[] holders = holders(source.kind);
     if (source.chunks == nothing) {
       source.chunks = nothing.clone();
+      connected++;
       source.whole = source.kind == SourceKind.PEER && chunks.count() == chunks.size();
       wholePeers += source.whole ? 1 : 0;
     }
@@ -130,7 +135,9 @@ final class ChunkPicker {
   }
 
   /** A source is not asked any more. */
+  @SuppressWarnings("ReferenceEquality")
   void lost(SourceState source) {
+    connected -= source.chunks == nothing ? 0 : 1;
     short[] holders = holders(source.kind);
     for (int chunk = 0; chunk < holders.length; chunk++) {
       holders[chunk] -= (short) (Bits.has(source.chunks, chunk) ? 1 : 0);
@@ -179,6 +186,7 @@ final class ChunkPicker {
   int next(SourceState source, long now) {
     int best = -1;
     long preferred = Long.MAX_VALUE;
+    boolean inOrder = !source.isPeer() && isAlone();
     for (int word = 0; word < open.length; word++) {
       for (long left = open[word] & source.chunks[word]; left != 0; left &= left - 1) {
         int chunk = (word << 6) + Long.numberOfTrailingZeros(left);
@@ -188,7 +196,8 @@ final class ChunkPicker {
         if (source.sequential) {
           return chunk;
         }
-        long preference = preference(chunk);
+        long preference =
+            inOrder ? Math.floorMod(chunk - start(), peers.length) : preference(chunk);
         if (preference < preferred) {
           preferred = preference;
           best = chunk;
@@ -196,6 +205,31 @@ final class ChunkPicker {
       }
     }
     return best;
+  }
+
+  /**
+   * Whether this node takes everything from one source. It then goes through the chunks in order,
+   * so that a web server can send long ranges.
+   */
+  private boolean isAlone() {
+    return connected == 1 && turns.isAlone();
+  }
+
+  /** Where that order begins; it differs among nodes that don't know of each other yet. */
+  private int start() {
+    return Math.floorMod(salt, peers.length);
+  }
+
+  /**
+   * The open chunks in the order in which the only source will be asked; none if there are more.
+   */
+  void forEachPlanned(IntConsumer action) {
+    for (int i = 0; i < peers.length && isAlone(); i++) {
+      int chunk = (start() + i) % peers.length;
+      if (Bits.has(open, chunk)) {
+        action.accept(chunk);
+      }
+    }
   }
 
   /**

@@ -207,7 +207,9 @@ final class Neighbours {
     boolean anyInTime = false;
     boolean anyLate = false;
     for (SourceState source : sources.values()) {
-      if (!source.isPeer() && source.isOpening()) {
+      if (!source.isPeer()
+          && source.isOpening()
+          && now - source.phaseSinceNanos <= limits.openTimeout().toNanos()) {
         return Optional.empty();
       }
       boolean late = isLate(source, chunkBytes, now);

@@ -179,6 +179,11 @@ final class SourceState {
     return true;
   }
 
+  /** It gave a chunk that was missing, so its earlier failures no longer count. */
+  void restoreRetries() {
+    retriesLeft = isPeer() || lied ? 0 : limits.trustedRetries();
+  }
+
   /** How long it may take for a chunk of that length. */
   long patienceNanos(int lengthBytes) {
     double transfer = 1e9 * lengthBytes / limits.minBytesPerSecond();

@@ -59,6 +59,9 @@ public final class SourceTurns {
             .filter(node -> !node.equals(self))
             .mapToLong(node -> bundle ^ first(node))
             .toArray();
+    if (others.length == 0) {
+      return ALONE;
+    }
     byte[] turns = new byte[chunks];
     for (int chunk = 0; chunk < chunks; chunk++) {
       long weight = weight(mine, chunk);
@@ -67,6 +70,11 @@ public final class SourceTurns {
       }
     }
     return new SourceTurns(turns, 0);
+  }
+
+  /** Whether no other node is known to want the bundle. */
+  boolean isAlone() {
+    return turns.length == 0 && others == 0;
   }
 
   /** How many nodes come before this one for a chunk. */

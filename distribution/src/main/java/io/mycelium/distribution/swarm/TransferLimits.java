@@ -10,7 +10,9 @@ import java.time.Duration;
  * @param maxWindow how many chunks one source may be asked for at once
  * @param maxWindowBytes how many bytes one source may be asked for at once, if that is more than
  *     two chunks
- * @param openTimeout how long a source may take to say what it has
+ * @param openTimeout how long a peer may take to say what it has, and how long a trusted source
+ *     that has not answered keeps the next one waiting
+ * @param trustedOpenTimeout how long a trusted source may take, for example a cold cache
  * @param chunkTimeout how long a source may take for a chunk, besides the next limit
  * @param minBytesPerSecond the rate below which a source is let go
  * @param maxPatience how many times that long a source may take at most: twice as long as before
@@ -27,13 +29,15 @@ import java.time.Duration;
  * @param starvedAfter how long a transfer waits for incomplete peers to get what is missing
  * @param stalledAfter how long a transfer goes on without a new chunk, whatever its sources say,
  *     and be it that they serve others; longer than all tries for the longest chunk take
- * @param trustedRetries how often a trusted source that failed is opened again
+ * @param trustedRetries how often a trusted source that failed is opened again without giving a
+ *     chunk
  */
 public record TransferLimits(
     int maxNeighbours,
     int maxWindow,
     long maxWindowBytes,
     Duration openTimeout,
+    Duration trustedOpenTimeout,
     Duration chunkTimeout,
     long minBytesPerSecond,
     int maxPatience,
@@ -52,6 +56,7 @@ public record TransferLimits(
         32,
         16 << 20,
         Duration.ofSeconds(5),
+        Duration.ofSeconds(45),
         Duration.ofSeconds(10),
         64 << 10,
         8,

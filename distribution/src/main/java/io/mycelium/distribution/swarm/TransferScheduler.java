@@ -106,6 +106,21 @@ public final class TransferScheduler {
     return effects.isEmpty() ? List.of() : List.copyOf(effects);
   }
 
+  /**
+   * The chunks that a trusted source was asked for, then those that it will be asked for if no
+   * other source turns up, in order. Empty for a peer.
+   */
+  public List<Integer> upcoming(SourceId id) {
+    SourceState source = neighbours.get(id);
+    if (source == null || source.isPeer()) {
+      return List.of();
+    }
+    List<Integer> chunks = new ArrayList<>();
+    source.flights.forEach(flight -> chunks.add(flight.chunk()));
+    picker.forEachPlanned(chunks::add);
+    return chunks;
+  }
+
   /** Most facts do: a source that can give more was asked for it already. */
   private static boolean waitsForTheNextTick(TransferFact fact) {
     return fact instanceof TransferFact.Gained
@@ -163,6 +178,9 @@ public final class TransferScheduler {
       picker.arrived(chunk, now);
       progressAtNanos = now;
       hopeAtNanos = now;
+      if (source != null) {
+        source.restoreRetries();
+      }
       if (source != null && source.isPeer()) {
         neighbours.peerGave(now);
         clock.peerGave(now);
@@ -221,8 +239,9 @@ public final class TransferScheduler {
   private void dropOverdue(long now) {
     for (SourceState source : neighbours.all()) {
       Flight oldest = source.flights.peekFirst();
-      if (source.isOpening() && now - source.phaseSinceNanos > limits.openTimeout().toNanos()) {
-        drop(source, "did not answer within %s".formatted(limits.openTimeout()), now);
+      Duration timeout = source.isPeer() ? limits.openTimeout() : limits.trustedOpenTimeout();
+      if (source.isOpening() && now - source.phaseSinceNanos > timeout.toNanos()) {
+        drop(source, "did not answer within %s".formatted(timeout), now);
       } else if (oldest != null) {
         int length = layout.span(oldest.chunk()).lengthBytes();
         if (source.isOverdue(oldest, length, now)) {

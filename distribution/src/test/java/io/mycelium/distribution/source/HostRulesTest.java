@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,8 @@ class HostRulesTest {
     return new HostRules(
         URI.create(home),
         Set.of(hosts),
-        host -> new InetAddress[] {InetAddress.getByName(ADDRESSES.get(host))});
+        host -> new InetAddress[] {InetAddress.getByName(ADDRESSES.get(host))},
+        address -> false);
   }
 
   private static void assertRefused(HostRules rules, String from, String to, String why) {
@@ -69,5 +71,56 @@ class HostRulesTest {
     assertThat(inside.follow(from, "http://other-inside.example/b", "redirects").getPath())
         .isEqualTo("/b");
     assertRefused(inside, "http://inside.example/a", "http://here.example/", "LOOPBACK");
+  }
+
+  @Test
+  void follow_toAHostBelowANamedSuffix_goesThere_butNotToOneThatOnlyEndsSo() {
+    HostRules rules = unresolved(true, "*.Storage.example");
+    String from = "https://repo.example/a";
+    assertThat(rules.follow(URI.create(from), "https://a.b.storage.example/x", "redirects"))
+        .hasHost("a.b.storage.example");
+    assertRefused(rules, from, "https://otherstorage.example/x", "add it to 'hosts'");
+    assertRefused(rules, from, "https://storage.example.org/x", "add it to 'hosts'");
+  }
+
+  @Test
+  void follow_whereOnlyAProxyResolvesNames_stillRefusesPrivateNetworks() {
+    String from = "https://repo.example/a";
+    HostRules proxied = unresolved(true, "cdn.example", "10.0.0.1", "db.localhost");
+    assertThat(proxied.follow(URI.create(from), "https://cdn.example/x", "redirects"))
+        .hasPath("/x");
+    assertRefused(proxied, from, "https://10.0.0.1/", "PRIVATE");
+    assertRefused(proxied, from, "https://db.localhost/", "LOOPBACK");
+    assertThatExceptionOfType(SourceException.class)
+        .isThrownBy(
+            () ->
+                unresolved(false, "cdn.example")
+                    .follow(URI.create(from), "https://cdn.example/x", "redirects"))
+        .withMessageContaining("has no address");
+  }
+
+  @Test
+  void again_whenTheNameNowHasAPrivateAddress_isRefused() {
+    HostRules rules = rules("http://repo.example/", "inside.example");
+    assertThatExceptionOfType(SourceException.class)
+        .isThrownBy(
+            () ->
+                rules.again(
+                    URI.create("http://repo.example/a"), URI.create("http://inside.example/")))
+        .withMessageContaining("PRIVATE");
+  }
+
+  /** The rules of a node that can resolve no name. */
+  private static HostRules unresolved(boolean proxied, String... hosts) {
+    return new HostRules(
+        URI.create("https://repo.example/"),
+        Set.of(hosts),
+        host -> {
+          if (!Character.isDigit(host.charAt(0))) {
+            throw new UnknownHostException(host);
+          }
+          return new InetAddress[] {InetAddress.ofLiteral(host)};
+        },
+        address -> proxied);
   }
 }

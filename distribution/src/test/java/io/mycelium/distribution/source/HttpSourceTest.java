@@ -289,13 +289,14 @@ class HttpSourceTest {
 
   @Test
   void redirect_toAnotherHostOrForEver_isRefused() {
+    String other = base().replace("127.0.0.1", "localhost") + "/secrets";
     handler =
         exchange -> {
-          exchange.getResponseHeaders().add("Location", "http://169.254.169.254/secrets");
+          exchange.getResponseHeaders().add("Location", other);
           exchange.sendResponseHeaders(302, -1);
         };
     try (SourceSession session = source.session(content.layout())) {
-      assertFails(session::available, "redirects to another host, http://169.254.169.254/secrets");
+      assertFails(session::available, "redirects to another host, " + other);
     }
     handler =
         exchange -> {
@@ -363,6 +364,7 @@ class HttpSourceTest {
             defaults.maxNeighbours(),
             1,
             defaults.maxWindowBytes(),
+            Duration.ofSeconds(60),
             Duration.ofSeconds(60),
             Duration.ofMillis(300),
             1 << 30,

@@ -71,7 +71,8 @@ class OciRepositoryTest {
   private boolean put() {
     URI address =
         URI.create("oci+http://127.0.0.1:%d/bundles".formatted(server.getAddress().getPort()));
-    try (BundleTarget target = Sources.target(SourceSettings.of(address))) {
+    try (BundleTarget target =
+        Sources.target(SourceSettings.of(address), HostedRegistry.SETTINGS)) {
       return target.put(sample.layout(), sample.file());
     }
   }
@@ -108,6 +109,8 @@ class OciRepositoryTest {
     assertThatExceptionOfType(SourceException.class)
         .isThrownBy(this::put)
         .withMessageContaining("answered 429");
-    assertThat(manifests).hasSize(1);
+    assertThat(manifests)
+        .hasSize(1 + HostedRegistry.SETTINGS.retries().max())
+        .allMatch(manifest -> manifest.contains(PIECES_TYPE));
   }
 }

@@ -4,6 +4,7 @@ import io.mycelium.distribution.release.WitnessedHead;
 import io.mycelium.distribution.source.SmallFile;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSettings;
+import io.mycelium.distribution.source.access.Addresses;
 import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.PublicKeySet;
@@ -59,7 +60,7 @@ final class OutsideWitnesses {
   /** Once: it is asked again every few seconds while releases wait. */
   private void tell(URI address, String why) {
     if (!why.equals(told.put(address, why))) {
-      LOG.warn("can't read a witness signature from {}: {}", address, why);
+      LOG.warn("can't read a witness signature from {}: {}", Addresses.shown(address), why);
     }
   }
 

@@ -81,7 +81,7 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
             .flatMap(
                 source ->
                     source instanceof ConfigObject object
-                        ? Stream.of("ca", "login")
+                        ? Stream.of("ca", "login", "proxy-login")
                             .filter(object::containsKey)
                             .map(object.toConfig()::getString)
                         : Stream.empty());

@@ -1,27 +1,36 @@
 package io.mycelium.node.release;
 
 import io.mycelium.api.Version;
-import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.delta.PieceList;
 import io.mycelium.distribution.source.BundleTarget;
 import io.mycelium.distribution.source.MavenCoordinates;
 import io.mycelium.distribution.source.PieceFile;
+import io.mycelium.distribution.source.Retries;
 import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSettings;
+import io.mycelium.distribution.source.access.Addresses;
+import io.mycelium.distribution.source.access.Credentials;
+import io.mycelium.distribution.source.access.Environment;
+import io.mycelium.distribution.source.access.Login;
+import io.mycelium.distribution.source.access.Proxies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.eclipse.aether.ConfigurationProperties;
 import org.eclipse.aether.RepositoryException;
 import org.eclipse.aether.RepositorySystem;
 import org.eclipse.aether.RepositorySystemSession.CloseableSession;
 import org.eclipse.aether.artifact.Artifact;
 import org.eclipse.aether.artifact.DefaultArtifact;
 import org.eclipse.aether.deployment.DeployRequest;
+import org.eclipse.aether.repository.Authentication;
+import org.eclipse.aether.repository.Proxy;
 import org.eclipse.aether.repository.RemoteRepository;
 import org.eclipse.aether.repository.RepositoryPolicy;
 import org.eclipse.aether.spi.connector.ArtifactDownload;
@@ -41,6 +50,8 @@ import org.eclipse.aether.util.repository.AuthenticationBuilder;
 public final class MavenTarget implements BundleTarget {
   private static final String CHECKSUM_EXTENSION = MavenCoordinates.EXTENSION + ".sha1";
 
+  private static final Retries RETRIES = Retries.defaults();
+
   private final String group;
   private final RemoteRepository repository;
 
@@ -57,10 +68,17 @@ public final class MavenTarget implements BundleTarget {
               .formatted(String.join(", ", source.hosts())));
     }
     this.group = MavenCoordinates.group(source.address());
+    URI address = MavenCoordinates.repository(source.address());
     RemoteRepository.Builder builder =
-        new RemoteRepository.Builder(
-            "mirror", "default", MavenCoordinates.repository(source.address()).toString());
-    source.login().ifPresent(file -> authenticate(builder, file));
+        new RemoteRepository.Builder("mirror", "default", Addresses.shown(address));
+    if (address.getHost() != null && !"file".equalsIgnoreCase(address.getScheme())) {
+      new Login(address, source.login(), source.server(), Environment.SYSTEM)
+          .read()
+          .map(MavenTarget::authentication)
+          .ifPresent(builder::setAuthentication);
+      Proxies proxies = new Proxies(source.proxy(), Environment.SYSTEM);
+      proxies.of(address).ifPresent(at -> builder.setProxy(proxy(at, proxies)));
+    }
     this.repository = builder.build();
   }
 
@@ -69,17 +87,19 @@ public final class MavenTarget implements BundleTarget {
     return new DefaultArtifact("", "", "", version.toString()).isSnapshot();
   }
 
-  private static void authenticate(RemoteRepository.Builder builder, Path file) {
-    try {
-      String[] login = TextFile.read(file).strip().split(":", 2);
-      builder.setAuthentication(
-          new AuthenticationBuilder()
-              .addUsername(login[0])
-              .addPassword(login.length > 1 ? login[1] : "")
-              .build());
-    } catch (IOException e) {
-      throw new IllegalArgumentException("the login file can't be read: " + e, e);
-    }
+  private static Proxy proxy(URI address, Proxies proxies) {
+    return new Proxy(
+        Proxy.TYPE_HTTP,
+        address.getHost(),
+        Proxies.port(address),
+        proxies.credentials(address).map(MavenTarget::authentication).orElse(null));
+  }
+
+  private static Authentication authentication(Credentials login) {
+    return new AuthenticationBuilder()
+        .addUsername(login.user())
+        .addPassword(login.secret())
+        .build();
   }
 
   @Override
@@ -92,6 +112,12 @@ public final class MavenTarget implements BundleTarget {
             new SessionBuilderSupplier(system)
                 .get()
                 .withLocalRepositoryBaseDirectories(local)
+                // Unasked, since some repositories answer 404 or list Basic after other schemes.
+                .setConfigProperty(ConfigurationProperties.HTTP_PREEMPTIVE_AUTH, true)
+                .setConfigProperty(ConfigurationProperties.HTTP_RETRY_HANDLER_COUNT, RETRIES.max())
+                .setConfigProperty(
+                    ConfigurationProperties.HTTP_RETRY_HANDLER_INTERVAL,
+                    RETRIES.firstPause().multipliedBy(2).toMillis())
                 .build();
         RepositoryConnector there =
             maven.getRepositoryConnectorProvider().newRepositoryConnector(session, repository)) {

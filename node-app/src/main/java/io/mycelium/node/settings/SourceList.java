@@ -7,7 +7,8 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import io.mycelium.distribution.source.ByteBudget;
 import io.mycelium.distribution.source.SourceSettings;
-import java.net.URI;
+import io.mycelium.distribution.source.access.Addresses;
+import io.mycelium.distribution.source.access.ProxySettings;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +23,11 @@ final class SourceList {
   private static final String LOGIN = "login";
   private static final String HOSTS = "hosts";
   private static final String BUDGET = "budget";
-  private static final Set<String> KEYS = Set.of(URL, CA, LOGIN, HOSTS, BUDGET);
+  private static final String SERVER = "server";
+  private static final String PROXY = "proxy";
+  private static final String PROXY_LOGIN = "proxy-login";
+  private static final Set<String> KEYS =
+      Set.of(URL, CA, LOGIN, SERVER, HOSTS, PROXY, PROXY_LOGIN, BUDGET);
 
   private SourceList() {}
 
@@ -38,7 +43,7 @@ final class SourceList {
 
   private static SourceSettings source(ConfigValue value) {
     if (!(value instanceof ConfigObject object)) {
-      return SourceSettings.of(address(String.valueOf(value.unwrapped())));
+      return SourceSettings.of(Addresses.parse(String.valueOf(value.unwrapped())));
     }
     Set<String> unknown = new TreeSet<>(object.keySet());
     unknown.removeAll(KEYS);
@@ -49,11 +54,13 @@ final class SourceList {
     }
     Config source = object.toConfig();
     return new SourceSettings(
-        address(source.getString(URL)),
+        Addresses.parse(source.getString(URL)),
         file(source, CA),
         file(source, LOGIN),
         source.hasPath(HOSTS) ? new HashSet<>(source.getStringList(HOSTS)) : Set.of(),
-        source.hasPath(BUDGET) ? Optional.of(budget(source.getConfig(BUDGET))) : Optional.empty());
+        source.hasPath(BUDGET) ? Optional.of(budget(source.getConfig(BUDGET))) : Optional.empty(),
+        text(source, SERVER),
+        new ProxySettings(text(source, PROXY), file(source, PROXY_LOGIN)));
   }
 
   /** Reads {@code { max-bytes = 1 GiB, every = 1 d }}. */
@@ -62,14 +69,10 @@ final class SourceList {
   }
 
   private static Optional<Path> file(Config source, String key) {
-    return source.hasPath(key) ? Optional.of(Path.of(source.getString(key))) : Optional.empty();
+    return text(source, key).map(Path::of);
   }
 
-  private static URI address(String text) {
-    try {
-      return URI.create(text);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("'%s' is not a URL".formatted(text), e);
-    }
+  private static Optional<String> text(Config source, String key) {
+    return source.hasPath(key) ? Optional.of(source.getString(key)) : Optional.empty();
   }
 }

@@ -3,6 +3,7 @@ package io.mycelium.node.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
 import io.mycelium.api.ComponentId;
@@ -28,6 +29,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -94,5 +97,58 @@ final class MavenTargetTest {
       server.stop(0);
     }
     assertThat(pieces).hasSameBinaryContentAs(PieceFile.of(bundle));
+  }
+
+  @Test
+  void put_throughAProxyIntoABusyRepositoryThatHidesItself_usesBothLogins() throws IOException {
+    Map<String, byte[]> stored = new ConcurrentHashMap<>();
+    AtomicBoolean busy = new AtomicBoolean(true);
+    HttpServer proxy =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    proxy.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            Headers headers = exchange.getRequestHeaders();
+            int status = 404;
+            if (!"Basic cDpx".equals(headers.getFirst("Proxy-Authorization"))) {
+              exchange.getResponseHeaders().set("Proxy-Authenticate", "Basic realm=\"proxy\"");
+              status = 407;
+            } else if (!"Basic dTpz".equals(headers.getFirst("Authorization"))) {
+              status = 403;
+            } else if (exchange.getRequestMethod().equals("PUT") && busy.getAndSet(false)) {
+              exchange.getResponseHeaders().set("Retry-After", "0");
+              status = 503;
+            } else if (exchange.getRequestMethod().equals("PUT")) {
+              stored.put(exchange.getRequestURI().toString(), body);
+              status = 201;
+            }
+            exchange.sendResponseHeaders(status, -1);
+          }
+        });
+    proxy.start();
+    String server = "<server><id>m2</id><username>u</username><password>s</password></server>";
+    Path settings =
+        Files.writeString(
+            temp.resolve("settings.xml"), "<settings><servers>" + server + "</servers></settings>");
+    SourceOptions options = new SourceOptions();
+    String at = "127.0.0.1:" + proxy.getAddress().getPort();
+    new CommandLine(options)
+        .parseArgs(
+            "--login=" + settings,
+            "--server=m2",
+            "--proxy=" + at,
+            "--proxy-login=" + Files.writeString(temp.resolve("proxy"), "p:q"));
+    Path bundle = bundle();
+    String repository = "http://" + at.replace("127.0.0.1", "localhost");
+    try (MavenTarget target =
+        new MavenTarget(options.of(URI.create("maven+" + repository + "/#com.acme")))) {
+      assertThat(target.put(layoutOf(bundle), bundle)).isTrue();
+    } finally {
+      proxy.stop(0);
+    }
+    assertThat(stored.get(repository + "/com/acme/acme.hello/1.0.0/acme.hello-1.0.0.bundle"))
+        .isEqualTo(Files.readAllBytes(bundle));
   }
 }

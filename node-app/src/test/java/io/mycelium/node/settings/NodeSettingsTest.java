@@ -14,6 +14,7 @@ import io.mycelium.distribution.cache.RetentionPolicy;
 import io.mycelium.distribution.cache.RetentionRules;
 import io.mycelium.distribution.source.ByteBudget;
 import io.mycelium.distribution.source.SourceSettings;
+import io.mycelium.distribution.source.access.ProxySettings;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.wasm.WasmLimits;
@@ -238,7 +239,7 @@ final class NodeSettingsTest {
         .hasMessageContaining("not an address");
     assertThatThrownBy(() -> with("mycelium.sources = [{url = \"http://x/\", cert = y}]"))
         .hasMessageContaining(
-            "mycelium.sources: a source has [budget, ca, hosts, login, url] and no [cert]");
+            "mycelium.sources: a source has [budget, ca, hosts, login, proxy, proxy-login, server, url] and no [cert]");
     assertThatThrownBy(() -> with("mycelium.isolation.minimum = jail"))
         .hasMessageContaining("mycelium.isolation.minimum: isolation 'jail'");
     assertThatThrownBy(() -> with("mycelium.isolation.process.max-memory = 1 MiB"))
@@ -247,5 +248,23 @@ final class NodeSettingsTest {
     assertThatThrownBy(() -> with("mycelium.isolation.wasm.max-memory = 64 KiB"))
         .hasMessageContaining("mycelium.isolation.wasm")
         .hasMessageContaining("max=65536");
+  }
+
+  @Test
+  void source_withAProxyAndAServer_hasThem_andShowsNoSecret() {
+    SourceSettings source =
+        with("mycelium.sources = [{url = \"https://x/?sig=secret\", server = releases,"
+                + " proxy = \"http://u:secret@proxy:3128\", proxy-login = /etc/proxy}]")
+            .sources()
+            .getFirst();
+
+    assertThat(source.server()).contains("releases");
+    assertThat(source.proxy())
+        .isEqualTo(
+            new ProxySettings(
+                Optional.of("http://u:secret@proxy:3128"), Optional.of(Path.of("/etc/proxy"))));
+    assertThat(source).hasToString("https://x/");
+    assertThatThrownBy(() -> with("mycelium.sources = [\"https://u:se cret@x/\"]"))
+        .hasMessageContaining("'https://x/' is not a URL");
   }
 }

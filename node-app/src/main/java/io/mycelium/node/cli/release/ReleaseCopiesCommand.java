@@ -12,6 +12,7 @@ import io.mycelium.distribution.source.MavenCoordinates;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.distribution.source.Sources;
 import io.mycelium.distribution.source.StatementFile;
+import io.mycelium.distribution.source.access.Addresses;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.node.api.Resource;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -67,11 +69,12 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
               paramLabel = "ADDRESS",
               required = true,
               description = "For example oci://registry.example/fleet/bundles.")
-          URI address,
+          String to,
       @Parameters(paramLabel = "COMPONENT", arity = "0..*", description = WHICH)
           @Nullable Set<String> components) {
     List<String> leftOut = new ArrayList<>();
     List<String> missing = new ArrayList<>();
+    URI address = address(to);
     try (BundleTarget target = target(source.of(address))) {
       int done =
           with(
@@ -85,7 +88,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
                         .toList();
                 int added = releases.copyTo(target, chosen);
                 return Map.of(
-                    "to", address.toString(), "bundles", chosen.size(), "new-bundles", added);
+                    "to", Addresses.shown(address), "bundles", chosen.size(), "new-bundles", added);
               });
       leftOut.forEach(copiesSpec.commandLine().getErr()::println);
       return exitCode(missing, done);
@@ -233,6 +236,15 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
     }
     copiesSpec.commandLine().getOut().println(output.list(preheat.items(), Preheat.COLUMNS));
     return !waiting.isWanted() || preheat.isDone() ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+
+  /** Parsed here, because picocli would print a malformed address with its password. */
+  private URI address(String text) {
+    try {
+      return Addresses.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(copiesSpec.commandLine(), "--to: " + e.getMessage(), e);
+    }
   }
 
   private static BundleTarget target(SourceSettings source) {
