@@ -31,6 +31,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new DensityBench())
         .addSubcommand(new LogBench(program))
         .addSubcommand(new VerifyBench())
+        .addSubcommand(new SourceBench())
         .addSubcommand(new ReleaseLogBench())
         .addSubcommand(new TaskListBench(program))
         .addSubcommand(new TaskBench(program))

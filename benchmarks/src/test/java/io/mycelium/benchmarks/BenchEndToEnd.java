@@ -142,6 +142,13 @@ final class BenchEndToEnd {
 
   @Test
   @Tag("bench")
+  void source_comparesWithCurl_andCountsRequests() throws Exception {
+    assertThat(metrics("source --sizes 2"))
+        .contains("2 MiB against curl", "2 MiB, to the registry");
+  }
+
+  @Test
+  @Tag("bench")
   void revoke_reachesEveryNode() throws Exception {
     assertThat(metrics("revoke --nodes 2"))
         .contains("command to the end on a node, 2 nodes, p99", "command to its answer, median");
