@@ -63,6 +63,8 @@ public sealed interface LeaseReply extends WireMessage {
     LOAD_FAILED,
     /** The start of the node that the attempt was placed on has ended. */
     NODE_ENDED,
+    /** The node was drained before the attempt reached it. */
+    DRAINED,
     /** Any other. */
     OTHER
   }

@@ -267,6 +267,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         yield carry(current, TaskDecisions.loadFailed(current, reason, queue.view()));
       }
       case NODE_ENDED -> nodeEnded(current, text);
+      case DRAINED -> carry(current, TaskDecisions.refusedByDrain(current, text));
       case OTHER ->
           refusal.retryable()
               ? Decision.none()
@@ -458,7 +459,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskState.Absent ignored -> alarms.absent();
       case TaskState.Waiting waiting -> {
         origin = waiting.order().cause();
-        alarms.waiting(waiting.losses().counted(), CutOffDecisions.hold(waiting));
+        alarms.waiting(waiting.losses().backoffSteps(), CutOffDecisions.hold(waiting));
       }
       case TaskState.Attempting current -> {
         origin = current.order().cause();

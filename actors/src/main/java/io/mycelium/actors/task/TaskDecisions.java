@@ -165,7 +165,7 @@ final class TaskDecisions {
     List<TaskEvent> lost = isNamed(state, lease) ? lost(state, lease.attempt(), reason) : List.of();
     boolean isSuspect =
         state instanceof TaskState.Running running
-            && !running.losses().on().isEmpty()
+            && running.losses().counted() > 0
             // A guest runs outside the JVM, and is expected to outlive several nodes.
             && !(running.order().body() instanceof NetworkTask.HostVirtualMachine)
             && fold(state, lost) instanceof TaskState.Waiting;
@@ -176,7 +176,16 @@ final class TaskDecisions {
   /** The node of the attempt was stopped on purpose, which is not held against the task. */
   static List<TaskEvent> nodeStopped(TaskState state, long attempt, FleetView view) {
     String reason = "its node was stopped on purpose; the attempt does not count";
-    return andPlaced(state, lost(state, attempt, reason, true), view);
+    FleetView live =
+        state instanceof TaskState.Attempting current
+            ? view.without(new TaskState.NodeStart(current.node(), current.incarnation()))
+            : view;
+    return andPlaced(state, lost(state, attempt, reason, true), live);
+  }
+
+  /** The attempt does not count. The next one backs off, since the view has to learn of drains. */
+  static List<TaskEvent> refusedByDrain(TaskState.Attempting current, String reason) {
+    return lost(current, current.attempt(), reason + "; the attempt does not count", true);
   }
 
   /** The node of the attempt has ended; before the task ran there, the next one backs off. */

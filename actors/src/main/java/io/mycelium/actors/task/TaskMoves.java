@@ -25,12 +25,13 @@ final class TaskMoves {
     TaskEvent moved =
         new TaskEvent.AttemptLost(
             current.attempt(), "moved off a drained node; the attempt does not count", true);
+    FleetView others = view.without(new TaskState.NodeStart(from, current.incarnation()));
     if (!(state.after(moved) instanceof TaskState.Waiting waiting)
-        || !(TaskDecisions.placement(waiting, view.with(FleetView.Load.NONE))
+        || !(TaskDecisions.placement(waiting, others.with(FleetView.Load.NONE))
             instanceof Placement.Here next)
         || next.node().equals(from)) {
       return List.of();
     }
-    return Stream.concat(Stream.of(moved), TaskDecisions.place(waiting, view).stream()).toList();
+    return Stream.concat(Stream.of(moved), TaskDecisions.place(waiting, others).stream()).toList();
   }
 }

@@ -52,10 +52,11 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    * The attempts that were lost since the task was submitted or retried.
    *
    * @param counted how many count towards the limit
-   * @param on the nodes that those were on
+   * @param on the nodes that those were on, and those that were drained or stopped before an
+   *     attempt ran there; they are used again only if no other node will do
    * @param suspicion why the task may end the node that it runs on; empty if nothing says so
-   * @param stopped the last node that was stopped on purpose under an attempt; its card may still
-   *     be in the view
+   * @param stopped the node of the last of them, if the attempt ran and was ended on purpose; its
+   *     card may still be in the view
    * @param held whether the last of them may still run, so that the next attempt must wait
    */
   record Losses(
@@ -67,14 +68,19 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       on = Set.copyOf(on);
     }
 
+    /** How many steps of backoff precede the next attempt. */
+    int backoffSteps() {
+      return on.isEmpty() ? 0 : Math.max(1, counted);
+    }
+
     private Losses and(Attempting lost, boolean orderly) {
-      if (orderly) {
+      if (orderly && lost instanceof Running) {
         return new Losses(
             counted, on, suspicion, new NodeStart(lost.node(), lost.incarnation()), false);
       }
       Set<NodeId> more = new HashSet<>(on);
       more.add(lost.node());
-      return new Losses(counted + 1, more, suspicion, stopped, false);
+      return new Losses(orderly ? counted : counted + 1, more, suspicion, null, false);
     }
 
     private Losses suspecting(String evidence) {
