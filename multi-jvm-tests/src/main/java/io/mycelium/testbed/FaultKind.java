@@ -41,6 +41,7 @@ public enum FaultKind {
   private static final int LOSS_PROBES = 50;
   private static final int CASSANDRA_PORT = 9042;
   private static final int CONNECT_MS = 500;
+  private static final int SLOW_CONNECT_MS = 10_000;
 
   /** A fault in force, and a probe of its effect. */
   record Injected(Runnable undo, BooleanSupplier hasFired) {
@@ -97,13 +98,17 @@ public enum FaultKind {
 
   private static boolean isSlow(Host from, Host to) {
     long begun = System.nanoTime();
-    return connects(from, to, HostNode.API_PORT)
+    return connects(from, to, HostNode.API_PORT, SLOW_CONNECT_MS)
         && System.nanoTime() - begun >= DELAYED_BY.toNanos();
   }
 
   private static boolean connects(Host from, Host to, int port) {
+    return connects(from, to, port, CONNECT_MS);
+  }
+
+  private static boolean connects(Host from, Host to, int port, int limitMs) {
     try (Socket socket = from.socket()) {
-      socket.connect(new InetSocketAddress(to.address(), port), CONNECT_MS);
+      socket.connect(new InetSocketAddress(to.address(), port), limitMs);
       return true;
     } catch (IOException dropped) {
       return false;

@@ -57,11 +57,15 @@ record HostDisk(Path image, Path mountPoint) {
   /** Takes all free blocks, without writing them to the image. */
   void fill(Namespaces host) {
     // Both commands end with "no space left"; the second takes the blocks that the first left.
+    // A program may free a block meanwhile.
     host.run(
         """
         fallocate -l "$2" "$1" || true
-        head -c 64M /dev/zero >>"$1" || true
-        test "$(stat -f -c %a "$1")" -eq 0
+        for _ in 1 2 3 4 5; do
+          head -c 64M /dev/zero >>"$1" || true
+          if [ "$(stat -f -c %a "$1")" -eq 0 ]; then exit; fi
+        done
+        exit 1
         """,
         mountPoint.resolve(FILLER), SIZE);
   }

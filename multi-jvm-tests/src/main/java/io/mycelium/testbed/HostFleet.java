@@ -50,6 +50,7 @@ public final class HostFleet implements AutoCloseable {
       fleet.login();
       fleet.awaitAllUp();
       plan.components().forEach(fleet.publisher::publish);
+      plan.components().keySet().forEach(fleet::awaitRelease);
       return fleet;
     } catch (RuntimeException e) {
       try (fleet) {
@@ -255,6 +256,16 @@ public final class HostFleet implements AutoCloseable {
             nodes.forEach(HostNode::keepRunning);
             return viewer.isReady() && up(viewer).containsAll(all);
           });
+    }
+  }
+
+  /** Waits until each node uses a release of the component, which follows its publication. */
+  void awaitRelease(String component) {
+    for (HostNode node : nodes) {
+      Waiting.awaitTrue(
+          "a release of %s on %s".formatted(component, node.host()),
+          Waiting.LIMIT,
+          () -> node.api().get("/v1/components/" + component).isDone());
     }
   }
 

@@ -14,6 +14,7 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -123,25 +124,31 @@ public final class HostNode {
 
   /** Kills the node's JVM only. Its warden reports the death and starts it again. */
   public HostNode kill() {
-    Processes.kill(process("node", entry(host).pid()).pid(), Waiting.LIMIT);
+    Processes.kill(jvm().pid(), Waiting.LIMIT);
     return this;
   }
 
   /** Stops the node's JVM with SIGSTOP. Its warden and the programs of its tasks go on. */
   public Fault freeze() {
-    List<ProcessHandle> jvm = List.of(process("node", entry(host).pid()));
+    List<ProcessHandle> jvm = List.of(jvm());
     return fleet.network().fault("freeze the node of " + host, Signals.freeze(() -> jvm));
   }
 
   /** Kills the warden only; the reverse starts a new one, which adopts the node. */
   public Fault killWarden() {
-    Processes.kill(process("warden", WardenFile.read(host.file(DATA)).pid()).pid(), Waiting.LIMIT);
+    ProcessHandle warden = process("warden", () -> WardenFile.read(host.file(DATA)).pid());
+    Processes.kill(warden.pid(), Waiting.LIMIT);
     return fleet.network().fault("kill the warden of " + host, this::start);
   }
 
-  private ProcessHandle process(String role, long id) {
-    return host.process(id)
-        .orElseThrow(() -> new FleetException("no %s runs on %s".formatted(role, host)));
+  private ProcessHandle jvm() {
+    return process("node", () -> entry(host).pid());
+  }
+
+  /** Waits, because the process may be between two starts. */
+  private ProcessHandle process(String role, LongSupplier id) {
+    return Waiting.awaitPresent(
+        "a %s on %s".formatted(role, host), Waiting.LIMIT, () -> host.process(id.getAsLong()));
   }
 
   /** Runs {@code mycelium up} as a service manager would, without waiting. */

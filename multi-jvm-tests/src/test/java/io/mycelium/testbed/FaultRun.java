@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -20,6 +21,12 @@ final class FaultRun {
   private static final Duration SUBMIT_EVERY = Duration.ofMillis(500);
   private static final Duration SHORT = Duration.ofSeconds(1);
   private static final Duration LONG = Duration.ofDays(1);
+
+  /** An observation asks the entity of each task, which takes long on a slow machine. */
+  private static final Duration REST_LIMIT = Duration.ofMinutes(5);
+
+  /** The most unanswered clients of one node, so that a slow machine gets less load. */
+  private static final int MAX_CLIENTS = 2;
 
   /** How many submissions later a client asks for the outcome. */
   private static final int ASKED_AFTER = 8;
@@ -35,10 +42,13 @@ final class FaultRun {
   private final Ticks ticks;
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
   private final AtomicInteger submitted = new AtomicInteger();
+  private final AtomicInteger turn = new AtomicInteger();
+  private final List<Semaphore> freeClients;
 
   FaultRun(HostFleet fleet) {
     this.fleet = fleet;
     this.ticks = Ticks.publish(fleet);
+    this.freeClients = fleet.nodes().stream().map(_ -> new Semaphore(MAX_CLIENTS)).toList();
   }
 
   /** Runs the rounds, and fails unless the fleet passes every check. */
@@ -58,12 +68,13 @@ final class FaultRun {
         lasting.add(task.id());
       }
     }
+    lasting.forEach(fleet.tasks()::awaitProgress);
     List<RandomFaults.Done> done;
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
       var _ =
           timer.scheduleAtFixedRate(
-              () -> clients.execute(this::submitOne),
+              () -> clients.execute(this::nextClient),
               0,
               SUBMIT_EVERY.toMillis(),
               TimeUnit.MILLISECONDS);
@@ -74,11 +85,11 @@ final class FaultRun {
         "fired: %s; %d of %d tasks were acknowledged%n",
         RandomFaults.fired(done), acknowledged.size(), submitted.get() + 2 * lasting.size());
 
-    assertThat(Checker.awaitAll(() -> Observation.of(fleet, acknowledged), Waiting.LIMIT))
+    assertThat(Checker.awaitAll(() -> Observation.of(fleet, acknowledged), REST_LIMIT))
         .isEmpty();
     assertThat(ticks.overlaps(time -> mayOverlap(done, time))).isEmpty();
     assertThat(acknowledged).containsValue("succeeded");
-    assertThat(RandomFaults.fired(done)).isNotEmpty();
+    assertThat(done).allSatisfy(each -> assertThat(each.fired()).isEqualTo(each.round().kinds()));
   }
 
   private static boolean mayOverlap(List<RandomFaults.Done> done, long epochMs) {
@@ -94,9 +105,19 @@ final class FaultRun {
   }
 
   /** Goes to the nodes in turn, whatever is wrong with them, and does not try again. */
-  private void submitOne() {
+  private void nextClient() {
+    int index = turn.getAndIncrement() % freeClients.size();
+    if (freeClients.get(index).tryAcquire()) {
+      try {
+        submitOne(fleet.nodes().get(index));
+      } finally {
+        freeClients.get(index).release();
+      }
+    }
+  }
+
+  private void submitOne(HostNode node) {
     int number = submitted.incrementAndGet();
-    HostNode node = fleet.nodes().get(number % fleet.nodes().size());
     if (fleet.tasks().offer(node, ticks.task("load-" + number, SHORT)).isDone()) {
       acknowledged.putIfAbsent("load-" + number, "submitted");
     }

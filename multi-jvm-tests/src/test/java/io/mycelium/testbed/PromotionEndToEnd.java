@@ -38,6 +38,7 @@ final class PromotionEndToEnd {
           FleetPlan.aFleet()
               .withNodes(6)
               .withSetting("mycelium.promotion.settle", "2s")
+              .withSetting("mycelium.promotion.min-uptime", "2s")
               .withSetting("mycelium.promotion.restart-grace", "90s")
               .publishing(SERVICES, "10m"));
 
@@ -125,7 +126,8 @@ final class PromotionEndToEnd {
     assertThat(nodes(PromotionEndToEnd::isWitness)).contains(spare).doesNotContain(holder);
 
     new WrittenComponent("advanced-consensus", "1.0.0", FAILS_TO_START, "", "", "").publish(fleet);
-    await("the release", () -> fleet.nodes().stream().allMatch(this::knowsConsensus));
+    awaitRelease("advanced-consensus", "1.0.0");
+    await("readiness", () -> role(holder).path("ready").asBoolean());
     List<FleetNode> before = nodes(PromotionEndToEnd::isSclerotium);
     assertThat(verbs.refused("node", "promote", holder.name()))
         .contains("reverted: advanced-consensus could not be loaded", "no quorum");
@@ -172,8 +174,12 @@ final class PromotionEndToEnd {
     return Json.parse(verbs.done("node", "readiness", node.name(), "-o", "json")).path("facts");
   }
 
-  private boolean knowsConsensus(FleetNode node) {
-    return node.api().get("/v1/releases").body().toString().contains("advanced-consensus");
+  private void awaitRelease(String component, String version) {
+    for (FleetNode node : fleet.nodes().stream().filter(FleetNode::isReady).toList()) {
+      await(
+          "%s to use %s %s".formatted(node, component, version),
+          () -> node.api().get("/v1/components/" + component).body().at("/facts/latest").asText().equals(version));
+    }
   }
 
   private void publish(String version) {
@@ -181,6 +187,7 @@ final class PromotionEndToEnd {
   }
 
   private void runs(String version, FleetNode node) {
+    awaitRelease(SERVICES, version);
     fleet.tasks().run(TaskOrder.coordination("monitor.sample").withVersions(version).on(node));
   }
 }

@@ -8,19 +8,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Residents, capabilities and healing copies in a fleet of four nodes in two zones. */
 @Tag("healing")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ResidentsEndToEnd {
   private static final String AGENT = "agent";
   private static final String SOURCE =
       """
       package demo;
       import io.mycelium.api.*;
-            public final class Main implements Component {
+      public final class Main implements Component {
         public void start(ComponentContext c) {}
         public byte[] run(TaskContext t) throws Exception {
           if (t.operation().equals("fail")) throw new IllegalStateException("no luck");
@@ -37,6 +41,7 @@ final class ResidentsEndToEnd {
           FleetPlan.aFleet()
               .withNodes(4)
               .withSetting("mycelium.promotion.settle", "2s")
+              .withSetting("mycelium.promotion.min-uptime", "2s")
               .withSetting("mycelium.nodes.node-2.capabilities", "[gpu]")
               .withSetting("mycelium.nodes.node-3.zone", "cellar")
               .withSetting("mycelium.instance.idle-grace", "1s")
@@ -210,6 +215,7 @@ final class ResidentsEndToEnd {
   }
 
   @Test
+  @Order(1) // Before any loss, after which the role moves by itself.
   void residentOnSclerotia_followsAPromotion() {
     done("resident add backbone --component agent --operation serve --on sclerotia");
     awaitRunning("backbone", "1.0.0", 3);

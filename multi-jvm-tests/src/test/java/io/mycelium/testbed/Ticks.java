@@ -83,6 +83,7 @@ record Ticks(Path folder) {
     String publisher = work.resolve("publisher.pub").toString();
     fleet.verbs().done("release", "delegate", COMPONENT, publisher, "--key", "" + fleet.rootKey());
     fleet.publisher().release(bundle);
+    fleet.awaitRelease(COMPONENT);
     return in(work);
   }
 
