@@ -38,6 +38,13 @@ final class HealBench implements Callable<Integer> {
   private static final String BENCH = "heal";
   private static final int HOSTS = 4;
 
+  /** The setting only shortens the wait between two faults, while the role returns. */
+  private static final FleetPlan PLAN =
+      FleetPlan.aFleet()
+          .withNodes(HOSTS)
+          .withSetting("mycelium.promotion.settle", "2s")
+          .publishing("network-services", "1h");
+
   private enum Figure {
     DRAIN("drain", 2),
     KILL("kill -9 of a node", 3),
@@ -68,8 +75,7 @@ final class HealBench implements Callable<Integer> {
     System.setProperty("mycelium.home", options.home().toString());
     progress.printf("starting Cassandra and %d hosts%n", HOSTS).flush();
     try {
-      HostFleet fleet =
-          HostFleet.start(FleetPlan.aFleet().withNodes(HOSTS).publishing("network-services", "1h"));
+      HostFleet fleet = HostFleet.start(PLAN);
       try (fleet) {
         progress.printf("the logs are in %s until the run has succeeded%n", fleet.work()).flush();
         fleet
@@ -135,21 +141,21 @@ final class HealBench implements Callable<Integer> {
   }
 
   private static String startOnASclerotium(HostFleet fleet) {
-    String spare =
-        Waiting.awaitPresent(
-            "one spare node",
-            Waiting.LIMIT,
-            () ->
-                Optional.of(
-                        fleet.described(fleet.anyReady()).stream()
-                            .filter(node -> node.path("kind").asText().equals("rhizomorph"))
-                            .map(node -> node.path("node").asText())
-                            .toList())
-                    .filter(ids -> ids.size() == 1)
-                    .map(List::getFirst));
-    return fleet
-        .tasks()
-        .submit(TaskOrder.coordination("monitor.watch").withOption("not-on", spare));
+    // The first three nodes are the dedicated sclerotia, so no role moves once they all have it.
+    String spare = fleet.nodes().getLast().id();
+    for (HostNode viewer : fleet.nodes()) {
+      Waiting.awaitTrue(
+          "the return of the dedicated sclerotia",
+          Waiting.LIMIT,
+          () ->
+              fleet.described(viewer).stream()
+                      .filter(node -> node.path("kind").asText().equals("dedicated-sclerotium"))
+                      .count()
+                  == HOSTS - 1);
+    }
+    // An endless watch reports no progress.
+    TaskOrder watch = TaskOrder.coordination("monitor.watch").with(Map.of("samples", 1000));
+    return fleet.tasks().submit(watch.withOption("not-on", spare));
   }
 
   /** The requests of {@code node drain --move}. */

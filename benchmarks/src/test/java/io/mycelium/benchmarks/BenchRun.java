@@ -22,7 +22,7 @@ final class BenchRun {
 
   /** Rows that count faults, which no machine excuses. */
   private static final String FAULTS =
-      "leaked class loaders|missing of .*|.*nodes with bad bytes on disk";
+      "leaked class loaders|missing of .*|.*nodes with bad bytes on disk|attempts lost by a drain";
 
   /** Differences and counts, which need not be positive. */
   private static final String ANY_SIGN =

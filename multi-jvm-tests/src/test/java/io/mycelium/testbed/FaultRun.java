@@ -85,8 +85,7 @@ final class FaultRun {
         "fired: %s; %d of %d tasks were acknowledged%n",
         RandomFaults.fired(done), acknowledged.size(), submitted.get() + 2 * lasting.size());
 
-    assertThat(Checker.awaitAll(() -> Observation.of(fleet, acknowledged), REST_LIMIT))
-        .isEmpty();
+    assertThat(Checker.awaitAll(() -> Observation.of(fleet, acknowledged), REST_LIMIT)).isEmpty();
     assertThat(ticks.overlaps(time -> mayOverlap(done, time))).isEmpty();
     assertThat(acknowledged).containsValue("succeeded");
     assertThat(done).allSatisfy(each -> assertThat(each.fired()).isEqualTo(each.round().kinds()));

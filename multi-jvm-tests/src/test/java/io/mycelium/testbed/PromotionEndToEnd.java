@@ -178,7 +178,13 @@ final class PromotionEndToEnd {
     for (FleetNode node : fleet.nodes().stream().filter(FleetNode::isReady).toList()) {
       await(
           "%s to use %s %s".formatted(node, component, version),
-          () -> node.api().get("/v1/components/" + component).body().at("/facts/latest").asText().equals(version));
+          () ->
+              node.api()
+                  .get("/v1/components/" + component)
+                  .body()
+                  .at("/facts/latest")
+                  .asText()
+                  .equals(version));
     }
   }
 

@@ -138,7 +138,11 @@ final class LeaseDecisions {
    */
   private Optional<LeaseVerdict> refusedByDrain(ComponentState state, LeaseHolder holder) {
     return drained.getAsBoolean() && state.attemptOf(holder.task()) != holder.attempt()
-        ? Optional.of(new LeaseVerdict.Refuse("node %s is drained: it takes no new task".formatted(id.node().shortForm()), false, LeaseReply.Kind.DRAINED))
+        ? Optional.of(
+            new LeaseVerdict.Refuse(
+                "node %s is drained: it takes no new task".formatted(id.node().shortForm()),
+                false,
+                LeaseReply.Kind.DRAINED))
         : Optional.empty();
   }
 

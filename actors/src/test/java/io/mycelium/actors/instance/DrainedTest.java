@@ -53,7 +53,8 @@ class DrainedTest {
             new LeaseVerdict.Refuse(
                 "node %s is drained: it takes no new task"
                     .formatted(Histories.ID.node().shortForm()),
-                false, LeaseReply.Kind.DRAINED));
+                false,
+                LeaseReply.Kind.DRAINED));
 
     draft.add(new ComponentEvent.LeaseVoided(((LeaseVerdict.Grant) before).lease(), "died"));
     assertThat(acquire("before")).as("again, under the same attempt").isEqualTo(before);

@@ -74,7 +74,8 @@ class TaskAttemptsTest {
     }
     TaskState.Running running = running(state);
 
-    assertThat(TaskDecisions.nodeLost(running, running.leases().getFirst(), "lost", Tasks.fleetOf(0)))
+    assertThat(
+            TaskDecisions.nodeLost(running, running.leases().getFirst(), "lost", Tasks.fleetOf(0)))
         .as("the first loss that counts")
         .containsExactly(new TaskEvent.AttemptLost(2L * MAX_ATTEMPTS + 1, "lost", false));
   }
