@@ -25,6 +25,7 @@
     <module>components/distributed-ram</module>
     <module>components/empty</module>
     <module>components/network-services</module>
+    <module>components/security-services</module>
     <module>components/template</module>
     <module>components/text-search</module>
     <module>node-app</module>

@@ -54,6 +54,7 @@ final class ConsensusBench implements Callable<Integer> {
 
   ConsensusBench(Supplier<CommandLine> program) {
     this.program = program;
+    parts.put("policy", PolicyRows::measure);
     parts.put("stream", StreamRows::measure);
   }
 

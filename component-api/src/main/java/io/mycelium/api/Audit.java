@@ -2,6 +2,7 @@ package io.mycelium.api;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The component's own events in the fleet's audit log: sealed, ordered and kept as those of the
@@ -56,5 +57,29 @@ public interface Audit {
    */
   default List<Entry> readAll(long after) {
     throw new UnsupportedOperationException("readAll");
+  }
+
+  /**
+   * A task that was submitted earlier.
+   *
+   * @param checks its admission and its loads, each as the variables of the security policy
+   */
+  record PastTask(String id, String principal, List<Map<String, String>> checks) {}
+
+  /**
+   * Some tasks, newest first.
+   *
+   * @param next the cursor of the following page; empty on the last one
+   */
+  record TaskPage(List<PastTask> tasks, String next) {}
+
+  /**
+   * Reads the tasks that the fleet lists.
+   *
+   * @param cursor empty for the newest tasks
+   * @throws IllegalStateException unless the manifest has the permission {@code read-audit}
+   */
+  default TaskPage readTasks(String cursor) {
+    throw new UnsupportedOperationException("readTasks");
   }
 }

@@ -9,11 +9,20 @@ import io.mycelium.api.TaskId;
  * @param attempt from 1; a higher attempt of the same task ends the leases of the lower
  */
 public record LeaseHolder(TaskId task, long attempt) {
+
+  /** Begins the ids under which a node itself holds security-services. No such tasks exist. */
+  public static final String OF_CORE = "fleet.security-";
+
   /** Refuses an attempt below 1. */
   public LeaseHolder {
     if (attempt < 1) {
       throw new IllegalArgumentException(
           "attempt %d of task '%s' is not at least 1".formatted(attempt, task));
     }
+  }
+
+  /** Whether the node itself is the holder. */
+  boolean isCore() {
+    return task.value().startsWith(OF_CORE);
   }
 }

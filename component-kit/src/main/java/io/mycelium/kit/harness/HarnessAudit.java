@@ -60,6 +60,12 @@ final class HarnessAudit {
         PortNames.checkReadsAll(readsAll);
         return page(after, _ -> true);
       }
+
+      @Override
+      public TaskPage readTasks(String cursor) {
+        PortNames.checkReadsAll(readsAll);
+        return new TaskPage(List.of(), "");
+      }
     };
   }
 }

@@ -97,6 +97,11 @@ public final class StreamExchange implements AutoCloseable {
     listener.add(new StreamListener.Incoming(link, from.value(), head[2]));
   }
 
+  /** Whether a component serves routes on this node. */
+  public boolean servesHttp(ComponentId component) {
+    return !listenersOf(component, Kind.HTTP).isEmpty();
+  }
+
   /** Opens an HTTP exchange with a component; empty if it serves no routes on this node. */
   Optional<TimedLink> openHttp(ComponentId component, String head) throws IOException {
     StreamListener listener = listenersOf(component, Kind.HTTP).peekLast();

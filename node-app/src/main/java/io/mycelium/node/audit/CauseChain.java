@@ -12,6 +12,7 @@ import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.release.ReleaseEvent;
 import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.resident.ResidentName;
@@ -274,7 +275,10 @@ final class CauseChain {
           task.value().startsWith(Roles.PRELOAD_HOLDER)
               ? "%s is a promotion of this node; 'mycelium audit why node' explains it."
                   .formatted(task)
-              : "This log has no events of task %s.".formatted(task));
+              : task.value().startsWith(LeaseHolder.OF_CORE)
+                  ? "%s is this node, which needed the component for the security policy or a request."
+                      .formatted(task)
+                  : "This log has no events of task %s.".formatted(task));
     }
   }
 

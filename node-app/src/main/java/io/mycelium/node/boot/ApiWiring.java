@@ -2,11 +2,13 @@ package io.mycelium.node.boot;
 
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
+import io.mycelium.node.api.http.RefusedLogin;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.TlsListener;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.warden.KeptPort;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,19 +25,24 @@ final class ApiWiring {
         .orElse(setup.http());
   }
 
-  static HttpApi start(HttpSettings settings, KeptPort kept, Tokens tokens, List<Route> routes) {
+  static HttpApi start(
+      HttpSettings settings,
+      KeptPort kept,
+      Tokens tokens,
+      List<Route> routes,
+      Consumer<RefusedLogin> refusals) {
     int before = kept.read();
     if (settings.port() != 0 || before == 0) {
-      HttpApi api = HttpApi.start(settings, tokens, routes);
+      HttpApi api = HttpApi.start(settings, tokens, routes, refusals);
       kept.keep(api.port());
       return api;
     }
     try {
-      return HttpApi.start(settings.withPort(before), tokens, routes);
+      return HttpApi.start(settings.withPort(before), tokens, routes, refusals);
     } catch (IllegalStateException e) {
       // The kept port stays kept, and the next start tries it again.
       LOG.warn("the API uses another port for now: {}", e.getMessage());
-      return HttpApi.start(settings, tokens, routes);
+      return HttpApi.start(settings, tokens, routes, refusals);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.mycelium.actors.keyvalue.KeyValueWriter;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
@@ -29,6 +30,7 @@ import io.mycelium.node.context.FleetEndpoints;
 import io.mycelium.node.context.FleetTaskPort;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.secret.SecretKeys;
+import io.mycelium.node.security.PastTasks;
 import io.mycelium.node.settings.EndpointSettings;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.plugin.SystemStore;
@@ -75,6 +77,7 @@ final class ContextWiring implements AutoCloseable {
   private final FleetSecrets secrets;
   private final FleetEndpoints endpoints;
   private final CompletableFuture<FleetCommands> commands = new CompletableFuture<>();
+  private final CompletableFuture<PastTasks> pastTasks = new CompletableFuture<>();
 
   ContextWiring(
       NodeContext context,
@@ -108,7 +111,8 @@ final class ContextWiring implements AutoCloseable {
   }
 
   /** Starts the timers and the watch on secrets; the shard regions must have started. */
-  void start(FleetCommands fleet) {
+  void start(FleetCommands fleet, PastTasks past) {
+    pastTasks.complete(past);
     commands.complete(fleet);
     context.repeat(StreamExchange.SWEEP_EVERY, StreamExchange.SWEEP_EVERY, streams::sweep);
     var _ = secrets.watch(context.blocking());
@@ -126,18 +130,25 @@ final class ContextWiring implements AutoCloseable {
     ports.put(Facility.SECRETS, secrets.port(component));
     ports.put(Facility.IDENTITY, new ComponentIdentity(identity(), component));
     ports.put(Facility.ENDPOINTS, endpoints.of(component));
-    ports.put(
-        Facility.AUDIT,
-        new FleetAuditPort(
-            context.entities(),
-            journal,
-            component,
-            context.node(),
-            permissions.contains(Extras.READ_AUDIT)));
+    ports.put(Facility.AUDIT, audit(component, permissions.contains(Extras.READ_AUDIT)));
     if (permissions.contains(Extras.SUBMIT_TASKS)) {
       ports.put(Facility.TASKS, new FleetTaskPort(commands::join, context.entities(), component));
     }
     return new SlotPorts(ports);
+  }
+
+  Audit audit(ComponentId component, boolean readsAll) {
+    return new FleetAuditPort(
+        context.entities(),
+        journal,
+        component,
+        context.node(),
+        readsAll,
+        cursor -> pastTasks.join().page(cursor));
+  }
+
+  StreamExchange streams() {
+    return streams;
   }
 
   private ComponentIdentity.Node identity() {
@@ -155,7 +166,7 @@ final class ContextWiring implements AutoCloseable {
         clock);
   }
 
-  private KeyValueStore store(String name, String principal) {
+  KeyValueStore store(String name, String principal) {
     return FleetKeyValueStore.ofCore(
         context.system(),
         name,
@@ -163,7 +174,7 @@ final class ContextWiring implements AutoCloseable {
         Cause.of(principal, name));
   }
 
-  private Optional<CardFacts> facts(NodeId node) {
+  Optional<CardFacts> facts(NodeId node) {
     return Optional.ofNullable(context.spores().current().cards().get(node)).map(NodeCard::facts);
   }
 
@@ -212,9 +223,9 @@ final class ContextWiring implements AutoCloseable {
     return secrets;
   }
 
-  /** The routes of the API, and after them those of components. */
-  List<Route> withComponentRoutes(List<Route> api) {
-    return Stream.concat(api.stream(), Stream.of(ComponentRoutes.over(streams))).toList();
+  /** The route that passes requests to components. */
+  Route componentRoute() {
+    return ComponentRoutes.over(streams);
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.NamedNodeRoutes;
+import io.mycelium.node.api.http.PolicyRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.operator.WardenException;
@@ -73,18 +74,22 @@ final class LiveNode implements AutoCloseable {
     LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness, proof);
     FleetApi api =
         LiveFleet.api(parts, agent, proof.audit(), proof.proof(), features.ports().secrets());
-    features.ports().start(api.commands());
+    SecurityWiring security = features.security();
+    features.ports().start(api.commands(), security.pastTasks(api.queries()));
     RemoteWiring remote = new RemoteWiring(context, setup, parts, features.disk());
     List<Route> routes = new ArrayList<>(setup.machineRoutes());
+    routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(
         NamedNodeRoutes.over(
             remote.start(Routes.over(api)), setup.names(), new JournalCreationTimes(journal)));
+    routes.add(security.loadingEngine(features.ports().componentRoute()));
     this.http =
         ApiWiring.start(
             ApiWiring.settings(setup),
             setup.keptPort(),
             remote.tokens(),
-            features.ports().withComponentRoutes(routes));
+            routes,
+            security::refused);
     long incarnation = join(agent, observations);
     OrderlyStop.install(context, incarnation, agent);
     entities.startWakers();

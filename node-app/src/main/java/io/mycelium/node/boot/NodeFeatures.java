@@ -39,6 +39,7 @@ final class NodeFeatures implements AutoCloseable {
   private final PeerWiring peers;
   private final DownloadWiring downloads;
   private final ContextWiring ports;
+  private final SecurityWiring security;
   private final ComponentMetrics componentMetrics = new ComponentMetrics();
 
   /** Opens the cache and the data plane; starts no actor yet. */
@@ -53,6 +54,7 @@ final class NodeFeatures implements AutoCloseable {
     this.dataPlane = new DataPlane(context, setup, cache.cache());
     this.peers = new PeerWiring(context, endpoints, cache.cache(), dataPlane, signer);
     this.ports = new ContextWiring(context, setup, agent.line(), signer, dataPlane);
+    this.security = new SecurityWiring(context, setup, agent.line(), ports);
     this.downloads = new DownloadWiring(context, cache.cache(), setup.source());
   }
 
@@ -63,11 +65,16 @@ final class NodeFeatures implements AutoCloseable {
         new FacilityWiring(
             context, agent.line(), componentMetrics, peers.opinions(), runtime.programs(), ports);
     ActorRef<NodeAgent.Command> started =
-        agent.start(facts, bundles, runtime.slots(cache.cache(), facilities), observations);
+        agent.start(
+            facts,
+            bundles,
+            security.policed(runtime.slots(cache.cache(), facilities)),
+            observations);
     peers.start(facts.host(), bundles);
     cache.start(bundles);
     HealingWiring.start(context, bundles, dataPlane.access());
     runtime.start();
+    security.start(runtime::memory);
     return started;
   }
 
@@ -99,6 +106,8 @@ final class NodeFeatures implements AutoCloseable {
         agent.line()::settings,
         cache.api(),
         new MemoryOrders(context.node(), runtime::memory, runtime::measureHeap),
+        security.policy(),
+        security.facts(),
         System::nanoTime);
   }
 
@@ -134,6 +143,11 @@ final class NodeFeatures implements AutoCloseable {
   /** The facilities of components that the API takes part in. */
   ContextWiring ports() {
     return ports;
+  }
+
+  /** The security policy and the record of refused logins. */
+  SecurityWiring security() {
+    return security;
   }
 
   /** The release log as this node follows it. */

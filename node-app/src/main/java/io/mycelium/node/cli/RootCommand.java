@@ -35,6 +35,8 @@ import io.mycelium.node.cli.release.ReleaseWitnessCommand;
 import io.mycelium.node.cli.release.RolloutCommand;
 import io.mycelium.node.cli.resident.ResidentVerbsCommand;
 import io.mycelium.node.cli.secret.SecretCommand;
+import io.mycelium.node.cli.security.CertificateCommand;
+import io.mycelium.node.cli.security.PolicyCommand;
 import io.mycelium.node.cli.task.RunCommand;
 import io.mycelium.node.cli.task.TaskCommand;
 import io.mycelium.node.operator.Durations;
@@ -78,6 +80,8 @@ public final class RootCommand implements Callable<Integer> {
           TaskCommand.class,
           ResidentVerbsCommand.class,
           SecretCommand.class,
+          PolicyCommand.class,
+          CertificateCommand.class,
           KeysCommand.class,
           BundleCommand.class,
           ReleaseCommand.class,

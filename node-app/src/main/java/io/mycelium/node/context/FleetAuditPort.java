@@ -6,21 +6,29 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.node.api.UnavailableException;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.runtime.port.PortNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
  * The audit events of a component: written through its entity, and read from the journal's feed.
  *
  * @param readsAll whether the manifest has the permission to read other components' events
+ * @param tasks the page of past tasks at a cursor
  */
 public record FleetAuditPort(
-    Entities entities, JournalReader journal, ComponentId component, NodeId node, boolean readsAll)
+    Entities entities,
+    JournalReader journal,
+    ComponentId component,
+    NodeId node,
+    boolean readsAll,
+    Function<String, Audit.TaskPage> tasks)
     implements Audit {
   private static final String PREFIX =
       ComponentAuditActor.KEY.name() + PersistenceId.DefaultSeparator();
@@ -51,6 +59,16 @@ public record FleetAuditPort(
   public List<Entry> readAll(long after) {
     PortNames.checkReadsAll(readsAll);
     return page(after, PREFIX);
+  }
+
+  @Override
+  public TaskPage readTasks(String cursor) {
+    PortNames.checkReadsAll(readsAll);
+    try {
+      return tasks.apply(cursor);
+    } catch (UnavailableException | JournalUnavailableException e) {
+      throw EntityCalls.unanswered(String.valueOf(e.getMessage()));
+    }
   }
 
   private List<Entry> page(long after, String prefix) {

@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** A token bucket. */
-final class RateLimit {
+public final class RateLimit {
   private final long burstNanos;
   private final long intervalNanos;
   private final LongSupplier nanos;
   private long emptyAt;
 
   /** Allows {@code burst} events at once, and one more after each interval. */
-  RateLimit(int burst, Duration interval, LongSupplier nanos) {
+  public RateLimit(int burst, Duration interval, LongSupplier nanos) {
     this.intervalNanos = interval.toNanos();
     this.burstNanos = burst * intervalNanos;
     this.nanos = nanos;
@@ -24,7 +24,7 @@ final class RateLimit {
   }
 
   /** Counts an event, if it is allowed. */
-  synchronized boolean tryAcquire() {
+  public synchronized boolean tryAcquire() {
     if (!isOpen()) {
       return false;
     }

@@ -15,7 +15,8 @@ final class ApiWiringTest {
   @TempDir private Path temp;
 
   private HttpApi start(KeptPort kept) {
-    return ApiWiring.start(HttpSettings.loopback(0), kept, new Tokens(List::of), List.of());
+    return ApiWiring.start(
+        HttpSettings.loopback(0), kept, new Tokens(List::of), List.of(), _ -> {});
   }
 
   @Test

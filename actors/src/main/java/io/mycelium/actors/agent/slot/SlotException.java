@@ -45,6 +45,11 @@ public final class SlotException extends RuntimeException {
     return new SlotException(message, Stage.UNENTITLED, false, null);
   }
 
+  /** The security policy does not allow the load on this node, or can't be asked. */
+  public static SlotException notAllowed(String message) {
+    return new SlotException(message, Stage.UNENTITLED, false, null);
+  }
+
   /** What was under way. */
   public Stage stage() {
     return stage;

@@ -30,6 +30,7 @@ import io.mycelium.node.api.UnavailableException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +48,7 @@ final class ActorFleetCommands implements FleetCommands {
   private final RolloutOrders rollouts;
   private final PreheatOrders preheats;
   private final ResidentOrders residents;
+  private final TaskAdmission admission;
 
   ActorFleetCommands(
       EntityClient asking,
@@ -54,7 +56,8 @@ final class ActorFleetCommands implements FleetCommands {
       StatementOrders statements,
       RolloutOrders rollouts,
       PreheatOrders preheats,
-      ResidentOrders residents) {
+      ResidentOrders residents,
+      TaskAdmission admission) {
     this.asking = asking;
     this.registry = registry;
     this.statements = statements;
@@ -62,6 +65,7 @@ final class ActorFleetCommands implements FleetCommands {
     this.rollouts = rollouts;
     this.preheats = preheats;
     this.residents = residents;
+    this.admission = admission;
   }
 
   private static Cause cause(Principal who, String command) {
@@ -101,6 +105,10 @@ final class ActorFleetCommands implements FleetCommands {
         return refused(
             Outcome.Reason.INVALID,
             "there is no node '%s'; 'mycelium get nodes' lists them".formatted(node.shortForm()));
+      }
+      Optional<Outcome> denied = admission.refusal(task.id(), body, who);
+      if (denied.isPresent()) {
+        return denied.get();
       }
       TaskReply reply = submit(task.id(), body, cause);
       long tries = KnownLog.LIMIT.toMillis() / ASK_AGAIN_MS;
@@ -174,7 +182,9 @@ final class ActorFleetCommands implements FleetCommands {
           "task %s belongs to a resident, which starts a new task by itself".formatted(task));
     }
     Cause cause = cause(who, "retry");
-    return order(task, replyTo -> new TaskCommand.Retry(cause, replyTo));
+    return admission
+        .refusalOfRetry(task, who)
+        .orElseGet(() -> order(task, replyTo -> new TaskCommand.Retry(cause, replyTo)));
   }
 
   private Outcome order(TaskId task, Function<ActorRef<TaskReply>, TaskCommand> command) {
@@ -212,7 +222,9 @@ final class ActorFleetCommands implements FleetCommands {
 
   @Override
   public Outcome addResident(ResidentOrder order, Principal who) {
-    return residents.add(order, cause(who, "add-resident"));
+    return admission
+        .refusal(order, who)
+        .orElseGet(() -> residents.add(order, cause(who, "add-resident")));
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.mycelium.node.api.FleetAudit;
 import io.mycelium.node.api.FleetProof;
 import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.Metric;
+import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.Report;
 import io.mycelium.node.api.SecretControl;
@@ -53,6 +54,8 @@ public final class LiveFleet {
    * @param settings which keys are set for a component on this node, and where
    * @param cache the disk cache of this node
    * @param memory what components hold in its memory
+   * @param policy the security policy
+   * @param facts describes tasks for it
    * @param nanos a monotonic clock
    */
   public record Parts(
@@ -72,6 +75,8 @@ public final class LiveFleet {
       Function<ComponentId, Map<String, String>> settings,
       CacheControl cache,
       MemoryControl memory,
+      PolicyGate policy,
+      PolicyFacts facts,
       LongSupplier nanos) {}
 
   /** The ports; {@code agent} is where the hands of this node are told of news. */
@@ -109,7 +114,8 @@ public final class LiveFleet {
             new StatementOrders(asking, parts.registry(), agent, parts.revoked()),
             new RolloutOrders(asking, readings::instancesOf, readings::dependentsOf),
             new PreheatOrders(asking, parts.registry(), parts.spores(), reach, parts.access()),
-            residents),
+            residents,
+            new TaskAdmission(parts.policy(), parts.facts(), asking)),
         new JournalEventFeed(parts.journal(), asking, parts.nanos()),
         parts.cache(),
         parts.memory(),

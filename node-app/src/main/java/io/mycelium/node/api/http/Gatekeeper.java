@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
@@ -36,8 +37,11 @@ final class Gatekeeper extends Handler.Abstract {
   private final HttpSettings settings;
   private final Semaphore requests;
   private final Semaphore streams;
+  private final Consumer<RefusedLogin> refusals;
 
-  Gatekeeper(HttpSettings settings, Tokens tokens, List<Route> routes) {
+  Gatekeeper(
+      HttpSettings settings, Tokens tokens, List<Route> routes, Consumer<RefusedLogin> refusals) {
+    this.refusals = refusals;
     this.settings = settings;
     this.tokens = tokens;
     this.routes = List.copyOf(routes);
@@ -136,10 +140,18 @@ final class Gatekeeper extends Handler.Abstract {
     Principal who = authorised(matched.route(), request);
     boolean raw = matched.route().template().endsWith(Route.ANY_REST);
     byte[] body = raw ? new byte[0] : body(request, matched.route().maxBodyBytes());
-    return matched
-        .route()
-        .handler()
-        .handle(new ApiRequest(matched.values(), query(request), body, streaming(request), who));
+    try {
+      return matched
+          .route()
+          .handler()
+          .handle(new ApiRequest(matched.values(), query(request), body, streaming(request), who));
+    } catch (ApiException e) {
+      // A public route is authorized by its body, and its message may quote that.
+      if (matched.route().access() == Access.PUBLIC && e.error() == ApiError.FORBIDDEN) {
+        report(matched.route(), request, "", "the join token or signature was refused");
+      }
+      throw e;
+    }
   }
 
   private Matched matched(String method, String path) {
@@ -180,23 +192,31 @@ final class Gatekeeper extends Handler.Abstract {
     }
     String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
     if (header == null || !header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-      throw new ApiException(
-          ApiError.UNAUTHENTICATED, "the header 'Authorization: Bearer TOKEN' is missing");
+      throw unauthenticated(route, request, "the header 'Authorization: Bearer TOKEN' is missing");
     }
     Principal who =
         tokens
             .principal(header.substring(BEARER.length()).strip())
             .orElseThrow(
-                () ->
-                    new ApiException(
-                        ApiError.UNAUTHENTICATED, "the token is not valid for this fleet"));
+                () -> unauthenticated(route, request, "the token is not valid for this fleet"));
     if (!who.role().includes(needed.get())) {
-      throw new ApiException(
-          ApiError.FORBIDDEN,
+      String reason =
           "token '%s' has the role %s, this needs %s"
-              .formatted(who.name(), lower(who.role()), lower(needed.get())));
+              .formatted(who.name(), lower(who.role()), lower(needed.get()));
+      report(route, request, who.name(), reason);
+      throw new ApiException(ApiError.FORBIDDEN, reason);
     }
     return who;
+  }
+
+  private ApiException unauthenticated(Route route, Request request, String reason) {
+    report(route, request, "", reason);
+    return new ApiException(ApiError.UNAUTHENTICATED, reason);
+  }
+
+  private void report(Route route, Request request, String principal, String reason) {
+    String name = route.method() + " " + route.template();
+    refusals.accept(new RefusedLogin(Request.getRemoteAddr(request), name, principal, reason));
   }
 
   private static String lower(Role role) {

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -40,6 +41,12 @@ public final class HttpApi implements AutoCloseable {
 
   /** Listens, or refuses with the address that could not be had. */
   public static HttpApi start(HttpSettings settings, Tokens tokens, List<Route> routes) {
+    return start(settings, tokens, routes, _ -> {});
+  }
+
+  /** The same; {@code refusals} hears of each refused login, and must not block. */
+  public static HttpApi start(
+      HttpSettings settings, Tokens tokens, List<Route> routes, Consumer<RefusedLogin> refusals) {
     QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
     threads.setName("http");
     threads.setDaemon(true);
@@ -61,7 +68,7 @@ public final class HttpApi implements AutoCloseable {
       listen(secure(server, http, tls), tls.bind(), tls.port());
     }
     server.setErrorHandler(new JsonErrors(MAX_HEADER_BYTES));
-    server.setHandler(new Gatekeeper(settings, tokens, routes));
+    server.setHandler(new Gatekeeper(settings, tokens, routes, refusals));
     HttpApi api = new HttpApi(server, connector, settings);
     api.open();
     return api;

@@ -2,6 +2,8 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Secrets;
+import io.mycelium.node.api.PolicyControl;
+import io.mycelium.node.api.Role;
 import io.mycelium.node.api.SecretControl;
 import io.mycelium.runtime.port.PortNames;
 import java.util.List;
@@ -37,7 +39,14 @@ final class SecretRoutes {
   }
 
   private static ComponentId component(ApiRequest request) {
-    return new ComponentId(request.path("component"));
+    ComponentId component = new ComponentId(request.path("component"));
+    // Whoever chooses one of its secrets can read the key of the authority for workloads.
+    if (component.equals(PolicyControl.ENGINE) && !request.who().role().includes(Role.ADMIN)) {
+      throw new ApiException(
+          ApiError.FORBIDDEN,
+          "changing the secrets of %s needs the role admin".formatted(component));
+    }
+    return component;
   }
 
   private static String name(ApiRequest request) {

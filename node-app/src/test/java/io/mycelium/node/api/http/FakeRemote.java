@@ -3,6 +3,7 @@ package io.mycelium.node.api.http;
 import io.mycelium.api.ComponentId;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.PolicyControl;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.RemoteApi;
 import io.mycelium.node.api.Resource;
@@ -11,6 +12,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** All routes of a node, over ports that give every order the same outcome. */
 public final class FakeRemote {
@@ -30,7 +32,11 @@ public final class FakeRemote {
             port(RemoteApi.BundleControl.class, fleet),
             port(RemoteApi.Mover.class, fleet));
     RelayRoutes relay = new RelayRoutes(Routes.over(fleet));
-    return RemoteRoutes.before(api, relay.through((_, request) -> relay.serve(request)));
+    return Stream.of(
+            PolicyRoutes.over(port(PolicyControl.class, fleet)),
+            RemoteRoutes.before(api, relay.through((_, request) -> relay.serve(request))))
+        .flatMap(List::stream)
+        .toList();
   }
 
   private static <T> T port(Class<T> type, FleetApi fleet) {
@@ -41,6 +47,7 @@ public final class FakeRemote {
             (_, method, arguments) ->
                 switch (method.getName()) {
                   case "list" -> List.of(new Principal("ci", Role.OPERATOR));
+                  case "versions" -> List.of();
                   case "chunk" ->
                       Optional.of(new byte[1])
                           .filter(_ -> arguments[0].equals(new ComponentId("acme.hello")));

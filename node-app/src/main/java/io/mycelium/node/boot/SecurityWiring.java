@@ -1,0 +1,158 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.memory.MemoryReading;
+import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.instance.AgentPort;
+import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.ComponentSettings;
+import io.mycelium.api.Audit;
+import io.mycelium.api.json.Json;
+import io.mycelium.node.api.FleetQueries;
+import io.mycelium.node.api.PolicyControl;
+import io.mycelium.node.api.UnavailableException;
+import io.mycelium.node.api.actors.PolicyFacts;
+import io.mycelium.node.api.http.RefusedLogin;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.identity.FleetTokens;
+import io.mycelium.node.security.DeniedSlots;
+import io.mycelium.node.security.EngineClient;
+import io.mycelium.node.security.EngineLease;
+import io.mycelium.node.security.FleetPolicy;
+import io.mycelium.node.security.PastTasks;
+import io.mycelium.node.security.PolicedSlots;
+import io.mycelium.node.security.PolicyVersions;
+import io.mycelium.node.security.RefusedLogins;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.plugin.SystemStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires the security policy, the lease on its engine, and the record of refused logins. */
+final class SecurityWiring {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SecurityWiring.class);
+  private static final Duration EVICT_EVERY = Duration.ofSeconds(1);
+  private static final int RENEWALS_PER_LEASE = 3;
+
+  private final NodeContext context;
+  private final JournalReader journal;
+  private final FleetTokens tokens;
+  private final Audit audit;
+  private final EngineLease lease;
+  private final FleetPolicy policy;
+  private final PolicyFacts facts;
+  private final RefusedLogins logins;
+
+  SecurityWiring(NodeContext context, NodeSetup setup, AgentPort agent, ContextWiring ports) {
+    this.context = context;
+    this.journal = SystemStore.of(context.system()).reader();
+    this.tokens = new FleetTokens(setup.keptPort().root());
+    // The core's records go into the stream of security-services, which need not be installed.
+    this.audit = ports.audit(PolicyControl.ENGINE, false);
+    this.lease =
+        new EngineLease(
+            context.entities(),
+            context.node(),
+            agent::incarnation,
+            () -> ports.streams().servesHttp(PolicyControl.ENGINE),
+            System::nanoTime);
+    this.policy =
+        new FleetPolicy(
+            who -> ports.store(PolicyVersions.STORE, who),
+            new PolicyVersions(journal),
+            new EngineClient(ports.streams(), lease),
+            this::record);
+    this.facts =
+        new PolicyFacts(
+            context.registry(), context.settings().isolation(), setup.names(), ports::facts);
+    this.logins =
+        new RefusedLogins(
+            (type, fields) -> Thread.startVirtualThread(() -> record(type, fields)),
+            System::nanoTime);
+  }
+
+  /** Starts the timers and the watch on the policy; the shard regions must have started. */
+  void start(Supplier<MemoryReading> memory) {
+    var _ = policy.watch();
+    Duration renewal =
+        ComponentSettings.from(context.system().settings().config())
+            .leaseTtl()
+            .dividedBy(RENEWALS_PER_LEASE);
+    context.repeat(renewal, renewal, lease::renew);
+    context.repeat(RefusedLogins.INTERVAL, RefusedLogins.INTERVAL, logins::summarize);
+    DeniedSlots denied = new DeniedSlots(policy, facts, context.node());
+    context.repeatBlocking(
+        "checking loaded components against the security policy",
+        EVICT_EVERY,
+        () ->
+            denied.evict(
+                memory.get().slots(),
+                (slot, why) ->
+                    context
+                        .instances()
+                        .tell(
+                            slot.component(), new ComponentCommand.Evict(slot.generation(), why))));
+  }
+
+  private void record(String type, Map<String, ?> fields) {
+    try {
+      var _ = audit.append(type, 1, Json.bytes(new TreeMap<>(fields)));
+    } catch (UncheckedIOException | IllegalStateException e) {
+      LOG.warn("{} {} may not be in the event log: {}", type, fields, e.getMessage());
+    }
+  }
+
+  FleetPolicy policy() {
+    return policy;
+  }
+
+  PolicyFacts facts() {
+    return facts;
+  }
+
+  Slots policed(Slots slots) {
+    return new PolicedSlots(slots, policy, facts, context.node());
+  }
+
+  PastTasks pastTasks(FleetQueries queries) {
+    return new PastTasks(
+        queries, journal, facts, () -> tokens.all().stream().map(Tokens.Token::principal).toList());
+  }
+
+  void refused(RefusedLogin login) {
+    logins.add(login);
+  }
+
+  /** The route of components, which now loads {@code security-services} when it is called. */
+  Route loadingEngine(Route components) {
+    return new Route(
+        components.method(),
+        components.template(),
+        components.access(),
+        components.maxBodyBytes(),
+        request -> {
+          if (request.path("component").equals(PolicyControl.ENGINE.value())) {
+            load();
+          }
+          return components.handler().handle(request);
+        });
+  }
+
+  private void load() {
+    try {
+      lease.ensure();
+    } catch (IOException e) {
+      throw new UnavailableException(
+          "%s can't be loaded: %s; 'mycelium release install-bundled' publishes it"
+              .formatted(PolicyControl.ENGINE, e.getMessage()),
+          e);
+    }
+  }
+}

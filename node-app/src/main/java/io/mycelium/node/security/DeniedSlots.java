@@ -1,0 +1,55 @@
+package io.mycelium.node.security;
+
+import io.mycelium.actors.agent.memory.MemoryReading.SlotMemory;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.node.api.PolicyGate;
+import io.mycelium.node.api.actors.PolicyFacts;
+import io.mycelium.runtime.memory.SlotKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** Unloads, once they are idle, the slots that were loaded before a policy that denies them. */
+public final class DeniedSlots {
+
+  private final PolicyGate gate;
+  private final PolicyFacts facts;
+  private final NodeId node;
+  private final Map<SlotKey, Optional<String>> denials = new HashMap<>();
+  private long version;
+
+  /** For the slots of one node. */
+  public DeniedSlots(PolicyGate gate, PolicyFacts facts, NodeId node) {
+    this.gate = gate;
+    this.facts = facts;
+    this.node = node;
+  }
+
+  /** Asks about each slot once for each version of the policy. Blocks. */
+  public synchronized void evict(List<SlotMemory> slots, BiConsumer<SlotKey, String> evict) {
+    long current = gate.version();
+    if (current != version) {
+      denials.clear();
+      version = current;
+    }
+    if (current != 0) {
+      denials.keySet().retainAll(slots.stream().map(SlotMemory::slot).toList());
+      for (SlotMemory slot : slots) {
+        denials
+            .computeIfAbsent(slot.slot(), _ -> denial(slot))
+            .ifPresent(why -> evict.accept(slot.slot(), why));
+      }
+    }
+  }
+
+  private Optional<String> denial(SlotMemory slot) {
+    return facts
+        .registry()
+        .manifest(slot.slot().component(), slot.version())
+        .filter(_ -> slot.state().equals("loaded"))
+        .flatMap(release -> gate.denial(facts.ofLoad(release.manifest(), Isolation.LAYER, node)));
+  }
+}
