@@ -186,7 +186,7 @@ final class ChunkPicker {
   int next(SourceState source, long now) {
     int best = -1;
     long preferred = Long.MAX_VALUE;
-    boolean inOrder = !source.isPeer() && isAlone();
+    boolean inOrder = isPlanned(source);
     for (int word = 0; word < open.length; word++) {
       for (long left = open[word] & source.chunks[word]; left != 0; left &= left - 1) {
         int chunk = (word << 6) + Long.numberOfTrailingZeros(left);
@@ -213,6 +213,11 @@ final class ChunkPicker {
    */
   private boolean isAlone() {
     return connected == 1 && turns.isAlone();
+  }
+
+  /** Whether a source is asked in that order, and is told so in advance. */
+  boolean isPlanned(SourceState source) {
+    return !source.isPeer() && isAlone();
   }
 
   /** Where that order begins; it differs among nodes that don't know of each other yet. */

@@ -20,8 +20,12 @@ final class SourceState {
     ENDED
   }
 
-  /** A chunk that was asked for. */
-  record Flight(int chunk, long askedAtNanos) {}
+  /**
+   * A chunk that was asked for.
+   *
+   * @param planned whether the source may have requested it before it was asked
+   */
+  record Flight(int chunk, long askedAtNanos, boolean planned) {}
 
   /** The weight of the last chunk in the measured time. */
   private static final double LATEST = 0.3;
@@ -64,6 +68,10 @@ final class SourceState {
 
   private double nanosPerByte;
   private long shortestWaitNanos = Long.MAX_VALUE;
+
+  /** The same without planned chunks, whose wait can be far below a round trip. */
+  private long roundTripNanos = Long.MAX_VALUE;
+
   private long deliveredAtNanos;
   private long receivedBytes;
   private long receivedAtNanos;
@@ -171,6 +179,9 @@ final class SourceState {
     if (patience > 1 && took < patienceNanos(lengthBytes) / 4) {
       patience /= 2;
     }
+    if (!flight.planned() || nanosPerByte == 0) {
+      roundTripNanos = Math.min(roundTripNanos, now - flight.askedAtNanos());
+    }
     double latest = took / (double) lengthBytes;
     nanosPerByte = nanosPerByte == 0 ? latest : LATEST * latest + (1 - LATEST) * nanosPerByte;
     shortestWaitNanos = Math.min(shortestWaitNanos, now - flight.askedAtNanos());
@@ -208,12 +219,14 @@ final class SourceState {
   /**
    * How many chunks it may be asked for at once: twice what is on its way at its rate during the
    * shortest wait that was seen.
+   *
+   * @param planned whether it knows the next chunks before it is asked for them
    */
-  int window(int chunkBytes) {
+  int window(int chunkBytes, boolean planned) {
     if (nanosPerByte == 0) {
       return isPeer() ? FIRST_WINDOW : 1;
     }
-    double onTheWay = shortestWaitNanos / (nanosPerByte * chunkBytes);
+    double onTheWay = (planned ? shortestWaitNanos : roundTripNanos) / (nanosPerByte * chunkBytes);
     long most = Math.min(limits.maxWindow(), limits.maxWindowBytes() / chunkBytes);
     return (int) Math.clamp(Math.round(2 * onTheWay), 1, Math.max(1, most));
   }

@@ -287,7 +287,7 @@ public final class TransferScheduler {
   }
 
   private void fillWindow(SourceState source, long now) {
-    int window = source.window(longestChunkBytes);
+    int window = source.window(longestChunkBytes, picker.isPlanned(source));
     source.spared = source.whole && neighbours.canSpare(source, longestChunkBytes, now);
     while (source.flights.size() < window) {
       int chunk = picker.next(source, now);
@@ -300,7 +300,7 @@ public final class TransferScheduler {
 
   private void request(SourceState source, int chunk, long now) {
     picker.asked(chunk);
-    source.flights.addLast(new Flight(chunk, now));
+    source.flights.addLast(new Flight(chunk, now, picker.isPlanned(source)));
     effects.add(new TransferEffect.Request(source.id, chunk));
   }
 
