@@ -60,7 +60,7 @@ record TrustedSources(List<Source> all, List<ByteBudget> budgets) {
                     metric(
                         budget,
                         "source_budget_bytes",
-                        "Limit of bundle content on disk",
+                        "Bytes that may be downloaded from a source in each budget period",
                         budget.maxBytes())))
         .toList();
   }

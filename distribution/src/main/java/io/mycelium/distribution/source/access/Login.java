@@ -83,7 +83,7 @@ public final class Login {
   }
 
   private static Credentials line(Path file, String text) {
-    if (text.indexOf(':') < 1 || text.lines().count() != 1) {
+    if (!text.contains(":") || text.lines().count() != 1) {
       throw new IllegalArgumentException(
           ("the login file %s must have one line, USER:PASSWORD, or be a Docker config.json or a"
                   + " Maven settings.xml")

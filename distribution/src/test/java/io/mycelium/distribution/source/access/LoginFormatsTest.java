@@ -86,6 +86,11 @@ class LoginFormatsTest {
   }
 
   @Test
+  void line_withoutAUser_isALoginByToken() throws IOException {
+    assertThat(read(":t0ken", ADDRESS)).contains(new Credentials("", "t0ken"));
+  }
+
+  @Test
   void address_withAUser_isTheLoginWhereNoFileIsNamed() {
     URI address = URI.create("https://fleet:se%3Acret@repo.example/");
     assertThat(new Login(address, Optional.empty(), Optional.empty(), environment::get).read())
