@@ -56,6 +56,7 @@ final class ConsensusBench implements Callable<Integer> {
     this.program = program;
     parts.put("policy", PolicyRows::measure);
     parts.put("stream", StreamRows::measure);
+    parts.put("bft", BftRows::measure);
   }
 
   @Override
