@@ -57,8 +57,19 @@ final class BftRows {
     List<Row> rows = new ArrayList<>();
     rows.add(Row.beside(BENCH, rate + ", beside Raft", "1/s", bft, raft));
     rows.addAll(Row.spread(BENCH, rate, "1/s", contest.of(BFT)));
-    rows.add(Row.limitedRatio(BENCH, "time per BFT commit, against Raft", new Row.Compared("ms", 1e3 / bft, 1e3 / raft), 1));
-    rows.add(Row.beside(BENCH, "BFT latency of 1 client, beside Raft", "ms", contest.of(BFT + ALONE).median(), contest.of(RAFT + ALONE).median()));
+    rows.add(
+        Row.limitedRatio(
+            BENCH,
+            "time per BFT commit, against Raft",
+            new Row.Compared("ms", 1e3 / bft, 1e3 / raft),
+            1));
+    rows.add(
+        Row.beside(
+            BENCH,
+            "BFT latency of 1 client, beside Raft",
+            "ms",
+            contest.of(BFT + ALONE).median(),
+            contest.of(RAFT + ALONE).median()));
     return rows;
   }
 
@@ -75,7 +86,8 @@ final class BftRows {
     }
   }
 
-  private static JsonNode load(TemporaryFleet fleet, String operation, int clients) throws IOException {
+  private static JsonNode load(TemporaryFleet fleet, String operation, int clients)
+      throws IOException {
     Map<String, String> input =
         operation.equals(BFT)
             ? Map.of("value", ConsensusLoad.VALUE)

@@ -59,12 +59,15 @@ public final class ConsensusLoad implements Component {
     Callable<List<Long>> client = () -> latencies(operation, fields, start + LENGTH.toNanos());
     List<Long> all = new ArrayList<>();
     for (Future<List<Long>> each :
-        Objects.requireNonNull(context).executor().invokeAll(Collections.nCopies(clients, client))) {
+        Objects.requireNonNull(context)
+            .executor()
+            .invokeAll(Collections.nCopies(clients, client))) {
       all.addAll(each.get());
     }
     double seconds = (System.nanoTime() - start) / 1e9;
     Collections.sort(all);
-    return Json.bytes(Map.of("rate", all.size() / seconds, "medianMs", all.get(all.size() / 2) / 1e6));
+    return Json.bytes(
+        Map.of("rate", all.size() / seconds, "medianMs", all.get(all.size() / 2) / 1e6));
   }
 
   private List<Long> latencies(String operation, byte[] input, long end) throws Exception {

@@ -12,16 +12,12 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Four real sclerotia that commit while one is silent or lies. */
 @Tag("consensus")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class BftEndToEnd {
   private static final String COMPONENT = "advanced-consensus";
   private static final String LIAR = "io.mycelium.consensus.bft.Liar";
@@ -38,8 +34,12 @@ final class BftEndToEnd {
   private final Verbs verbs = fleet.verbs();
 
   @Test
-  @Order(1)
-  void page_fromTopToBottom_doesWhatItSays() throws Exception {
+  void fourSclerotia_commitWhileOneIsSilentOrLies_andFollowADemotion() throws Exception {
+    followThePage();
+    liarIsConvictedAndDemoted();
+  }
+
+  private void followThePage() throws Exception {
     Path work = Files.createDirectories(fleet.work().resolve("page"));
     Shell.program(
         work.resolve("mycelium"),
@@ -62,13 +62,12 @@ final class BftEndToEnd {
     }
   }
 
-  @Test
-  @Order(2)
-  void liar_isConvicted_whileTheOthersCommit_andItsDemotionEndsTheEpoch() throws IOException {
+  private void liarIsConvictedAndDemoted() throws IOException {
     FleetNode liar = fleet.node("node-3");
     verbs.done("release", "pin", COMPONENT, "0.1.0");
     publishLiar("0.1.1");
     verbs.done("release", "pin", COMPONENT, "0.1.1", "--on", liar.name());
+    fleet.heal();
     Waiting.awaitTrue(
         "the liar",
         Waiting.LIMIT,
