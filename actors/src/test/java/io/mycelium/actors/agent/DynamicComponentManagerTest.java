@@ -268,8 +268,8 @@ class DynamicComponentManagerTest extends ManagerFixture {
   }
 
   @Test
-  void programs_beside_areNoReasonToRefuseTheNextLoad_andAreNotFreedByAnEviction() {
-    bundles.cached = true;
+  void programs_beside_countOnlyForTheirPublisher_andAreNotFreedByAnEviction() {
+bundles.cached = true;
     slots.programs = 150;
     ensure(1, 1);
     assertThat(brain.expectMessageClass(AgentReport.Loaded.class).memoryBytes()).isEqualTo(227);
@@ -281,10 +281,14 @@ class DynamicComponentManagerTest extends ManagerFixture {
     ensure(2, 1);
     brain.expectMessageClass(AgentReport.Loaded.class);
     slots.demand = 90;
-    ensure(3, 1);
+    slots.publisher = "p";
+ensure(3, 1);
+brain.expectMessageClass(AgentReport.Loaded.class);
+slots.demand = 10;
+ensure(4, 1);
 
-    assertThat(brain.expectMessageClass(AgentReport.LoadFailed.class).reason())
-        .contains("90 more bytes do not fit: 197 used, of which 77 idle, hard limit 200");
+assertThat(brain.expectMessageClass(AgentReport.LoadFailed.class).reason())
+.contains("more bytes do not fit: 197 used, of which 77 idle, hard limit 100 of publisher p");
     assertThat(evicted).isEmpty();
   }
 

@@ -305,8 +305,9 @@ public final class MemoryKeeper {
               long all = held(slot, slot.loaded);
               long own = slot.unloading ? all : slot.loaded.ownBytes();
               usages.add(new MemoryUsage(key, own, goes ? 1 : slot.leases));
-              if (all > own) {
-                // Programs beside it outlive it, so nobody gets that by unloading it.
+              // Programs have a limit of their own, so only a publisher's quota counts them.
+if (all > own && !scope.publisher().isEmpty()) {
+// Programs beside it outlive it, so nobody gets that by unloading it.
                 usages.add(new MemoryUsage(key, all - own, 1));
               }
             }
