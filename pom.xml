@@ -28,6 +28,7 @@
     <module>components/security-services</module>
     <module>components/template</module>
     <module>components/text-search</module>
+    <module>components/vm-manager</module>
     <module>node-app</module>
     <module>multi-jvm-tests</module>
     <module>benchmarks</module>

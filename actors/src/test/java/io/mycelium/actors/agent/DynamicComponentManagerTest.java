@@ -269,7 +269,7 @@ class DynamicComponentManagerTest extends ManagerFixture {
 
   @Test
   void programs_beside_countOnlyForTheirPublisher_andAreNotFreedByAnEviction() {
-bundles.cached = true;
+    bundles.cached = true;
     slots.programs = 150;
     ensure(1, 1);
     assertThat(brain.expectMessageClass(AgentReport.Loaded.class).memoryBytes()).isEqualTo(227);
@@ -282,13 +282,14 @@ bundles.cached = true;
     brain.expectMessageClass(AgentReport.Loaded.class);
     slots.demand = 90;
     slots.publisher = "p";
-ensure(3, 1);
-brain.expectMessageClass(AgentReport.Loaded.class);
-slots.demand = 10;
-ensure(4, 1);
+    ensure(3, 1);
+    brain.expectMessageClass(AgentReport.Loaded.class);
+    slots.demand = 10;
+    ensure(4, 1);
 
-assertThat(brain.expectMessageClass(AgentReport.LoadFailed.class).reason())
-.contains("more bytes do not fit: 197 used, of which 77 idle, hard limit 100 of publisher p");
+    assertThat(brain.expectMessageClass(AgentReport.LoadFailed.class).reason())
+        .contains(
+            "more bytes do not fit: 197 used, of which 77 idle, hard limit 100 of publisher p");
     assertThat(evicted).isEmpty();
   }
 

@@ -39,6 +39,7 @@ import io.mycelium.node.cli.security.CertificateCommand;
 import io.mycelium.node.cli.security.PolicyCommand;
 import io.mycelium.node.cli.task.RunCommand;
 import io.mycelium.node.cli.task.TaskCommand;
+import io.mycelium.node.cli.vm.VmCommand;
 import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
@@ -82,6 +83,7 @@ public final class RootCommand implements Callable<Integer> {
           SecretCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,
+          VmCommand.class,
           KeysCommand.class,
           BundleCommand.class,
           ReleaseCommand.class,

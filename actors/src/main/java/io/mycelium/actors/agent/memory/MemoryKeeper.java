@@ -306,8 +306,8 @@ public final class MemoryKeeper {
               long own = slot.unloading ? all : slot.loaded.ownBytes();
               usages.add(new MemoryUsage(key, own, goes ? 1 : slot.leases));
               // Programs have a limit of their own, so only a publisher's quota counts them.
-if (all > own && !scope.publisher().isEmpty()) {
-// Programs beside it outlive it, so nobody gets that by unloading it.
+              if (all > own && !scope.publisher().isEmpty()) {
+                // Programs beside it outlive it, so nobody gets that by unloading it.
                 usages.add(new MemoryUsage(key, all - own, 1));
               }
             }

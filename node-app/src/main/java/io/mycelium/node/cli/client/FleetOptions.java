@@ -261,6 +261,29 @@ public final class FleetOptions implements NameSource {
     return ApiClient.impatient(URI.create(ready.http()), token(), PATIENCE);
   }
 
+  /** A client of the node with this id, for the routes of a component that is loaded there. */
+  public ApiClient clientOfNode(String id) {
+    Optional<WardenState.NodeState> local =
+        context().isPresent()
+            ? Optional.empty()
+            : running().stream()
+                .filter(each -> each.isReady() && each.node().equals(id))
+                .findFirst();
+    if (local.isPresent()) {
+      return clientOf(local.get());
+    }
+    String address = Names.fact(anyNode().get("/v1/nodes/" + id), "address");
+    String authority =
+        context()
+            .map(Context::caDigest)
+            .or(() -> directory().flatMap(FleetOptions::caDigest))
+            .orElse("");
+    // The token goes where a node's card points only if the fleet's authority verifies the server.
+    return address.startsWith("https://") && isAddress(address) && !authority.isEmpty()
+        ? ApiClient.ofAny(List.of(URI.create(address)), token(), authority)
+        : anyNode();
+  }
+
   /**
    * The same for what belongs to one node: that must be named where there are several.
    *

@@ -1,0 +1,99 @@
+package io.mycelium.vm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/** Finds and checks the files of one machine, inside the folders that the operator allows. */
+final class ImageFiles {
+  static final String SETTING = "mycelium.configuration.vm-manager.image-folders";
+
+  private static final int SAMPLE_BYTES = 1 << 20;
+
+  private final List<Path> folders;
+  private final CRC32C fingerprint = new CRC32C();
+
+  private interface Check {
+    void of(Path file) throws IOException;
+  }
+
+  /** The setting lists absolute paths, separated by colons. */
+  ImageFiles(String setting) {
+    folders =
+        Stream.of(setting.split(":"))
+            .map(String::strip)
+            .filter(it -> !it.isEmpty())
+            .map(Path::of)
+            .toList();
+    if (folders.isEmpty() || !folders.stream().allMatch(Path::isAbsolute)) {
+      throw new MachineException(
+          "%s is '%s' on this node; set it in mycelium.conf to the absolute path of the folder with the images, and restart the node"
+              .formatted(SETTING, setting));
+    }
+  }
+
+  Path kernel(String name) {
+    return checked(name, ImageFormats::checkKernel);
+  }
+
+  Path initrd(String name) {
+    return checked(name, ImageFormats::checkInitrd);
+  }
+
+  Path disk(String name, String format) {
+    return checked(
+        name, format.equals("qcow2") ? ImageFormats::checkQcow2 : ImageFormats::checkRaw);
+  }
+
+  /** A checksum of the size and first MiB of each file found so far; replicas compare it. */
+  String fingerprint() {
+    return Long.toHexString(fingerprint.getValue());
+  }
+
+  private Path checked(String name, Check check) {
+    try {
+      Path file = find(name);
+      if (Files.size(file) == 0) {
+        throw new MachineException("%s is empty; copy it again".formatted(file));
+      }
+      check.of(file);
+      try (InputStream in = Files.newInputStream(file)) {
+        fingerprint.update(in.readNBytes(SAMPLE_BYTES));
+      }
+      fingerprint.update(Long.toString(Files.size(file)).getBytes(UTF_8));
+      return file;
+    } catch (IOException | InvalidPathException e) {
+      throw new MachineException("'%s' can't be read: %s".formatted(name, e));
+    }
+  }
+
+  /** A file outside the folders gets the same answer as a missing one. */
+  private Path find(String name) throws IOException {
+    List<Path> allowed = new ArrayList<>();
+    for (Path folder : folders) {
+      if (Files.isDirectory(folder)) {
+        allowed.add(folder.toRealPath());
+      }
+    }
+    for (Path folder : allowed) {
+      Path file = folder.resolve(name);
+      if (Files.isRegularFile(file)) {
+        Path real = file.toRealPath();
+        if (allowed.stream().anyMatch(real::startsWith)) {
+          return real;
+        }
+      }
+    }
+    throw new MachineException(
+        "'%s' is not a file inside %s on this node; copy it there, or add its folder to %s"
+            .formatted(name, folders, SETTING));
+  }
+}

@@ -1,0 +1,285 @@
+package io.mycelium.vm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
+import io.mycelium.api.TaskContext;
+import io.mycelium.vm.Requests.Request;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of a machine's task under KubeVirt. It keeps a VirtualMachine as the specification
+ * says, reports its status, and deletes it when the machine is stopped.
+ */
+final class KubeVirtController {
+  private static final String GROUP = "kubevirt.io";
+  private static final String MACHINE = "VirtualMachine";
+  private static final String MIGRATION = "VirtualMachineInstanceMigration";
+  private static final String MANAGER = "mycelium";
+  private static final String TASK_ANNOTATION = "mycelium.io/task";
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final Duration POLL = Duration.ofMillis(250);
+  private static final int REQUEST_LIMIT_MS = 10_000;
+
+  private final Facilities facilities;
+  private final TaskContext task;
+  private final String text;
+  private final MachineSpec spec;
+  private final String namespace;
+  private final String id = Facilities.newId();
+  private final KubernetesClient client;
+  private boolean halted;
+
+  KubeVirtController(Facilities facilities, TaskContext task, String text) {
+    this.facilities = facilities;
+    this.task = task;
+    this.text = text;
+    this.spec = MachineSpec.parse(text);
+    this.namespace = spec.namespace().orElseThrow();
+    this.client =
+        connect(new String(QemuIntegration.secret(facilities.context(), "kubeconfig"), UTF_8));
+  }
+
+  private KubernetesClient connect(String kubeconfig) {
+    try {
+      Config config = Config.fromKubeconfig(kubeconfig.replace("\uFEFF", ""));
+      // Without a context, the client would fall back to a default address.
+      Objects.requireNonNull(config.getCurrentContext());
+      config.setRequestRetryBackoffLimit(0);
+      config.setRequestTimeout(REQUEST_LIMIT_MS);
+      return new KubernetesClientBuilder()
+          .withConfig(config)
+          .withTaskExecutor(facilities.context().executor())
+          .build();
+    } catch (RuntimeException e) {
+      // The parser's message would quote the secret.
+      throw new MachineException(
+          "the secret 'kubeconfig' is not a kubeconfig with a current context (%s); set it to the output of 'kubectl config view --minify --flatten'"
+              .formatted(e.getClass().getSimpleName()));
+    }
+  }
+
+  /** Returns when the machine is stopped and deleted. */
+  String run() throws InterruptedException {
+    try (KubernetesClient _ = client) {
+      boolean isNew = claim();
+      try {
+        if (isNew) {
+          create();
+        }
+        control();
+        return "the VirtualMachine was stopped and deleted";
+      } finally {
+        Thread.interrupted();
+        if (task.cancelled() && !facilities.context().tasks().isWanted(task.task())) {
+          delete();
+        }
+      }
+    }
+  }
+
+  /** Returns whether no earlier attempt has done so. */
+  private boolean claim() {
+    Optional<MachineRecord> before = facilities.store().load(spec.name());
+    Optional<MachineRecord> other = before.filter(it -> !it.task().equals(task.task()));
+    VmLifecycleManager.requireFree(other, facilities.context().tasks());
+    var owner = new MachineRecord.Owner(facilities.context().node(), id, task.attempt(), "");
+    var machine =
+        new MachineRecord(
+            task.task(), text, new MachineRecord.Hardware("", "", ""), owner, List.of());
+    var _ = facilities.store().replace(spec.name(), _ -> Optional.of(machine));
+    return before.equals(other);
+  }
+
+  /** Only the first contact fails the task; later ones are repeated. */
+  private void create() {
+    try {
+      var _ = reconcile();
+    } catch (KubernetesClientException e) {
+      facilities.store().delete(spec.name(), id);
+      throw new MachineException(explained(e));
+    }
+  }
+
+  private void control() throws InterruptedException {
+    for (Deadline next = Deadline.now(); ; ) {
+      long seen = facilities.store().changes();
+      try {
+        facilities.requests().serve(spec.name(), task.task(), this::handle);
+        if (next.isOver() || halted) {
+          next = Deadline.after(INTERVAL);
+          String state = reconcile();
+          if (halted && state.equals("stopped")) {
+            delete();
+            return;
+          }
+        }
+      } catch (KubernetesClientException e) {
+        task.progress(0, "unknown; " + explained(e));
+      } catch (UncheckedIOException e) {
+        task.log(String.valueOf(e.getMessage()));
+      }
+      facilities.store().awaitChange(seen, halted ? INTERVAL : POLL);
+    }
+  }
+
+  /** Applies the object, which undoes changes and deletions by others; returns its state. */
+  private String reconcile() {
+    Resource<GenericKubernetesResource> wanted =
+        object(MACHINE, spec.name(), KubeVirtObjects.machine(spec, halted));
+    if (isForeign(wanted.get())) {
+      throw new MachineException(
+          "namespace %s has a VirtualMachine %s that Mycelium did not create; delete it, or choose another name"
+              .formatted(namespace, spec.name()));
+    }
+    GenericKubernetesResource applied =
+        wanted.fieldManager(MANAGER).forceConflicts().serverSideApply();
+    String state = status(applied, "printableStatus").orElse("pending").toLowerCase(Locale.ROOT);
+    task.progress(
+        0, "%s; KubeVirt, namespace %s%s".formatted(state, namespace, complaint(applied)));
+    return state;
+  }
+
+  private static boolean isForeign(@Nullable GenericKubernetesResource existing) {
+    return existing != null
+        && !existing.getMetadata().getAnnotations().containsKey(TASK_ANNOTATION);
+  }
+
+  private static Optional<String> status(GenericKubernetesResource object, String field) {
+    return Optional.ofNullable(object.<Object>get("status", field)).map(Object::toString);
+  }
+
+  private static String complaint(GenericKubernetesResource object) {
+    if (object.<Object>get("status", "conditions") instanceof List<?> conditions) {
+      for (Object each : conditions) {
+        if (each instanceof Map<?, ?> condition
+            && condition.get("message") instanceof String message) {
+          return ": " + message;
+        }
+      }
+    }
+    return "";
+  }
+
+  private Map<String, Object> handle(Request request) throws InterruptedException {
+    try {
+      return switch (request.operation()) {
+        case "pause" -> call("pause", "paused");
+        case "resume" -> call("unpause", "running");
+        case "stop" -> {
+          halted = true;
+          await(
+              request,
+              () -> reconcile().equals("stopped"),
+              "'mycelium vm stop %s --force' deletes it".formatted(spec.name()));
+          yield Map.of("state", "stopped");
+        }
+        case "migrate" -> migrate(request);
+        default ->
+            throw new MachineException(
+                "'%s' is not available under KubeVirt".formatted(request.operation()));
+      };
+    } catch (KubernetesClientException e) {
+      throw new MachineException(explained(e));
+    }
+  }
+
+  private Map<String, Object> call(String subresource, String state) {
+    String path =
+        "/apis/subresources.%s/v1/namespaces/%s/virtualmachineinstances/%s/%s"
+            .formatted(GROUP, namespace, spec.name(), subresource);
+    var _ = client.raw(path, "PUT", "{}");
+    return Map.of("state", state);
+  }
+
+  private Map<String, Object> migrate(Request request) throws InterruptedException {
+    Resource<GenericKubernetesResource> migration =
+        object(
+            MIGRATION,
+            spec.name() + "-" + Facilities.newId(),
+            KubeVirtObjects.migration(spec, request.to()));
+    var _ = migration.create();
+    try {
+      await(request, () -> hasSucceeded(migration.require()), "the migration was aborted");
+      return Map.of("kubernetes-node", request.to());
+    } finally {
+      var _ = migration.delete();
+    }
+  }
+
+  private static boolean hasSucceeded(GenericKubernetesResource migration) {
+    String phase = status(migration, "phase").orElse("");
+    if (phase.equals("Failed")) {
+      throw new MachineException("KubeVirt's migration has failed" + complaint(migration));
+    }
+    return phase.equals("Succeeded");
+  }
+
+  private void await(Request request, BooleanSupplier done, String otherwise)
+      throws InterruptedException {
+    for (Deadline limit = Deadline.after(request.limit());
+        !done.getAsBoolean();
+        Deadline.after(POLL).await()) {
+      if (limit.isOver()) {
+        throw new MachineException(
+            "KubeVirt did not finish '%s' within %d s; %s"
+                .formatted(request.operation(), request.limit().toSeconds(), otherwise));
+      }
+    }
+  }
+
+  private void delete() {
+    Resource<GenericKubernetesResource> machine = object(MACHINE, spec.name(), Map.of());
+    if (!isForeign(machine.get())) {
+      var _ = machine.delete();
+    }
+    facilities.store().delete(spec.name(), id);
+  }
+
+  private Resource<GenericKubernetesResource> object(
+      String kind, String name, Map<String, Object> content) {
+    ObjectMeta metadata = new ObjectMeta();
+    metadata.setName(name);
+    metadata.setNamespace(namespace);
+    metadata.setAnnotations(Map.of(TASK_ANNOTATION, task.task().value()));
+    GenericKubernetesResource object = new GenericKubernetesResource();
+    object.setApiVersion(GROUP + "/v1");
+    object.setKind(kind);
+    object.setMetadata(metadata);
+    object.setAdditionalProperty("spec", content);
+    ResourceDefinitionContext type =
+        new ResourceDefinitionContext.Builder()
+            .withGroup(GROUP)
+            .withVersion("v1")
+            .withKind(kind)
+            .withPlural(kind.toLowerCase(Locale.ROOT) + "s")
+            .withNamespaced(true)
+            .build();
+    return client.genericKubernetesResources(type).inNamespace(namespace).resource(object);
+  }
+
+  private String explained(KubernetesClientException failure) {
+    String remedy =
+        failure.getCode() == 404
+            ? "check that KubeVirt is installed and namespace %s exists".formatted(namespace)
+            : "check the cluster and the secret 'kubeconfig'";
+    Throwable cause = failure.getCode() > 0 ? null : failure.getCause();
+    return "Kubernetes failed; %s: %s"
+        .formatted(remedy, cause == null ? failure.getMessage() : cause);
+  }
+}

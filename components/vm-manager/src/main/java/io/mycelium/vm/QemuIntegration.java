@@ -1,0 +1,184 @@
+package io.mycelium.vm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.api.ComponentContext;
+import io.mycelium.api.Processes;
+import io.mycelium.api.TaskId;
+import io.mycelium.vm.MachineRecord.Hardware;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds QEMU, chooses the accelerator, and starts processes. */
+final class QemuIntegration {
+  private static final String PROGRAM = "qemu-system-x86_64";
+  private static final Duration PROBE_LIMIT = Duration.ofSeconds(3);
+
+  /** QEMU's private memory, which is mostly stacks and translated code. */
+  private static final long BASE_BYTES = 192L << 20;
+
+  private static final long PROCESSOR_BYTES = 16L << 20;
+
+  private final ComponentContext context;
+  private @Nullable Boolean kvmBoots;
+
+  QemuIntegration(ComponentContext context) {
+    this.context = context;
+  }
+
+  /** Checks that this node can run the machine, and says with which virtual hardware. */
+  Hardware hardware(MachineSpec spec, String accelerator, TaskId task)
+      throws IOException, InterruptedException {
+    var _ = program();
+    ImageFiles images = images();
+    var _ = kernelFiles(spec, images);
+    spec.disks().forEach(disk -> Objects.requireNonNull(disk.blockDevice(images)));
+    var _ = spec.cloudInit().map(this::userData);
+    boolean kvm = !accelerator.equals("tcg") && kvmBoots(task);
+    if (!kvm && accelerator.equals("kvm")) {
+      throw new MachineException(
+          "no guest boots with KVM on this node; give the node's user a working /dev/kvm, or set 'accelerator: tcg'");
+    }
+    return new Hardware("q35", kvm ? "kvm" : "tcg", images.fingerprint());
+  }
+
+  private ImageFiles images() {
+    return new ImageFiles(context.configuration().text("image-folders", ""));
+  }
+
+  private static Map<String, Path> kernelFiles(MachineSpec spec, ImageFiles images) {
+    return spec.kernel()
+        .map(
+            it ->
+                it.initrd().isEmpty()
+                    ? Map.of("kernel", images.kernel(it.file()))
+                    : Map.of(
+                        "kernel", images.kernel(it.file()), "initrd", images.initrd(it.initrd())))
+        .orElse(Map.of());
+  }
+
+  private String program() {
+    String name = context.configuration().text("qemu", PROGRAM);
+    return Stream.of(Objects.requireNonNullElse(System.getenv("PATH"), "").split(":"))
+        .map(folder -> Path.of(folder).resolve(name).toAbsolutePath())
+        .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+        .findFirst()
+        .map(Path::toString)
+        .orElseThrow(
+            () ->
+                new MachineException(
+                    "%s is not on this node's PATH; install it (Debian: qemu-system-x86)"
+                        .formatted(name)));
+  }
+
+  /** The firmware runs to its end, finds nothing to boot and resets, which ends QEMU with 0. */
+  private synchronized boolean kvmBoots(TaskId task) throws IOException, InterruptedException {
+    if (kvmBoots != null) {
+      return kvmBoots;
+    }
+    if (!Files.isWritable(Path.of("/dev/kvm"))) {
+      return false;
+    }
+    List<String> command = new ArrayList<>(List.of(program()));
+    command.addAll(QemuCommand.bare("kvm"));
+    command.addAll(
+        List.of("-machine", "q35,smm=off", "-m", "16", "-no-reboot", "-boot", "reboot-timeout=0"));
+    Processes.Child probe =
+        context
+            .processes()
+            .start(
+                new Processes.Spec(task, command, Map.of(), context.scratch().path(), BASE_BYTES));
+    try {
+      kvmBoots =
+          probe.exit().toCompletableFuture().get(PROBE_LIMIT.toNanos(), TimeUnit.NANOSECONDS) == 0;
+    } catch (ExecutionException | TimeoutException e) {
+      kvmBoots = false;
+    } finally {
+      probe.stop(Duration.ZERO);
+    }
+    return kvmBoots;
+  }
+
+  /**
+   * Starts a paused guest in its folder.
+   *
+   * @param incoming whether it waits for device state instead of booting
+   */
+  Guest start(MachineRecord machine, Path folder, Map<String, String> environment, boolean incoming)
+      throws IOException, InterruptedException {
+    MachineSpec spec = machine.spec();
+    ImageFiles images = images();
+    for (var file : kernelFiles(spec, images).entrySet()) {
+      Files.deleteIfExists(folder.resolve(file.getKey()));
+      Files.createSymbolicLink(folder.resolve(file.getKey()), file.getValue());
+    }
+    if (spec.cloudInit().isPresent()) {
+      writeSeed(folder.resolve("seed"), spec.name(), spec.cloudInit().get());
+    }
+    List<String> command = new ArrayList<>(List.of(program()));
+    String ram = folder.resolve(MachineFolders.RAM).toString();
+    command.addAll(QemuCommand.of(spec, machine.hardware(), images, ram));
+    if (incoming) {
+      command.addAll(List.of("-incoming", "defer"));
+    }
+    // A control group allows twice this figure, and counts the guest's shared memory too.
+    long memoryBytes = BASE_BYTES + spec.processors() * PROCESSOR_BYTES + spec.memoryBytes() / 2;
+    Path log = folder.resolve(MachineFolders.QEMU_LOG);
+    Processes.Child child =
+        context
+            .processes()
+            .start(
+                new Processes.Spec(machine.task(), command, environment, folder, memoryBytes),
+                log,
+                log);
+    return Guest.connect(context, child, new Guest.Identity(spec.name(), folder, false));
+  }
+
+  /** Times are fixed, so that the disk that QEMU makes of the files is the same on every node. */
+  private void writeSeed(Path seed, String name, MachineSpec.CloudInit cloudInit)
+      throws IOException {
+    Files.createDirectories(seed);
+    writeFixed(
+        seed.resolve("meta-data"),
+        "instance-id: \"%s\"\nlocal-hostname: \"%s\"\n".formatted(name, name).getBytes(UTF_8));
+    writeFixed(seed.resolve("user-data"), userData(cloudInit));
+    if (!cloudInit.networkConfig().isEmpty()) {
+      writeFixed(seed.resolve("network-config"), cloudInit.networkConfig().getBytes(UTF_8));
+    }
+  }
+
+  private static void writeFixed(Path file, byte[] content) throws IOException {
+    Files.setLastModifiedTime(
+        Files.write(file, content), FileTime.from(1_000_000_000, TimeUnit.SECONDS));
+  }
+
+  private byte[] userData(MachineSpec.CloudInit cloudInit) {
+    return cloudInit.userDataSecret().isEmpty()
+        ? cloudInit.userData().getBytes(UTF_8)
+        : secret(context, cloudInit.userDataSecret());
+  }
+
+  /** A secret of the component, or a failure with the command that sets it. */
+  static byte[] secret(ComponentContext context, String name) {
+    return context
+        .secrets()
+        .read(name)
+        .orElseThrow(
+            () ->
+                new MachineException(
+                    "the secret '%s' is not set; run 'mycelium secret set vm-manager %s --file FILE'"
+                        .formatted(name, name)));
+  }
+}

@@ -1,0 +1,145 @@
+package io.mycelium.vm;
+
+import static io.mycelium.vm.MachineRecord.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.api.Component;
+import io.mycelium.api.ComponentContext;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskContext;
+import io.mycelium.api.json.Json;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The component {@code vm-manager}: its operations, and the timers of its slot. */
+public final class VirtualMachineManager implements Component {
+  private static final Duration ADOPTION_INTERVAL = Duration.ofMillis(250);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
+  private static final int DEFAULT_SECONDS = 60;
+  private static final int MAX_SECONDS = 86_400;
+
+  private @Nullable Facilities facilities;
+  private @Nullable LocalMachines machines;
+
+  @Override
+  public void start(ComponentContext context) throws IOException {
+    Facilities opened = Facilities.open(context);
+    LocalMachines local = new LocalMachines(opened);
+    facilities = opened;
+    machines = local;
+    ConsoleRoutes.register(opened);
+    var _ =
+        context
+            .keyValue()
+            .watch(
+                "",
+                entry -> {
+                  opened.store().learn(entry);
+                  local.endReplaced();
+                });
+    var _ = context.timers().every(ADOPTION_INTERVAL, local::adopt);
+    var _ = context.timers().every(SWEEP_INTERVAL, opened.folders()::sweep);
+  }
+
+  @Override
+  public byte[] run(TaskContext task) throws IOException, InterruptedException {
+    Facilities opened = Objects.requireNonNull(facilities);
+    LocalMachines local = Objects.requireNonNull(machines);
+    return Json.bytes(
+        switch (task.operation()) {
+          case "check" -> check(MachineSpec.parse(text(withSpec(task), "spec")));
+          case "host" -> Map.of("state", "stopped", "reason", host(opened, local, task));
+          case "replica" -> {
+            Fields input = new Fields("input", Json.object(task.input()), "name", "id");
+            String id = input.matching("id", Pattern.compile("[0-9a-f]{12}"), "a replica's id");
+            new ReplicaTask(opened, local, task, input.text("name"), id).run();
+            yield Map.of();
+          }
+          case "pause", "resume", "stop", "migrate" -> command(opened, task);
+          default ->
+              throw new MachineException(
+                  "operation '%s' is none of check, host, replica, pause, resume, stop, migrate"
+                      .formatted(task.operation()));
+        });
+  }
+
+  /** The input is an object with the field {@code spec}, or the specification itself. */
+  private static Map<?, ?> withSpec(TaskContext task) {
+    try {
+      Map<?, ?> input = Json.object(task.input());
+      if (input.get("spec") instanceof String) {
+        return input;
+      }
+    } catch (IllegalArgumentException e) {
+      // It is YAML, or the specification's parser reports the mistake.
+    }
+    return Map.of("spec", new String(task.input(), UTF_8));
+  }
+
+  private static Map<String, Object> check(MachineSpec spec) {
+    return Map.of(
+        "name", spec.name(),
+        "requires", spec.namespace().isPresent() ? List.of() : List.of("qemu"),
+        "replicas", spec.replication().replicas());
+  }
+
+  private static String host(Facilities facilities, LocalMachines machines, TaskContext task)
+      throws IOException, InterruptedException {
+    Map<?, ?> input = withSpec(task);
+    String text = text(input, "spec");
+    if (MachineSpec.parse(text).namespace().isPresent()) {
+      return new KubeVirtController(facilities, task, text).run();
+    }
+    // The task option 'node' would also bind every later attempt.
+    String first = task.attempt() == 1 ? text(input, "on") : "";
+    if (!first.isEmpty() && !first.equals(facilities.context().node().value())) {
+      if (!facilities.context().tasks().move(task.task(), task.attempt(), new NodeId(first))) {
+        throw new MachineException(
+            "node %s is down, drained or without QEMU; see 'mycelium describe node', or choose another"
+                .formatted(first));
+      }
+      Deadline.after(Duration.ofMinutes(1)).await();
+    }
+    return new VmLifecycleManager(facilities, machines, task, text).run();
+  }
+
+  private static Map<?, ?> command(Facilities facilities, TaskContext task)
+      throws InterruptedException {
+    Fields input = new Fields("input", Json.object(task.input()), "name", "to", "seconds");
+    String name = input.matching("name", MachineSpec.NAME, "a machine's name");
+    Duration limit = Duration.ofSeconds(input.number("seconds", DEFAULT_SECONDS, 1, MAX_SECONDS));
+    MachineRecord machine =
+        facilities
+            .store()
+            .load(name)
+            .filter(it -> facilities.context().tasks().isWanted(it.task()))
+            .orElseThrow(
+                () ->
+                    new MachineException(
+                        "no machine named %s runs; see 'mycelium vm list'".formatted(name)));
+    var request =
+        new Requests.Request(
+            task.task(), machine.task(), task.operation(), input.text("to"), limit);
+    return facilities
+        .requests()
+        .ask(name, request)
+        .orElseThrow(
+            () ->
+                new MachineException(
+                    "the host of machine %s did not answer; see 'mycelium describe task %s'"
+                        .formatted(name, machine.task())));
+  }
+
+  @Override
+  public void stop() throws InterruptedException {
+    if (machines != null && facilities != null) {
+      machines.leave();
+      facilities.folders().sweep();
+    }
+  }
+}

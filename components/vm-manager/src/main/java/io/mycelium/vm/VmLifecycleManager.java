@@ -1,0 +1,260 @@
+package io.mycelium.vm;
+
+import io.mycelium.api.Members;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskContext;
+import io.mycelium.api.Tasks;
+import io.mycelium.vm.HostedMachine.End;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** One attempt of a machine's task under QEMU: finds or starts the guest, and reports on it. */
+final class VmLifecycleManager {
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** The time that this node gets to learn of a death that has caused the attempt. */
+  private static final Duration NEWS_DELAY = Duration.ofMillis(1500);
+
+  /** How long a node must refuse the task before the attempt does without that node. */
+  private static final Duration REFUSAL_LIMIT = Duration.ofSeconds(5);
+
+  /** A guest that no slot hosts is killed after a minute, so a longer silence means it is gone. */
+  private static final Duration FETCH_LIMIT = Duration.ofSeconds(100);
+
+  private final Facilities facilities;
+  private final LocalMachines machines;
+  private final TaskContext task;
+  private final String text;
+  private final MachineSpec spec;
+  private final Tasks tasks;
+  private final NodeId self;
+  private Deadline informed = Deadline.after(NEWS_DELAY);
+  private Deadline refused = Deadline.after(NEWS_DELAY.plus(RETRY));
+  private List<NodeId> preferred = List.of();
+  private Deadline nextReport = Deadline.now();
+  private String reported = "";
+  private String logged = "";
+
+  VmLifecycleManager(Facilities facilities, LocalMachines machines, TaskContext task, String text) {
+    this.facilities = facilities;
+    this.machines = machines;
+    this.task = task;
+    this.text = text;
+    this.spec = MachineSpec.parse(text);
+    this.tasks = facilities.context().tasks();
+    this.self = facilities.context().node();
+  }
+
+  /** Returns when the machine is off, with the reason. */
+  String run() throws IOException, InterruptedException {
+    report("starting");
+    while (true) {
+      try {
+        Optional<String> off = step();
+        if (off.isPresent()) {
+          return off.get();
+        }
+      } catch (UncheckedIOException e) {
+        report("waiting; " + e.getMessage());
+        Deadline.after(RETRY).await();
+      }
+    }
+  }
+
+  private Optional<String> step() throws IOException, InterruptedException {
+    Optional<MachineRecord> stored = facilities.store().load(spec.name());
+    MachineRecord machine = stored.filter(it -> it.task().equals(task.task())).orElse(null);
+    if (machine == null) {
+      requireFree(stored, tasks);
+      return watch(machines.boot(task.task(), text, stored));
+    }
+    if (machine.owner().isFinal()) {
+      return finish(machine.owner().id(), machine.owner().end());
+    }
+    Optional<HostedMachine> hosted =
+        machines.get(machine.owner().id()).filter(_ -> !machine.owner().ended());
+    if (hosted.isPresent()) {
+      return watch(hosted);
+    }
+    List<NodeId> members =
+        facilities.context().members().all().stream().map(Members.Member::node).toList();
+    boolean runsHere =
+        machine.owner().node().equals(self)
+            && facilities.folders().hasProcess(machine.owner().id());
+    switch (Recovery.of(machine, self, members, runsHere)) {
+      case Recovery.AwaitAdoption() -> {
+        report("running; waits for the previous version of vm-manager to unload");
+        Deadline.after(POLL.multipliedBy(5)).await();
+      }
+      case Recovery.Follow(NodeId host) -> follow(machine, host);
+      case Recovery.Resume(String replica) -> resume(machine, replica);
+      case Recovery.SeekReplica(List<NodeId> nodes) -> seek(machine, nodes);
+      case Recovery.Reboot() -> {
+        return watch(machines.boot(task.task(), text, stored));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> finish(String owner, String end) {
+    try {
+      facilities.store().delete(spec.name(), owner);
+    } catch (UncheckedIOException e) {
+      log("the machine's record stays until its name is used again: " + e.getMessage());
+    }
+    if (!end.equals(MachineRecord.Owner.OFF)) {
+      throw new MachineException(end);
+    }
+    return Optional.of("the guest has powered off");
+  }
+
+  /** Refuses a name that belongs to the machine of another task. */
+  static void requireFree(Optional<MachineRecord> other, Tasks tasks) {
+    if (other.isPresent() && tasks.isWanted(other.get().task())) {
+      throw new MachineException(
+          "machine %s already runs as task %s; stop it, or choose another name"
+              .formatted(other.get().spec().name(), other.get().task()));
+    }
+  }
+
+  private void follow(MachineRecord machine, NodeId host) throws InterruptedException {
+    if (!informed.isOver()) {
+      Deadline.after(POLL).await();
+      return;
+    }
+    moveTo(host);
+    boolean answers =
+        facilities.context().members().all().stream()
+            .anyMatch(it -> it.node().equals(host) && it.reachable());
+    if (spec.isBoundToItsNode() || !answers || !refused.isOver()) {
+      report(
+          "waiting; for node %s, which has its %s"
+              .formatted(host.value(), spec.isBoundToItsNode() ? "writable disk" : "guest"));
+      Deadline.after(POLL.multipliedBy(5)).await();
+      return;
+    }
+    // The host is drained, so the guest comes here.
+    report("migrating");
+    var request =
+        new Requests.Request(task.task(), task.task(), "migrate", self.value(), FETCH_LIMIT);
+    try {
+      if (facilities.requests().ask(spec.name(), request).isEmpty()) {
+        var _ =
+            facilities.store().update(spec.name(), machine.owner().id(), MachineRecord::ownerLost);
+      }
+    } catch (MachineException e) {
+      log(MachineException.textOf(e));
+      Deadline.after(RETRY).await();
+    }
+  }
+
+  private void resume(MachineRecord machine, String replica) throws InterruptedException {
+    report("resuming");
+    try {
+      machines.resume(machine, replica, false);
+    } catch (MachineException e) {
+      log("the replica on this node can't resume the machine: " + MachineException.textOf(e));
+      var _ =
+          facilities.store().update(spec.name(), machine.owner().id(), it -> it.without(replica));
+    }
+  }
+
+  private void seek(MachineRecord machine, List<NodeId> nodes) throws InterruptedException {
+    var _ = facilities.store().update(spec.name(), machine.owner().id(), MachineRecord::ownerLost);
+    for (NodeId node : nodes) {
+      moveTo(node);
+    }
+    report("waiting; for a node with a replica to take the task; see 'mycelium get nodes'");
+    Deadline.after(RETRY).await();
+  }
+
+  /** Returns only if the node refuses; otherwise the attempt is cancelled. */
+  private void moveTo(NodeId node) throws InterruptedException {
+    if (tasks.move(task.task(), task.attempt(), node)) {
+      Deadline.after(Duration.ofMinutes(1)).await();
+    }
+  }
+
+  /** Reports until the hosting ends; empty if the machine goes on elsewhere. */
+  private Optional<String> watch(Optional<HostedMachine> hosted)
+      throws IOException, InterruptedException {
+    if (hosted.isEmpty()) {
+      return Optional.empty();
+    }
+    HostedMachine machine = hosted.get();
+    machine.attempts().incrementAndGet();
+    try {
+      log(machine.origin());
+      End end = awaitEnd(machine);
+      log(end.reason());
+      informed = Deadline.now();
+      refused = Deadline.after(REFUSAL_LIMIT);
+      return switch (end.outcome()) {
+        case OFF -> finish(machine.id(), MachineRecord.Owner.OFF);
+        case FAILED -> finish(machine.id(), end.reason());
+        case CANCELLED -> Optional.of(end.reason());
+        case MOVED, LOST, LEFT -> {
+          Deadline.after(POLL).await();
+          yield Optional.empty();
+        }
+      };
+    } finally {
+      machine.attempts().decrementAndGet();
+      if (task.cancelled()) {
+        Thread.interrupted();
+        if (machine.endIfUnwanted()) {
+          var _ = machine.awaitEnd(REFUSAL_LIMIT);
+        }
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private End awaitEnd(HostedMachine machine) throws IOException, InterruptedException {
+    while (true) {
+      List<NodeId> nodes = machine.replicaNodes();
+      if (!nodes.equals(preferred)) {
+        tasks.prefer(task.task(), task.attempt(), nodes);
+        preferred = nodes;
+      }
+      String problem = machine.problem();
+      int throttle = machine.throttlePercent();
+      String note =
+          !problem.isEmpty()
+              ? problem
+              : machine.origin()
+                  + (throttle > 0 ? ", slowed by %d %% for its replicas".formatted(throttle) : "");
+      String replicas = nodes.stream().map(NodeId::value).collect(Collectors.joining(" "));
+      report(machine.state() + (nodes.isEmpty() ? "" : "; replicas: " + replicas) + "; " + note);
+      if (!problem.isEmpty()) {
+        log(problem);
+      }
+      facilities.followUpdate(task);
+      Optional<End> end = machine.awaitEnd(POLL.multipliedBy(2));
+      if (end.isPresent()) {
+        return end.get();
+      }
+    }
+  }
+
+  /** The commands read the form {@code STATE[; replicas: NODE...][; NOTE]}. */
+  private void report(String status) {
+    if (!status.equals(reported) || nextReport.isOver()) {
+      reported = status;
+      nextReport = Deadline.after(RETRY);
+      task.progress(0, status);
+    }
+  }
+
+  private void log(String line) {
+    if (!line.equals(logged)) {
+      logged = line;
+      task.log(line);
+    }
+  }
+}

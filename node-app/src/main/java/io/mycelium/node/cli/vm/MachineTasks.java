@@ -1,0 +1,150 @@
+package io.mycelium.node.cli.vm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.TaskId;
+import io.mycelium.node.api.TaskSubmission;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.api.http.TaskJson;
+import io.mycelium.node.cli.client.ApiClient;
+import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.output.Display;
+import io.mycelium.node.cli.output.TerminalText;
+import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.UndecidedException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Finds the tasks of machines, submits operations of {@code vm-manager}, and waits for both. */
+record MachineTasks(ApiClient client, Display display, PrintWriter err) {
+  private static final String COMPONENT = "vm-manager";
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /** Progress is shown only for a wait that is longer than this. */
+  private static final Duration QUIET = Duration.ofSeconds(2);
+
+  /** What an operation gets on top of its own limit, to be placed and loaded. */
+  private static final Duration MARGIN = Duration.ofMinutes(2);
+
+  /** All machines, oldest first, without the progress of their tasks. */
+  List<Machine> all() {
+    return client
+        .get("/v1/tasks?component=" + COMPONENT)
+        .path("items")
+        .valueStream()
+        .filter(task -> Names.fact(task, "kind").equals(Machine.KIND))
+        .map(Machine::of)
+        .toList();
+  }
+
+  JsonNode task(String id) {
+    return client.get("/v1/tasks/" + Names.part(id));
+  }
+
+  /** The machine of this name that has not ended. */
+  Machine named(String typed) {
+    String name = typed.toLowerCase(Locale.ROOT);
+    return all().stream()
+        .filter(each -> !each.isOver() && (each.name().equals(name) || each.task().equals(typed)))
+        .findFirst()
+        .map(each -> Machine.of(task(each.task())))
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "no machine named '%s' runs; see 'mycelium vm list --all'".formatted(typed)));
+  }
+
+  void submit(
+      String id, String kind, String operation, Map<String, ?> input, Map<String, String> options) {
+    String component = kind.equals(Machine.KIND) ? "" : COMPONENT;
+    var task =
+        new TaskSubmission(
+            new TaskId(id),
+            kind,
+            component,
+            "*",
+            operation,
+            Json.write(input).getBytes(UTF_8),
+            options);
+    try {
+      var _ = client.postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
+    } catch (RefusedException e) {
+      throw String.valueOf(e.getMessage()).contains("has no release")
+          ? new RefusedException(
+              e.getMessage() + "; publish it with 'mycelium release install-bundled'", e)
+          : e;
+    }
+  }
+
+  void cancel(String id) {
+    var _ =
+        client.post(
+            "/v1/tasks/%s/cancel".formatted(Names.part(id)), "application/json", new byte[0]);
+  }
+
+  /** Runs an operation, and returns its result. */
+  JsonNode run(String operation, Map<String, ?> input, Duration limit) throws InterruptedException {
+    String id = "vm-%s-%s".formatted(operation, UUID.randomUUID());
+    submit(id, "run-component", operation, input, Map.of());
+    JsonNode task = await(id, limit.plus(MARGIN), seen -> Machine.of(seen).isOver());
+    if (!Machine.of(task).isOver()) {
+      cancel(id);
+      throw new UndecidedException(
+          "'%s' did not end in time and was cancelled; see 'mycelium describe task %s'"
+              .formatted(operation, id));
+    }
+    if (!Names.fact(task, "state").equals("succeeded")) {
+      throw new RefusedException(display.named(Machine.reasonOf(task)));
+    }
+    String encoded = Names.fact(task, "result-base64");
+    try {
+      return Json.MAPPER.readTree(
+          encoded.isEmpty()
+              ? Names.fact(task, "result")
+              : new String(Base64.getDecoder().decode(encoded), UTF_8));
+    } catch (JsonProcessingException e) {
+      throw new UndecidedException("the result of task %s is not JSON".formatted(id), e);
+    }
+  }
+
+  /** The task when it meets the condition, has ended, or the time is over. */
+  JsonNode await(String id, Duration limit, Predicate<JsonNode> condition)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    String shown = "";
+    while (true) {
+      JsonNode task = task(id);
+      Machine seen = Machine.of(task);
+      long waited = System.nanoTime() - start;
+      if (seen.isOver() || condition.test(task) || waited > limit.toNanos()) {
+        return task;
+      }
+      String line =
+          (Names.fact(task, "state").equals("running") && seen.state().equals("starting")
+                  ? "working"
+                  : seen.state())
+              + " "
+              + seen.detail();
+      if (waited > QUIET.toNanos() && !line.equals(shown)) {
+        shown = line;
+        err.println(TerminalText.line(display.message(line.strip())));
+        err.flush();
+      }
+      pause();
+    }
+  }
+
+  static void pause() throws InterruptedException {
+    var _ = new CountDownLatch(1).await(POLL.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}
