@@ -72,7 +72,7 @@ public final class MavenTarget implements BundleTarget {
     RemoteRepository.Builder builder =
         new RemoteRepository.Builder("mirror", "default", Addresses.shown(address));
     if (address.getHost() != null && !"file".equalsIgnoreCase(address.getScheme())) {
-      new Login(address, source.login(), source.server(), Environment.SYSTEM)
+      Login.withOptionalPassword(address, source.login(), source.server(), Environment.SYSTEM)
           .read()
           .map(MavenTarget::authentication)
           .ifPresent(builder::setAuthentication);

@@ -26,6 +26,7 @@ public final class Login {
   private final @Nullable Path file;
   private final @Nullable String server;
   private final Environment environment;
+  private final boolean needsPassword;
 
   /**
    * Checks the file; runs no credential helper.
@@ -34,11 +35,27 @@ public final class Login {
    * @throws IllegalArgumentException if the file can't be used as it is now
    */
   public Login(URI address, Optional<Path> file, Optional<String> server, Environment environment) {
+    this(address, file, server, environment, true);
+  }
+
+  private Login(
+      URI address,
+      Optional<Path> file,
+      Optional<String> server,
+      Environment environment,
+      boolean needsPassword) {
+    this.needsPassword = needsPassword;
     this.address = address;
     this.file = file.orElse(null);
     this.server = server.orElse(null);
     this.environment = environment;
     var _ = parse();
+  }
+
+  /** A login whose file may also hold a user alone, as mirroring to Maven allows. */
+  public static Login withOptionalPassword(
+      URI address, Optional<Path> file, Optional<String> server, Environment environment) {
+    return new Login(address, file, server, environment, false);
   }
 
   /**
@@ -82,8 +99,8 @@ public final class Login {
     return () -> Optional.of(credentials);
   }
 
-  private static Credentials line(Path file, String text) {
-    if (!text.contains(":") || text.lines().count() != 1) {
+  private Credentials line(Path file, String text) {
+    if ((needsPassword && !text.contains(":")) || text.lines().count() != 1) {
       throw new IllegalArgumentException(
           ("the login file %s must have one line, USER:PASSWORD, or be a Docker config.json or a"
                   + " Maven settings.xml")

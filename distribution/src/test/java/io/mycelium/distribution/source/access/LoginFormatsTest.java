@@ -91,6 +91,18 @@ class LoginFormatsTest {
   }
 
   @Test
+  void line_withAUserAlone_isALoginOnlyWhereThePasswordIsOptional() throws IOException {
+    Optional<Path> file = Optional.of(Files.writeString(folder.resolve("login"), "t0ken\n"));
+
+    assertThat(
+            Login.withOptionalPassword(
+                    URI.create(ADDRESS), file, Optional.empty(), environment::get)
+                .read())
+        .contains(new Credentials("t0ken", ""));
+    assertThatThrownBy(() -> read("t0ken\n", ADDRESS)).hasMessageContaining("USER:PASSWORD");
+  }
+
+  @Test
   void address_withAUser_isTheLoginWhereNoFileIsNamed() {
     URI address = URI.create("https://fleet:se%3Acret@repo.example/");
     assertThat(new Login(address, Optional.empty(), Optional.empty(), environment::get).read())
