@@ -57,6 +57,7 @@ final class ConsensusBench implements Callable<Integer> {
     parts.put("policy", PolicyRows::measure);
     parts.put("stream", StreamRows::measure);
     parts.put("bft", BftRows::measure);
+    parts.put("raft", RaftRows::measure);
   }
 
   @Override

@@ -44,7 +44,7 @@ final class RaftClients implements AutoCloseable {
         public void start(ComponentContext context) {
           Coordination store = context.services().require(Coordination.class);
           context.http().route("POST", "/call", request -> {
-            Map<String, Object> in = Json.object(request.body());
+            Map<String, Object> in = Json.object(request.body().readAllBytes());
             String value = (String) in.get("value");
             Object result;
             if (value == null) {

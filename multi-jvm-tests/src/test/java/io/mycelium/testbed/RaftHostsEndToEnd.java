@@ -9,6 +9,7 @@ import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +98,6 @@ final class RaftHostsEndToEnd {
       fleet.heal();
       clients.awaitWrites(nodes);
       history = clients.finish();
-      System.out.println(fleet.verbs().done("memory", "list", "--node", nodes.getFirst().name()));
     }
 
     System.out.printf("seed %d: %d calls%n", SEED, history.size());
@@ -147,7 +147,8 @@ final class RaftHostsEndToEnd {
                 "a leader",
                 Waiting.LIMIT,
                 () -> Optional.ofNullable(status().path("leader").textValue())));
-    System.out.println(fault + " " + leader);
+    System.out.println(fault + " " + leader + " at " + InstantSource.system().instant());
+    System.out.println(fleet.verbs().done("memory", "list", "--node", leader.name()));
     return leader;
   }
 

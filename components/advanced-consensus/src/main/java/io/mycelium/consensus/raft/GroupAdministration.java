@@ -2,7 +2,6 @@ package io.mycelium.consensus.raft;
 
 import io.mycelium.consensus.raft.Roster.Candidate;
 import io.mycelium.consensus.raft.Roster.Charter;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations {@code raft.status} and {@code raft.recover}, which need no quorum. */
 record GroupAdministration(Roster roster, GroupClient client, ExecutorService executor) {
-  private static final Duration STATUS_LIMIT = Duration.ofSeconds(10);
-
   private record Answer(Peer peer, GroupInfoReply info) {
     long applied() {
       return info.getLogInfoProto().hasApplied()
@@ -39,7 +36,7 @@ record GroupAdministration(Roster roster, GroupClient client, ExecutorService ex
 
   Map<String, @Nullable Object> status() throws InterruptedException, ExecutionException {
     Charter charter = client.awaitCharter();
-    boolean quorum = client.hasQuorum(STATUS_LIMIT);
+    boolean quorum = client.hasQuorum(GroupClient.QUORUM_LIMIT);
     Map<String, Answer> answers = askAll();
     Optional<Answer> newest =
         answers.values().stream()
