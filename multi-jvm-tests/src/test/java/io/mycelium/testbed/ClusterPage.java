@@ -42,7 +42,7 @@ final class ClusterPage {
     }
   }
 
-  String run(Host host, String commands) throws IOException {
+  private String run(Host host, String commands) throws IOException {
     Matcher copy = SCP.matcher(commands);
     while (copy.find()) {
       Path file = host(copy.group(1)).file(copy.group(2));

@@ -140,14 +140,21 @@ public final class RuntimeSlots implements Slots {
               .toList();
       LoadRequest request = request(wanted, manifest, code, storage);
       return new Working(
-          tiers.tier(choice).load(request), unpacked, choice, mostCounted(wanted, manifest.manifest()));
+          tiers.tier(choice).load(request),
+          unpacked,
+          choice,
+          mostCounted(wanted, manifest.manifest()));
     } catch (LoadException e) {
       throw new SlotException(
           e.reason() + ": " + e.getMessage(),
           choice.isolation() == Isolation.LAYER
               && e.reason() == LoadException.Reason.START_TIMED_OUT,
           e.left()
-              .map(left -> new Left(new Working(left.component(), unpacked, choice, Long.MAX_VALUE), left.bytes()))
+              .map(
+                  left ->
+                      new Left(
+                          new Working(left.component(), unpacked, choice, Long.MAX_VALUE),
+                          left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
       throw new SlotException(String.valueOf(e.getMessage()));
@@ -257,7 +264,8 @@ public final class RuntimeSlots implements Slots {
 
   /** A process counts at most with its declared heap: the node's limit is a share of a heap too. */
   private long mostCounted(Wanted wanted, Manifest manifest) {
-    return isolation(wanted, manifest).isolation() == Isolation.PROCESS && manifest.memoryBytes() > 0
+    return isolation(wanted, manifest).isolation() == Isolation.PROCESS
+            && manifest.memoryBytes() > 0
         ? memoryBytes(wanted, manifest)
         : Long.MAX_VALUE;
   }

@@ -46,7 +46,8 @@ final class CoordinationState {
       nowMs += acceptedMs - leaderMs;
       leaderMs = acceptedMs;
     }
-    if (!command.kind().writes()) {
+    // A repeated LOCK runs again, since the lock may have expired after the first answer.
+    if (!command.kind().writes() || command.kind() == Command.Kind.LOCK) {
       return execute(command);
     }
     Outcome outcome = remembered.computeIfAbsent(command.request(), _ -> execute(command));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends commands to the leader, from any node. Each attempt times out after 3 s. */
 final class GroupClient {
   static final Duration QUORUM_LIMIT = Duration.ofSeconds(15);
-  private static final Duration FORMATION_LIMIT = Duration.ofSeconds(30);
+  private static final Duration FORMATION_LIMIT = Duration.ofSeconds(40);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final ComponentContext context;
@@ -78,7 +78,7 @@ final class GroupClient {
   /** Waits for the first group to form. */
   Charter awaitCharter() throws InterruptedException {
     Deadline deadline = Deadline.after(FORMATION_LIMIT);
-    while (roster.charter().isEmpty() && !deadline.hasPassed()) {
+    while (!roster.hasFormed() && !deadline.hasPassed()) {
       Deadline.pause(PAUSE);
     }
     return roster

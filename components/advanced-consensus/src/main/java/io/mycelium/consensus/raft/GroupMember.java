@@ -196,6 +196,7 @@ final class GroupMember {
     if (running == null || members.isEmpty()) {
       return;
     }
+    roster.markFormed();
     if (running.machine().hasLocks()) {
       // Keeps the group's clock current, since a new leader continues from the last entry.
       var _ = client.hasQuorum(INTERVAL);

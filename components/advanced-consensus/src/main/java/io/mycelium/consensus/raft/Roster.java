@@ -33,6 +33,7 @@ final class Roster {
   record Candidate(Peer peer, boolean leaving) {}
 
   private static final String CHARTER = "raft/charter";
+  private static final String FORMED = "raft/formed";
   private static final String CANDIDATES = "raft/candidates/";
 
   private final KeyValueStore store;
@@ -55,6 +56,17 @@ final class Roster {
 
   Optional<Charter> charter() {
     return charter;
+  }
+
+  /** Whether a group has ever had a leader. Until then, a missing quorum is no failure. */
+  boolean hasFormed() {
+    return charter.isPresent() && live(FORMED).isPresent();
+  }
+
+  void markFormed() {
+    if (!hasFormed()) {
+      put(FORMED, Map.of(), Optional.empty());
+    }
   }
 
   List<Candidate> candidates() {

@@ -76,6 +76,15 @@ class CoordinationStateTest {
   }
 
   @Test
+  void lock_repeatedAfterItHasExpired_namesTheNewHolder() {
+    Command first = Command.lock(next(), "l", "a", TTL);
+    apply(first);
+    leaderMs += 10_001;
+    lock("b");
+    assertThat(apply(first)).isEqualTo(held("b", 2));
+  }
+
+  @Test
   void token_afterARecovery_exceedsThoseThatWereLost() {
     state.beginEpoch(1);
     assertThat(lock("a").token()).isEqualTo(1_000_000_000_001L);
@@ -115,12 +124,13 @@ class CoordinationStateTest {
     String command = "01" + "00044c4f434b" + request + "00016c" + "0000" + "000161" + ttl;
     String snapshot =
         ("01" + one + zero + one + zero)
-            + "00000000"
+            + ("00000001" + "00016b" + "000176")
             + ("00000001" + "00016c" + "000161" + one + ttl)
-            + ("00000001" + request + "0003594553" + "000161" + one);
+            + ("00000001" + request + "0003594553" + "0000" + zero);
 
     Command read = Command.read(input(command));
     apply(read);
+    apply(Command.put(read.request(), "k", "v"));
 
     assertThat(read).isEqualTo(Command.lock(next(), "l", "a", TTL));
     assertThat(snapshot()).isEqualTo(snapshot);
