@@ -38,11 +38,12 @@ final class HealBench implements Callable<Integer> {
   private static final String BENCH = "heal";
   private static final int HOSTS = 4;
 
-  /** The setting only shortens the wait between two faults, while the role returns. */
+  /** Between two faults the role returns sooner, and shared processors do not move it. */
   private static final FleetPlan PLAN =
       FleetPlan.aFleet()
           .withNodes(HOSTS)
           .withSetting("mycelium.promotion.settle", "2s")
+          .withSetting("mycelium.promotion.pressure-for", "1h")
           .publishing("network-services", "1h");
 
   private enum Figure {
@@ -121,7 +122,10 @@ final class HealBench implements Callable<Integer> {
     }
     lasting.ifPresent(Fault::undo);
     fleet.heal();
-    fleet.tasks().cancel(task);
+    Waiting.awaitTrue(
+        "the cancellation of " + task,
+        Waiting.LIMIT,
+        () -> !viewer.api().post("/v1/tasks/" + task + "/cancel").isUnavailable());
     return note(fault, begun, running);
   }
 
