@@ -104,7 +104,8 @@ class LeaseWatchTest {
     assertThat(watch.endProcesses(directory, node, SOON).join()).isEmpty();
     assertThat(stopping.onExit()).succeedsWithin(SOON);
     runUntil(14, 0);
-    assertThat(kept.isAlive()).isTrue();
+    // The watch kills in the background, so a wrong kill takes a moment.
+    assertThat(kept.onExit()).failsWithin(Duration.ofMillis(500));
 
     runUntil(15, 0);
     assertThat(kept.onExit()).succeedsWithin(SOON);
