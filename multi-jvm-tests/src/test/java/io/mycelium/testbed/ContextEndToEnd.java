@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -87,6 +88,23 @@ final class ContextEndToEnd {
     verb.addAll(List.of(fields));
     String output = verbs.done(verb.toArray(String[]::new));
     return Json.parse(output.substring(output.indexOf("{\n"))).at("/facts/result").asText();
+  }
+
+  /** Runs the shell commands of the manual's page, and returns their output. */
+  private String runManual() throws IOException, InterruptedException {
+    Path programs = Files.createDirectories(fleet.work().resolve("manual"));
+    Shell.program(
+        programs.resolve("mycelium"),
+        "MYCELIUM_SKIP_BUILD=1 exec '%s' \"$@\" --data '%s'"
+            .formatted(verbs.launcher(), fleet.directory()));
+    String commands =
+        Tutorial.read(fleet.projectHome().resolve("docs/authors/context.md")).blocks().stream()
+            .filter(block -> block.language().equals("sh"))
+            .map(Tutorial.Block::text)
+            .collect(Collectors.joining("\n", "TOKEN=t0ken\n", ""));
+    Shell.Ended ended = new Shell(programs, programs, programs).run(commands);
+    assertThat(ended.code()).as(ended.output()).isZero();
+    return ended.output();
   }
 
   private static String to(FleetNode node) {
@@ -215,9 +233,11 @@ final class ContextEndToEnd {
   }
 
   @Test
-  void bundledComponents_areInstalledOnce_describedAndRun() {
+  void bundledComponents_areInstalledOnce_describedAndRun() throws Exception {
     String home = fleet.projectHome().toString();
-    assertThat(verbs.done("release", "install-bundled", "--home", home))
+
+    assertThat(runManual())
+        .containsPattern("acme.hello +api-token +1")
         .containsPattern("text-search@\\S+ +published")
         .doesNotContain("template");
     assertThat(verbs.done("release", "install-bundled", "--home", home))

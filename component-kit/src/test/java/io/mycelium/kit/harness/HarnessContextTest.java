@@ -188,6 +188,6 @@ class HarnessContextTest {
 
   @Test
   void program_printsIntoItsFiles() {
-    assertThat(node.run("print", "")).isEqualTo("3 one\ntwo\n");
+    assertThat(node.run("print", "")).isEqualTo("3 one\nerrors: two\n");
   }
 }

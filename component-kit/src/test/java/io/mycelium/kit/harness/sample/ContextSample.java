@@ -255,6 +255,7 @@ public final class ContextSample implements Component {
     return child.exit().toCompletableFuture().get()
         + " "
         + Files.readString(out)
+        + "errors: "
         + Files.readString(errors);
   }
 
