@@ -63,7 +63,7 @@ public final class PortCalls {
     try {
       return method.invoke(port, arguments);
     } catch (ReflectiveOperationException e) {
-      throw e.getCause() instanceof RuntimeException thrown
+      throw ValueReader.thrown(e) instanceof RuntimeException thrown
           ? thrown
           : new IllegalStateException(method.getName() + " has failed: " + ValueReader.text(e), e);
     }

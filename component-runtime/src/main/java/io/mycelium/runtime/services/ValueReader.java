@@ -3,6 +3,7 @@ package io.mycelium.runtime.services;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -317,7 +318,17 @@ final class ValueReader {
 
   /** An exception that is a component's own may hold it in memory: only its text is taken. */
   static String text(ReflectiveOperationException failure) {
-    Throwable cause = failure.getCause();
-    return String.valueOf(cause == null ? failure : cause);
+    return String.valueOf(thrown(failure));
+  }
+
+  /**
+   * The exception of the called code, or else the failure itself. This avoids {@code getCause()}:
+   * C1 inlines {@code Throwable}'s until the first {@link InvocationTargetException} is made, and
+   * JDK 25 still runs that code in a frame that a virtual thread had parked, which yields null.
+   */
+  static Throwable thrown(ReflectiveOperationException failure) {
+    return failure instanceof InvocationTargetException wrapper
+        ? wrapper.getTargetException()
+        : failure;
   }
 }
