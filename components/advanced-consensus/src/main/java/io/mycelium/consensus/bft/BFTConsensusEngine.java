@@ -1,16 +1,17 @@
 package io.mycelium.consensus.bft;
 
 import io.mycelium.api.ComponentContext;
+import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
 import io.mycelium.consensus.part.Part;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The operations {@code bft.*} and {@code trust.scores}; they work on members and other nodes. */
@@ -28,12 +29,12 @@ public final class BFTConsensusEngine implements Part {
   private final Map<String, GroupStore> groups = new ConcurrentHashMap<>();
   private final LocalMember local;
   private final MemberCalls calls;
-  private final AtomicBoolean listening = new AtomicBoolean();
+  private List<Registration> handlers = List.of();
 
   /** An engine whose member runs only while {@link #serve} is open. */
   public BFTConsensusEngine(ComponentContext context) {
     this.context = context;
-    this.local = new LocalMember(context, this::configured);
+    this.local = new LocalMember(context, this::configured, this::stopListening);
     this.calls = new MemberCalls(context, local);
   }
 
@@ -58,14 +59,24 @@ public final class BFTConsensusEngine implements Part {
   }
 
   @Override
-  public AutoCloseable serve(TaskContext resident) {
+  public synchronized AutoCloseable serve(TaskContext resident) {
     // Not earlier: a newer version that only runs operations would take over the connections.
-    if (listening.compareAndSet(false, true)) {
-      var _ = context.messaging().onMessage(local::receive);
-      var _ = context.messaging().onStream((_, name, stream) -> calls.serve(name, stream));
+    if (handlers.isEmpty()) {
+      handlers =
+          List.of(
+              context.messaging().onMessage(local::receive),
+              context.messaging().onStream((_, name, stream) -> calls.serve(name, stream)));
     }
     local.serving(true);
     return () -> local.serving(false);
+  }
+
+  /** Ends the connections of the other members, so that they connect to the next version. */
+  private synchronized void stopListening() {
+    if (!local.isServing()) {
+      handlers.forEach(Registration::close);
+      handlers = List.of();
+    }
   }
 
   @Override
@@ -106,11 +117,7 @@ public final class BFTConsensusEngine implements Part {
             "it is from the group '%.40s', not '%s'; name a former group with group=NAME"
                 .formatted(certificate.group(), store.group()));
       }
-      Epoch epoch =
-          store
-              .epoch(certificate.receipt().epoch())
-              .orElseThrow(() -> new InvalidDataException("this fleet has not had its epoch"));
-      certificate.verify(epoch);
+      Epoch epoch = store.verify(certificate);
       Map<String, Object> result = new LinkedHashMap<>(Map.of("valid", true));
       result.put("value", certificate.value().content().text());
       result.putAll(Results.certified(certificate, epoch));

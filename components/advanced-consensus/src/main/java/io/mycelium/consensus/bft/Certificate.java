@@ -45,5 +45,13 @@ record Certificate(String group, Receipt receipt, Value value) implements Encoda
             && Header.digestOf(receipt.values()).equals(receipt.proof().header().values()),
         "its value is not in its block");
     receipt.proof().verify(epoch);
+    require(index() > epoch.base().count(), "its index is from before its epoch");
+  }
+
+  /**
+   * The members of an ended epoch keep their keys, and may be fewer than the liars of a later one.
+   */
+  void verifyBefore(Epoch next) {
+    require(index() <= next.base().count(), "its index is from after its epoch");
   }
 }

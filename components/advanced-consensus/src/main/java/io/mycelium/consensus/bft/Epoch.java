@@ -47,7 +47,11 @@ record Epoch(
 
   /** INVARIANT: any two quorums share more than {@link #faults} members. */
   int quorum() {
-    return (size() + faults()) / 2 + 1;
+    return quorumOf(size());
+  }
+
+  static int quorumOf(int size) {
+    return (size + (size - 1) / 3) / 2 + 1;
   }
 
   NodeId node(int member) {

@@ -56,6 +56,16 @@ final class GroupStore {
     return Optional.ofNullable(epochs.get(number));
   }
 
+  /** Verifies a certificate against the chain of epochs, and returns its epoch. */
+  Epoch verify(Certificate certificate) {
+    Epoch epoch =
+        epoch(certificate.receipt().epoch())
+            .orElseThrow(() -> new InvalidDataException("this fleet has not had its epoch"));
+    certificate.verify(epoch);
+    epoch(epoch.number() + 1).ifPresent(certificate::verifyBefore);
+    return epoch;
+  }
+
   /** Forms the group, unless another node was first. */
   void form(List<Member> members) {
     Bytes entry = new Encoder().small(FORMAT).list(members).toBytes();

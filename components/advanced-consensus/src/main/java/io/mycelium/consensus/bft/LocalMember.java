@@ -37,6 +37,7 @@ final class LocalMember implements AutoCloseable {
   private final Map<Bytes, CompletableFuture<Receipt>> waiters = new ConcurrentHashMap<>();
   private final MemberChoice choice = new MemberChoice();
   private final ScorePublisher scores;
+  private final Runnable whileIdle;
   private final Future<?> thread;
   private final CountDownLatch closing = new CountDownLatch(1);
   private volatile @Nullable ReplicaRunner runner;
@@ -48,8 +49,9 @@ final class LocalMember implements AutoCloseable {
   private String group = "";
   private int reviewsSinceServing;
 
-  LocalMember(ComponentContext context, Supplier<GroupStore> configured) {
+  LocalMember(ComponentContext context, Supplier<GroupStore> configured, Runnable whileIdle) {
     this.context = context;
+    this.whileIdle = whileIdle;
     this.configured = configured;
     this.scores = new ScorePublisher(context.keyValue());
     this.thread = context.executor().submit(this::run);
@@ -58,6 +60,10 @@ final class LocalMember implements AutoCloseable {
   /** Says whether the resident task runs here. */
   void serving(boolean now) {
     serving = now;
+  }
+
+  boolean isServing() {
+    return serving;
   }
 
   /** The replica of a group, if one runs here. */
@@ -129,7 +135,8 @@ final class LocalMember implements AutoCloseable {
       } else if (isLate) {
         throw new IllegalStateException(
             ("no quorum: %d of %d BFT members answer, and %d are needed, so the value was not"
-                    + " submitted; start the members that bft.status shows as silent")
+                    + " submitted; start the members that bft.status shows as silent, and promote"
+                    + " those that have lost their role")
                 .formatted(
                     current.status().heard(), current.epoch().size(), current.epoch().quorum()));
       }
@@ -170,6 +177,7 @@ final class LocalMember implements AutoCloseable {
     reviewsSinceServing = serving ? 0 : reviewsSinceServing + 1;
     if (!serving && !isHandingOver()) {
       release();
+      whileIdle.run();
       return;
     }
     GroupStore store = configured.get();

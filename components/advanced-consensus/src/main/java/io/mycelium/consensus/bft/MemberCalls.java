@@ -60,7 +60,7 @@ final class MemberCalls {
           () -> {
             var _ = failed.tryAcquire(delayMs, TimeUnit.MILLISECONDS);
             try {
-              return orderAt(member, store, value);
+              return orderAt(member, store, epoch, value);
             } catch (IOException | RuntimeException e) {
               failures.add("member %s: %s".formatted(member.shortForm(), e.getMessage()));
               failed.release();
@@ -84,15 +84,14 @@ final class MemberCalls {
     }
   }
 
-  private Certificate orderAt(NodeId member, GroupStore store, Value value)
+  private Certificate orderAt(NodeId member, GroupStore store, Epoch asked, Value value)
       throws IOException, InterruptedException {
     Bytes request = new Encoder().text(store.group()).add(value).toBytes();
     Receipt receipt = Decoder.decode(call(member, ORDER, request, ORDER_LIMIT), Receipt::read);
     Certificate certificate = new Certificate(store.group(), receipt, value);
-    certificate.verify(
-        store
-            .epoch(receipt.epoch())
-            .orElseThrow(() -> new InvalidDataException("its epoch is unknown")));
+    InvalidDataException.require(
+        receipt.epoch() >= asked.number(), "it answers from an ended epoch");
+    var _ = store.verify(certificate);
     return certificate;
   }
 

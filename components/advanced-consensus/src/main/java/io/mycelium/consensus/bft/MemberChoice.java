@@ -58,11 +58,15 @@ final class MemberChoice {
     long newcomers = present.stream().filter(member -> !seated.contains(member.node())).count();
     Stream<Member> missing =
         current.stream().filter(member -> !known.contains(member.node())).skip(newcomers);
-    return present.isEmpty()
-        ? current
-        : Stream.concat(present.stream(), missing)
-            .limit(Epoch.MAX_MEMBERS)
-            .sorted(Comparator.comparing(Member::node))
-            .toList();
+    List<Member> all = sorted(Stream.concat(present.stream(), missing));
+    if (present.isEmpty() || all.equals(current)) {
+      return current;
+    }
+    // A new epoch must be able to commit without the missing members.
+    return present.size() < Epoch.quorumOf(all.size()) ? sorted(present.stream()) : all;
+  }
+
+  private static List<Member> sorted(Stream<Member> members) {
+    return members.limit(Epoch.MAX_MEMBERS).sorted(Comparator.comparing(Member::node)).toList();
   }
 }

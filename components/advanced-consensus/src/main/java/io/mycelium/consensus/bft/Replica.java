@@ -6,10 +6,12 @@ import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,10 @@ final class Replica {
   private final Map<Integer, Message.Proposal> proposals = new TreeMap<>();
 
   private final Map<Integer, Long> heardAtTick = new HashMap<>();
+
+  /** Who has asked to catch up since the last tick; one small request causes a large answer. */
+  private final Set<Integer> answered = new HashSet<>();
+
   private final List<Send> sends = new ArrayList<>();
   private final List<Receipt> committed = new ArrayList<>();
   private List<NodeId> leaders;
@@ -112,6 +118,7 @@ final class Replica {
   /** Advances the timers. The wall clock serves only as the time of blocks. */
   void tick(long wallClockMs) {
     nowMs = wallClockMs;
+    answered.clear();
     boolean hasWork = hasWork();
     if (!ledger().isFinal(epoch)) {
       pool.tick().forEach(this::broadcast);
@@ -236,7 +243,7 @@ final class Replica {
   }
 
   private void onHeartbeat(int from, Message.Heartbeat other) {
-    if (!other.stalled()) {
+    if (!other.stalled() || !answered.add(from)) {
       return;
     }
     Message.Heartbeat own = position(false);

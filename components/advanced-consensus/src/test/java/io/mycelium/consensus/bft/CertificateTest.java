@@ -41,6 +41,24 @@ class CertificateTest {
   }
 
   @Test
+  void certificate_signedInAnEpochThatHasEnded_isRefused() {
+    SimulatedGroup group = SimulatedGroup.of(1);
+    Certificate inTime = group.order(0, "in time");
+    List<Member> four = SimulatedGroup.members(4, SimulatedGroup.DIGESTS);
+    group.get(0).replica.observe(new FleetView(four, List.of()));
+    group.run(2);
+    Epoch next = group.epoch.next(group.get(0).replica.status().committed());
+    SimulatedGroup replayed = SimulatedGroup.of(1);
+    replayed.order(0, "in time");
+    Certificate late = replayed.order(0, "late");
+
+    inTime.verifyBefore(next);
+    late.verify(group.epoch);
+    assertThatThrownBy(() -> late.verifyBefore(next))
+        .hasMessage("its index is from after its epoch");
+  }
+
+  @Test
   void certificate_withTooFewVotes_isRefused() {
     Epoch epoch = SimulatedGroup.epoch(4, SimulatedGroup.DIGESTS);
     CommitProof proof = certified(epoch).receipt().proof();

@@ -54,6 +54,11 @@ class MemberChoiceTest {
   }
 
   @Test
+  void missingMember_losesItsSeat_ifTheNextEpochWouldNeedItsVote() {
+    assertThat(choice("-srrr", ALL, 3)).isEqualTo(ALL.subList(1, 2));
+  }
+
+  @Test
   void newSclerotium_withoutAKey_isAwaitedForALimitedTime() {
     assertThat(choice("rssss", FOUR, MemberChoice.PATIENT_REVIEWS)).isEmpty();
     assertThat(choice("rssss", FOUR, MemberChoice.PATIENT_REVIEWS + 1))

@@ -134,6 +134,21 @@ class ReplicaTest {
   }
 
   @Test
+  void requestsToCatchUp_areAnsweredOnceInATick() {
+    SimulatedGroup group = SimulatedGroup.of(4);
+    group.order(0, "a");
+    Replica replica = group.get(0).replica;
+    replica.tick(group.nowMs);
+    var _ = replica.step();
+    Message.Heartbeat behind = new Message.Heartbeat(0, 0, 1, true);
+
+    replica.receive(3, behind);
+    assertThat(replica.step().sends()).isNotEmpty();
+    replica.receive(3, behind);
+    assertThat(replica.step().sends()).isEmpty();
+  }
+
+  @Test
   void allMembers_restartedInTheMiddleOfARound_keepTheOrder() {
     SimulatedGroup group = SimulatedGroup.of(4);
     group.order(0, "committed");
