@@ -40,6 +40,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new RevokeBench(program))
         .addSubcommand(new HealBench())
         .addSubcommand(new ConsensusBench(program))
+        .addSubcommand(new VmBench())
         .addSubcommand(new SwarmSimulationBench())
         .addSubcommand(new TraceCommand());
   }
