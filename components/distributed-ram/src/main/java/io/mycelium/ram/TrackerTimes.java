@@ -28,7 +28,7 @@ final class TrackerTimes {
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("bytes", Pages.bytes(PAGES));
     result.put("changedPages", PAGES / CHANGED_EVERY);
-    Path file = trackers.temporaryFile();
+    Path file = trackers.temporaryFile(Pages.bytes(PAGES));
     try (Arena arena = host.arena()) {
       ReplicaFiles.requireSpace(file, Pages.bytes(PAGES));
       MemorySegment region = Pages.mapWritable(file, Pages.bytes(PAGES), arena).fill((byte) 1);

@@ -36,7 +36,7 @@ final class Trackers {
     this.host = host;
     this.hash = hash;
     this.directory = directory;
-    Path file = temporaryFile();
+    Path file = temporaryFile(Pages.bytes(CHECKED_PAGES));
     try (Arena arena = host.arena()) {
       MemorySegment region = Pages.mapWritable(file, Pages.bytes(CHECKED_PAGES), arena);
       check(sweep(region), region);
@@ -76,9 +76,12 @@ final class Trackers {
     }
   }
 
-  /** A new empty file, in memory if the machine has a place for that. */
-  Path temporaryFile() throws IOException {
-    Path parent = Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY : directory;
+  /** A new empty file, in memory if the machine has room for this much there. */
+  Path temporaryFile(long bytes) throws IOException {
+    boolean fits =
+        Files.isWritable(SHARED_MEMORY)
+            && Files.getFileStore(SHARED_MEMORY).getUsableSpace() >= bytes;
+    Path parent = fits ? SHARED_MEMORY : directory;
     return Files.createTempFile(parent, "mycelium-ram-", "");
   }
 
