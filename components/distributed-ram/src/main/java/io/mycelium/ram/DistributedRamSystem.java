@@ -77,6 +77,7 @@ public final class DistributedRamSystem implements Component {
               }
               engine.serve(stream);
             });
+    context.timers().every(Duration.ofMinutes(1), () -> engine.closeIdleSources(host.now()));
     context.services().offer(DistributedRam.class, engine);
   }
 

@@ -22,6 +22,8 @@ final class MemoryReplicationEngine implements DistributedRam, AutoCloseable {
     T run() throws IOException, InterruptedException;
   }
 
+  private static final Duration MAX_IDLE = Duration.ofMinutes(10);
+
   private final Host host;
   private final Trackers trackers;
   private final RandomGenerator random;
@@ -120,40 +122,46 @@ final class MemoryReplicationEngine implements DistributedRam, AutoCloseable {
     }
   }
 
+  /** Frees the sources whose callers have gone without closing them. */
+  synchronized void closeIdleSources(long now) {
+    for (SourceRegion region : List.copyOf(sources.values())) {
+      if (now - region.lastPreCopyAt() > MAX_IDLE.toNanos()) {
+        closeSource(region.opened());
+      }
+    }
+  }
+
   @Override
   public ReplicaStatus openReplica(Replica replica) {
-    synchronized (replicas) {
-      ReplicaStore store = store(replica);
-      ReplicaStatus status = unchecked(() -> store.open(replica.fence()));
-      register(store);
-      return status;
-    }
+    ReplicaStore store = store(replica);
+    ReplicaStatus status = unchecked(() -> store.open(replica.fence()));
+    register(store);
+    return status;
   }
 
   @Override
   public Optional<Checkpoint> takeOver(Replica replica) {
-    synchronized (replicas) {
-      ReplicaStore store = store(replica);
-      Optional<Checkpoint> checkpoint = unchecked(() -> store.takeOver(replica.fence()));
-      if (checkpoint.isPresent()) {
-        // It stays registered, so that the old source learns that it is fenced.
-        register(store);
-      }
-      return checkpoint;
+    ReplicaStore store = store(replica);
+    Optional<Checkpoint> checkpoint = unchecked(() -> store.takeOver(replica.fence()));
+    if (checkpoint.isPresent()) {
+      // It stays registered, so that the old source learns that it is fenced.
+      register(store);
     }
+    return checkpoint;
   }
 
   @Override
   public void deleteReplica(Replica replica) {
-    synchronized (replicas) {
-      ReplicaStore store = store(replica);
-      if (unchecked(() -> store.delete(replica.fence()))) {
-        replicas.remove(replica.name(), store);
-      }
+    ReplicaStore store = store(replica);
+    if (unchecked(() -> store.delete(replica.fence()))) {
+      replicas.remove(replica.name(), store);
     }
   }
 
-  /** The open store of this description, or a new one that is not registered. */
+  /**
+   * The open store of this description, or a new one that is not registered. Concurrent calls may
+   * get two stores for one file, which its lock keeps apart.
+   */
   private ReplicaStore store(Replica replica) {
     Arguments.check(replica);
     ReplicaStore open = replicas.get(replica.name());

@@ -93,6 +93,8 @@ final class ReplicaLink {
     Sent sent = ended.result.resultNow();
     if (state == LinkState.CONNECTING) {
       backlog.set(0, Pages.count(region));
+      // The replica may have been rebooted, or deleted and opened again.
+      committedEpoch = Math.min(committedEpoch, session().replicaEpoch());
     } else {
       backlog.or(sent.again());
       // Most of a whole region may be zeros, which say nothing about the link.

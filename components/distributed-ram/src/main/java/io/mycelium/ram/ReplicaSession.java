@@ -7,6 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
@@ -62,24 +63,37 @@ final class ReplicaSession {
       requireOwner(files.read());
     }
     byte[] content = new byte[PAGE_BYTES];
+    byte[] committed = new byte[PAGE_BYTES];
     while (frame.hasRemaining()) {
       int page = frame.getInt();
       if (page < 0 || page >= Pages.count(region)) {
         throw new IOException("page %d is outside the region".formatted(page));
       }
-      boolean wasStaged = !direct && stage(page);
+      boolean wasStaged = isStaged(page);
       if (PageCodec.isDelta(frame)) {
         Pages.read(wasStaged ? staging : region, page, content);
       }
       PageCodec.decode(frame, content);
-      Pages.write(content, direct ? region : staging, page);
+      if (direct || wasStaged) {
+        Pages.write(content, direct ? region : staging, page);
+      } else {
+        // A new session sends every page. On a tmpfs this read also allocates the region's page,
+        // so a full file system fails here and not halfway through a commit.
+        Pages.read(region, page, committed);
+        if (!Arrays.equals(content, committed)) {
+          Pages.write(content, staging, page);
+          stage(page);
+        }
+      }
     }
   }
 
-  private synchronized boolean stage(int page) {
-    boolean before = staged.get(page);
+  private synchronized boolean isStaged(int page) {
+    return staged.get(page);
+  }
+
+  private synchronized void stage(int page) {
     staged.set(page);
-    return before;
   }
 
   void requireOwner(EpochRecord stored) throws IOException {

@@ -217,9 +217,19 @@ final class ReplicaStore {
     }
   }
 
-  private synchronized void end(ReplicaSession ended) {
-    if (session != null && session.id() == ended.id()) {
-      close();
+  /** Frees the staged pages too, unless a commit or another version still needs the file. */
+  private synchronized void end(ReplicaSession ended) throws IOException {
+    if (session == null || session.id() != ended.id()) {
+      return;
+    }
+    close();
+    if (files.hasRecord()) {
+      try (var _ = files.lock()) {
+        EpochRecord stored = files.read();
+        if (stored.session() == ended.id() && stored.unapplied().isEmpty()) {
+          files.deleteStaging();
+        }
+      }
     }
   }
 

@@ -38,6 +38,7 @@ final class SourceRegion {
   private DirtyPageTracker tracker;
   private long epoch;
   private volatile boolean closed;
+  private volatile long lastPreCopyAt;
   private volatile SourceStatus lastStatus;
 
   SourceRegion(Source source, Host host, Trackers trackers, LongSupplier sessionIds)
@@ -46,6 +47,7 @@ final class SourceRegion {
     this.host = host;
     this.trackers = trackers;
     this.sessionIds = sessionIds;
+    lastPreCopyAt = host.now();
     Path file = Path.of(source.file());
     try (FileChannel channel = FileChannel.open(file)) {
       Arguments.checkSize(source.file(), channel.size());
@@ -61,6 +63,10 @@ final class SourceRegion {
     return opened;
   }
 
+  long lastPreCopyAt() {
+    return lastPreCopyAt;
+  }
+
   SourceStatus lastStatus() {
     return lastStatus;
   }
@@ -68,6 +74,7 @@ final class SourceRegion {
   synchronized SourceStatus preCopy(Source source, Duration atMost) throws InterruptedException {
     long deadline = host.now() + atMost.toNanos();
     requireOpen();
+    lastPreCopyAt = host.now();
     setReplicas(source.replicas());
     links.values().forEach(ReplicaLink::reopen);
     int throttle = throttlePercent();

@@ -7,6 +7,7 @@ import static io.mycelium.ram.TestRegion.preCopyUntil;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mycelium.ram.contract.DistributedRam.Checkpoint;
 import io.mycelium.ram.contract.DistributedRam.Limits;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -206,6 +208,47 @@ class MemoryReplicationEngineTest {
     epoch(host.ram, source);
 
     assertHolds(replica, region.content());
+  }
+
+  @Test
+  void newSession_stagesOnlyChangedPages_andFreesThemAtItsEnd() throws IOException {
+    region.rewrite(PAGES);
+    epoch(host.ram, source);
+    host.ram.closeSource(source);
+    region.rewrite(1);
+    Path staging = Path.of(replica.file() + ".staging");
+
+    preCopyUntil(host.ram, source, LinkState.READY);
+
+    byte[] expected = new byte[(int) Pages.bytes(PAGES)];
+    Pages.read(region.memory, 0, expected);
+    assertThat(Arrays.mismatch(Files.readAllBytes(staging), expected)).isEqualTo(-1);
+    host.ram.closeSource(source);
+    await().atMost(WAIT).until(() -> Files.notExists(staging));
+  }
+
+  @Test
+  void link_toAReplicaThatLostItsEpoch_reportsNone() {
+    epoch(host.ram, source);
+    backup.ram.deleteReplica(replica);
+    backup.ram.openReplica(replica);
+    host.ram.capture(source);
+    host.ram.commit(source, new byte[0], WAIT);
+
+    SourceStatus status = preCopyUntil(host.ram, source, LinkState.READY);
+
+    assertThat(status.links().getFirst().committedEpoch()).isZero();
+  }
+
+  @Test
+  void source_thatNobodyCalls_isClosedAfterTenMinutes() {
+    epoch(host.ram, source);
+
+    host.ram.closeIdleSources(host.now());
+    assertThat(host.ram.sources()).hasSize(1);
+
+    host.ram.closeIdleSources(host.now() + Duration.ofMinutes(11).toNanos());
+    assertThat(host.ram.sources()).isEmpty();
   }
 
   @Test

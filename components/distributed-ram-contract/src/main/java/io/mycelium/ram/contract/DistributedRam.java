@@ -104,7 +104,8 @@ public interface DistributedRam {
 
   /**
    * Disconnects the replicas and frees the buffers. The file stays, and the replicas keep their
-   * last epoch. Does nothing if the source is not open, or is open with a higher fence.
+   * last epoch. Does nothing if the source is not open, or is open with a higher fence. A source
+   * without a {@code preCopy} for ten minutes is closed too, and the next one opens it again.
    */
   void closeSource(Source source);
 
@@ -251,7 +252,7 @@ public interface DistributedRam {
   /**
    * The outcome of an epoch.
    *
-   * @param epoch its number, which grows under one fence; 0 if nothing was captured
+   * @param epoch its number, above any that its replicas had; 0 if nothing was captured
    * @param nodes the replicas that have committed it
    */
   record Commit(long epoch, List<String> nodes) {}
@@ -274,7 +275,8 @@ public interface DistributedRam {
 
   /**
    * What a replica holds. Of two replicas, the one with the higher {@code epochFence} is newer, and
-   * with equal ones that with the higher {@code epoch}.
+   * with equal ones that with the higher {@code epoch}, unless the source was opened anew or its
+   * provider replaced while one of them was unreachable. To be sure, record {@link Commit#nodes}.
    *
    * @param fence the highest fence seen
    * @param epoch the last committed epoch, or 0
