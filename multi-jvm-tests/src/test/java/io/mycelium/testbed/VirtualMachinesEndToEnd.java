@@ -224,7 +224,7 @@ final class VirtualMachinesEndToEnd {
     done("vm start " + spec("busy", "dirty=1", "replicas: 1\nepochsPerSecond: 4"));
     MatchResult counter = counters("busy").getLast();
     FleetNode target = nodeOf(awaitProtected("booted").at("/replicas/0"));
-    done("vm migrate busy --to " + target.name());
+    assertThat(done("vm migrate busy --to " + target.name())).contains("it was paused for");
     counter = assertGoesOn("busy", counter);
 
     awaitProtected("migrated");
@@ -243,6 +243,11 @@ final class VirtualMachinesEndToEnd {
         "another QEMU", LIMIT, () -> guests().stream().anyMatch(it -> !it.equals(old)));
     assertThat(guests()).doesNotContain(old);
     target.thaw();
+    await(
+        "a guest that is not paused",
+        it ->
+            it.path("detail").asText().startsWith("resumed")
+                && it.path("state").asText().equals("running"));
     assertThat(nodeOf(awaitProtected("resumed from epoch").path("node")).name())
         .isEqualTo(replica.name());
     counter = assertGoesOn("busy", counter);
@@ -326,9 +331,13 @@ final class VirtualMachinesEndToEnd {
   void badInput_isRefusedWithTheRemedy_andTheGuestGoesOn() throws IOException {
     assertThat(refused("vm start " + spec("both", "", "replicas: 1\ndisks: [{file: d}]")))
         .contains("replicas and a writable disk");
-    assertThat(refused("vm start " + spec("lacking", "", "disks: [{file: ../../pom.xml}]")))
+    assertThat(
+            refused(
+                "vm start "
+                    + spec("lacking", "", "disks: [{file: ../../pom.xml, readOnly: true}]")))
         .contains("is not a file inside")
         .doesNotContain("Exception");
+    assertThat(refused("vm start " + spec("unplaced", "", "disks: [{file: d}]"))).contains("--on");
     assertThat(refused("vm pause nobody")).contains("no machine named 'nobody'");
 
     Path slow = spec("slow", "", "maxTransferPerSecond: 1 MiB");

@@ -97,6 +97,18 @@ final class Checkpointer {
     return null;
   }
 
+  /** Takes an epoch out of turn, so that a failover keeps a pause or a resume. */
+  void epochNow() throws InterruptedException {
+    turn.lockInterruptibly();
+    try {
+      var _ = epoch();
+    } catch (RuntimeException e) {
+      problem = MachineException.textOf(e);
+    } finally {
+      turn.unlock();
+    }
+  }
+
   /** False while a copy is under way that should go on without a wait. */
   private boolean epoch() throws InterruptedException {
     Source current = source.withReplicas(nodes);

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class HostedMachine {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration WANTED_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration SHUTDOWN_DELAY = Duration.ofSeconds(3);
+  private static final Duration SOURCE_LIMIT = Duration.ofSeconds(5);
   private static final long MAX_CONSOLE_BYTES = 4 << 20;
 
   /** A QEMU that ends sooner than this would end on the next node too, so the task fails. */
@@ -211,6 +213,8 @@ final class HostedMachine {
       end(Outcome.OFF, "the guest has powered off");
     } else {
       boolean canResume = !machine.readyNodes().isEmpty() && settled.isOver();
+      // The signal that stops a node may reach QEMU first. The unload then ends this as LEFT.
+      Deadline.after(canResume ? Duration.ZERO : SHUTDOWN_DELAY).await();
       end(canResume ? Outcome.LOST : Outcome.FAILED, guest.failure());
     }
   }
@@ -242,6 +246,7 @@ final class HostedMachine {
       return switch (request.operation()) {
         case "pause", "resume" -> {
           guest.setPaused(request.operation().equals("pause"));
+          checkpointer.epochNow();
           yield Map.of("state", state());
         }
         case "stop" -> shutDown(request);
@@ -278,6 +283,13 @@ final class HostedMachine {
     }
     NodeId target = new NodeId(request.to());
     if (target.equals(facilities.context().node())) {
+      // If this request has just brought the guest here, its source answers with the times.
+      for (Deadline limit = Deadline.after(SOURCE_LIMIT);
+          !settled.isOver()
+              && !limit.isOver()
+              && facilities.requests().pending(spec.name()).equals(Optional.of(request)); ) {
+        Deadline.after(POLL).await();
+      }
       return Map.of("node", target.value());
     }
     if (spec.isBoundToItsNode()) {

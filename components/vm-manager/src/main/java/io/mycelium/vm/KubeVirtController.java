@@ -99,10 +99,17 @@ final class KubeVirtController {
     Optional<MachineRecord> other = before.filter(it -> !it.task().equals(task.task()));
     VmLifecycleManager.requireFree(other, facilities.context().tasks());
     var owner = new MachineRecord.Owner(facilities.context().node(), id, task.attempt(), "");
+    // A stop that an earlier attempt has begun goes on.
+    halted = before.filter(it -> it.task().equals(task.task()) && it.owner().ended()).isPresent();
     var machine =
         new MachineRecord(
             task.task(), text, new MachineRecord.Hardware("", "", ""), owner, List.of());
-    var _ = facilities.store().replace(spec.name(), _ -> Optional.of(machine));
+    var _ =
+        facilities
+            .store()
+            .replace(
+                spec.name(),
+                _ -> Optional.of(halted ? machine.ownerEnded(MachineRecord.Owner.OFF) : machine));
     return before.equals(other);
   }
 
@@ -182,6 +189,10 @@ final class KubeVirtController {
         case "pause" -> call("pause", "paused");
         case "resume" -> call("unpause", "running");
         case "stop" -> {
+          var _ =
+              facilities
+                  .store()
+                  .update(spec.name(), id, it -> it.ownerEnded(MachineRecord.Owner.OFF));
           halted = true;
           await(
               request,

@@ -195,8 +195,8 @@ final class LocalMachines {
   }
 
   /**
-   * Resumes a machine from the last epoch of a replica on this node. The replica is used up even if
-   * that fails.
+   * Resumes a machine from the last epoch of a replica on this node. If the epoch is missing or
+   * unusable, the replica's folder is deleted; after any other failure the call can be repeated.
    *
    * @param offered whether the owner has offered the machine, rather than died
    */
@@ -210,15 +210,17 @@ final class LocalMachines {
     DistributedRam.Replica region =
         facilities.region(machine, id).withFence(machine.owner().fence() + 1);
     Guest guest = prepared.remove(id);
+    boolean usedUp = false;
     try {
-      DistributedRam.Checkpoint checkpoint =
-          facilities
-              .ram()
-              .takeOver(region)
-              .orElseThrow(() -> new MachineException("the replica has no complete epoch"));
+      DistributedRam.Checkpoint checkpoint = facilities.ram().takeOver(region).orElse(null);
+      if (checkpoint == null) {
+        usedUp = true;
+        throw new MachineException("the replica has no complete epoch");
+      }
       if (guest == null) {
         guest = start(machine, id, true);
       }
+      usedUp = true;
       guest.load(checkpoint.attachment());
       Optional<MachineRecord> claimed =
           store
@@ -240,7 +242,11 @@ final class LocalMachines {
           () -> facilities.ram().deleteReplica(region));
       return true;
     } finally {
-      discardUnlessHosted(id, Optional.ofNullable(guest));
+      if (usedUp) {
+        discardUnlessHosted(id, Optional.ofNullable(guest));
+      } else if (guest != null) {
+        guest.kill("it is not needed");
+      }
     }
   }
 

@@ -140,6 +140,9 @@ record MachineSpec(
               if (it.has("userData") && it.has("userDataSecret")) {
                 throw it.wrong("userDataSecret", "left out if userData is given");
               }
+              if (it.text("userDataSecret").equalsIgnoreCase("kubeconfig")) {
+                throw it.wrong("userDataSecret", "another secret than the cluster's credentials");
+              }
               return new CloudInit(
                   it.text("userData"), it.text("userDataSecret"), it.text("networkConfig"));
             });

@@ -21,11 +21,14 @@ final class ReplicaSet {
   /** How long a node on which a replica failed is left out. */
   private static final Duration AVOIDANCE = Duration.ofMinutes(1);
 
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(30);
+
   private final Facilities facilities;
   private final MachineSpec spec;
   private final String owner;
   private final Checkpointer checkpointer;
   private final Map<NodeId, Deadline> avoided = new HashMap<>();
+  private final Map<String, Deadline> connecting = new HashMap<>();
   private Deadline nextCheck = Deadline.now();
   private Deadline nextSubmission = Deadline.now();
   private volatile String failure = "";
@@ -153,6 +156,14 @@ final class ReplicaSet {
     }
     Optional<Link> link = replica.node().flatMap(checkpointer::link);
     waiting = link.map(Link::problem).orElse("");
+    if (link.filter(it -> it.state() == LinkState.CONNECTING).isEmpty()) {
+      connecting.remove(replica.id());
+    } else if (connecting
+        .computeIfAbsent(replica.id(), _ -> Deadline.after(CONNECT_LIMIT))
+        .isOver()) {
+      avoided.put(replica.node().orElseThrow(), Deadline.after(AVOIDANCE));
+      return Optional.of("a replica can't be reached: " + waiting);
+    }
     if (link.filter(it -> it.state() == LinkState.TOO_SLOW).isPresent()) {
       avoided.put(replica.node().orElseThrow(), Deadline.after(AVOIDANCE));
       return Optional.of("the link is too slow: " + waiting);
@@ -162,6 +173,7 @@ final class ReplicaSet {
 
   /** Takes a replica off the record. Its task sees that, and deletes its files. */
   void drop(Replica replica) {
+    connecting.remove(replica.id());
     facilities
         .store()
         .update(spec.name(), owner, it -> it.without(replica.id()))

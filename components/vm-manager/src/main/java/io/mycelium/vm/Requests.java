@@ -139,6 +139,9 @@ final class Requests {
             PREFIX + name,
             old ->
                 old.map(
-                    it -> Request.of(Json.object(it)).equals(request) ? Json.bytes(answer) : it));
+                    it ->
+                        Request.of(Json.object(it)).equals(request) && !isAnswered(Json.object(it))
+                            ? Json.bytes(answer)
+                            : it));
   }
 }

@@ -92,11 +92,24 @@ public final class VirtualMachineManager implements Component {
       throws IOException, InterruptedException {
     Map<?, ?> input = withSpec(task);
     String text = text(input, "spec");
-    if (MachineSpec.parse(text).namespace().isPresent()) {
+    MachineSpec spec = MachineSpec.parse(text);
+    if (spec.namespace().isPresent()) {
       return new KubeVirtController(facilities, task, text).run();
     }
+    boolean opensDisk =
+        spec.isBoundToItsNode()
+            && facilities
+                .store()
+                .load(spec.name())
+                .filter(it -> it.task().equals(task.task()))
+                .isEmpty();
     // The task option 'node' would also bind every later attempt.
-    String first = task.attempt() == 1 ? text(input, "on") : "";
+    String first = task.attempt() == 1 || opensDisk ? text(input, "on") : "";
+    if (opensDisk && first.isEmpty() && facilities.context().members().all().size() > 1) {
+      throw new MachineException(
+          "machine %s has a writable disk, and another node may have an older copy of it; name the disk's node with --on"
+              .formatted(spec.name()));
+    }
     if (!first.isEmpty() && !first.equals(facilities.context().node().value())) {
       if (!facilities.context().tasks().move(task.task(), task.attempt(), new NodeId(first))) {
         throw new MachineException(

@@ -7,6 +7,7 @@ import io.mycelium.api.Tasks;
 import io.mycelium.vm.HostedMachine.End;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,10 @@ final class VmLifecycleManager {
   /** How long a node must refuse the task before the attempt does without that node. */
   private static final Duration REFUSAL_LIMIT = Duration.ofSeconds(5);
 
-  /** A guest that no slot hosts is killed after a minute, so a longer silence means it is gone. */
+  /**
+   * A host that leaves a request unanswered for this long has been unloaded. Its guest is killed a
+   * minute after that, so it is gone when a second request has not been answered either.
+   */
   private static final Duration FETCH_LIMIT = Duration.ofSeconds(100);
 
   private final Facilities facilities;
@@ -39,6 +43,7 @@ final class VmLifecycleManager {
   private Deadline nextReport = Deadline.now();
   private String reported = "";
   private String logged = "";
+  private int unanswered;
 
   VmLifecycleManager(Facilities facilities, LocalMachines machines, TaskContext task, String text) {
     this.facilities = facilities;
@@ -53,7 +58,7 @@ final class VmLifecycleManager {
   /** Returns when the machine is off, with the reason. */
   String run() throws IOException, InterruptedException {
     report("starting");
-    while (true) {
+    while (!task.cancelled()) {
       try {
         Optional<String> off = step();
         if (off.isPresent()) {
@@ -64,6 +69,7 @@ final class VmLifecycleManager {
         Deadline.after(RETRY).await();
       }
     }
+    throw new InterruptedException();
   }
 
   private Optional<String> step() throws IOException, InterruptedException {
@@ -143,24 +149,33 @@ final class VmLifecycleManager {
     var request =
         new Requests.Request(task.task(), task.task(), "migrate", self.value(), FETCH_LIMIT);
     try {
-      if (facilities.requests().ask(spec.name(), request).isEmpty()) {
+      unanswered = facilities.requests().ask(spec.name(), request).isEmpty() ? unanswered + 1 : 0;
+      if (unanswered >= 2) {
         var _ =
             facilities.store().update(spec.name(), machine.owner().id(), MachineRecord::ownerLost);
       }
     } catch (MachineException e) {
+      unanswered = 0;
       log(MachineException.textOf(e));
       Deadline.after(RETRY).await();
     }
   }
 
   private void resume(MachineRecord machine, String replica) throws InterruptedException {
-    report("resuming");
+    if (!reported.startsWith("waiting")) {
+      report("resuming");
+    }
     try {
       machines.resume(machine, replica, false);
     } catch (MachineException e) {
       log("the replica on this node can't resume the machine: " + MachineException.textOf(e));
-      var _ =
-          facilities.store().update(spec.name(), machine.owner().id(), it -> it.without(replica));
+      if (Files.isDirectory(facilities.folders().of(replica))) {
+        report("waiting; " + MachineException.textOf(e));
+        Deadline.after(RETRY).await();
+      } else {
+        var _ =
+            facilities.store().update(spec.name(), machine.owner().id(), it -> it.without(replica));
+      }
     }
   }
 

@@ -50,6 +50,7 @@ class MachineSpecTest {
           guest: 80}     | guest: 80}, {host: 8080, guest: 81} | one host port twice
           replicas: 1    | replicas: 4             | from 0 to 3
           replicas: 1    | qemuOptions: -usb       | unknown key 'qemuOptions'
+          replicas: 1    | cloudInit: {userDataSecret: kubeconfig} | the cluster's credentials
           replicas: 1    | name: other             | duplicate key
           replicas: 1    | replicas: [             | not valid YAML
           replicas: 1    | kubevirt: {}            | unknown key 'file'
