@@ -1,7 +1,12 @@
 package io.mycelium.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.cluster.NodeCertificates;
+import io.mycelium.cluster.IdentityFiles;
+import java.time.InstantSource;
+import java.security.cert.X509Certificate;
 import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -112,6 +117,16 @@ final class SecurityEndToEnd {
     assertThat(verbs.done("run", ENGINE, "audit.search", "type=login"))
         .contains("\"principal\":\"olga\"", "POST /v1/policy/clear", "\"address\":\"127.")
         .doesNotContain("wrong-token");
+  }
+
+  @Test
+  @Order(2)
+  void workloadCertificate_isNoCertificateOfANode() throws Exception {
+    X509Certificate authority = IdentityFiles.loadAuthorityCertificate(fleet.directory().resolve("authority"));
+    byte[] workload = NodeCertificates.decoded(Files.readAllBytes(work.resolve("web.pem"))).getEncoded();
+
+    assertThatThrownBy(() -> new NodeCertificates("fleet", authority).keyOf(workload, InstantSource.system().instant()))
+        .hasMessageContaining("does not chain with any of the trust anchors");
   }
 
   @Test

@@ -62,4 +62,11 @@ class DrainedTest {
     drained.set(false);
     assertThat(acquire("after")).isInstanceOf(LeaseVerdict.Grant.class);
   }
+
+  @Test
+  void lease_onADrainedNode_isGrantedToTheNodeItself() {
+    drained.set(true);
+
+    assertThat(acquire(LeaseHolder.OF_CORE + "1")).isInstanceOf(LeaseVerdict.Grant.class);
+  }
 }

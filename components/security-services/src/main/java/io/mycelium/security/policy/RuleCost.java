@@ -1,5 +1,6 @@
 package io.mycelium.security.policy;
 
+import com.google.re2j.PatternSyntaxException;
 import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableExpr;
@@ -54,6 +55,12 @@ final class RuleCost {
             "is too costly: its pattern may expand to more than %d characters; use + or * for {n}"
                 .formatted(MAX_PATTERN_SIZE));
       }
+    }
+    try {
+      var _ = com.google.re2j.Pattern.compile(text);
+    } catch (PatternSyntaxException e) {
+      // CEL would report this only when it evaluates the rule, and so deny everything.
+      throw rule.invalid("does not compile: " + e.getMessage());
     }
     return size;
   }

@@ -4,6 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.util.List;
+import java.nio.file.Files;
+import java.net.InetAddress;
+import java.net.DatagramSocket;
+import java.net.DatagramPacket;
+import java.io.IOException;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -32,6 +39,22 @@ final class FormatTest {
         .contains(" - " + "t".repeat(32) + " - ", "\"event\":{\"a\":1}");
     assertThat(Format.JSON.line(entry("t", new byte[] {-1})))
         .endsWith("\"event-base64\":\"/w==\"}");
+  }
+
+  @Test
+  void destination_fileAndUdp_getOneLineOrDatagramForEachRecord(@TempDir Path data) throws IOException {
+    Destination file = Destination.parse("file:records", data.resolve("audit"));
+    file.send(List.of("a", "b"), Format.JSON);
+    file.send(List.of("c"), Format.JSON);
+    assertThat(Files.readString(data.resolve("audit/records"))).isEqualTo("a\nb\nc\n");
+
+    try (DatagramSocket receiver = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"))) {
+      receiver.setSoTimeout(30_000);
+      Destination.parse("UDP://127.0.0.1:" + receiver.getLocalPort(), data).send(List.of("one", "two"), Format.SYSLOG);
+      DatagramPacket packet = new DatagramPacket(new byte[16], 16);
+      receiver.receive(packet);
+      assertThat(new String(packet.getData(), 0, packet.getLength(), UTF_8)).isEqualTo("one");
+    }
   }
 
   @ParameterizedTest

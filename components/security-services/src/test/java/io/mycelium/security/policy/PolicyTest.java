@@ -70,6 +70,7 @@ final class PolicyTest {
           deny task a: [1].all(x, [2].all(y, x < y));          too costly: it has a loop inside a loop
           deny task a: tier.matches('((a{999}){999}){999}');   too costly: its pattern may expand
           deny task a: tier.matches(task.id);                  must be a literal
+          deny task a: tier.matches('(');                      does not compile: error parsing regexp
           forbid task a: true;                                 line 1 is not like
           " ";                                                 the policy has 0 rules
           """)
