@@ -3,15 +3,15 @@ package io.mycelium.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.IdentityFiles;
-import java.time.InstantSource;
-import java.security.cert.X509Certificate;
+import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -122,10 +122,15 @@ final class SecurityEndToEnd {
   @Test
   @Order(2)
   void workloadCertificate_isNoCertificateOfANode() throws Exception {
-    X509Certificate authority = IdentityFiles.loadAuthorityCertificate(fleet.directory().resolve("authority"));
-    byte[] workload = NodeCertificates.decoded(Files.readAllBytes(work.resolve("web.pem"))).getEncoded();
+    X509Certificate authority =
+        IdentityFiles.loadAuthorityCertificate(fleet.directory().resolve("authority"));
+    byte[] workload =
+        NodeCertificates.decoded(Files.readAllBytes(work.resolve("web.pem"))).getEncoded();
 
-    assertThatThrownBy(() -> new NodeCertificates("fleet", authority).keyOf(workload, InstantSource.system().instant()))
+    assertThatThrownBy(
+            () ->
+                new NodeCertificates("fleet", authority)
+                    .keyOf(workload, InstantSource.system().instant()))
         .hasMessageContaining("does not chain with any of the trust anchors");
   }
 

@@ -48,6 +48,7 @@ final class SecurityWiring {
   private final EngineLease lease;
   private final FleetPolicy policy;
   private final PolicyFacts facts;
+  private final DeniedSlots denied;
   private final RefusedLogins logins;
 
   SecurityWiring(NodeContext context, NodeSetup setup, AgentPort agent, ContextWiring ports) {
@@ -72,6 +73,7 @@ final class SecurityWiring {
     this.facts =
         new PolicyFacts(
             context.registry(), context.settings().isolation(), setup.names(), ports::facts);
+    this.denied = new DeniedSlots(policy, facts, context.node());
     this.logins =
         new RefusedLogins(
             (type, fields) -> Thread.startVirtualThread(() -> record(type, fields)),
@@ -87,7 +89,6 @@ final class SecurityWiring {
             .dividedBy(RENEWALS_PER_LEASE);
     context.repeat(renewal, renewal, lease::renew);
     context.repeat(RefusedLogins.INTERVAL, RefusedLogins.INTERVAL, logins::summarize);
-    DeniedSlots denied = new DeniedSlots(policy, facts, context.node());
     context.repeatBlocking(
         "checking loaded components against the security policy",
         EVICT_EVERY,
@@ -118,7 +119,7 @@ final class SecurityWiring {
   }
 
   Slots policed(Slots slots) {
-    return new PolicedSlots(slots, policy, facts, context.node());
+    return new PolicedSlots(slots, policy, facts, context.node(), denied);
   }
 
   PastTasks pastTasks(FleetQueries queries) {

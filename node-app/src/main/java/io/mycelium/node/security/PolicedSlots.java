@@ -10,7 +10,8 @@ import io.mycelium.node.api.actors.PolicyFacts;
 import java.util.Optional;
 
 /** Asks the security policy, if one is set, before any code of a component runs. */
-public record PolicedSlots(Slots slots, PolicyGate gate, PolicyFacts facts, NodeId node)
+public record PolicedSlots(
+    Slots slots, PolicyGate gate, PolicyFacts facts, NodeId node, DeniedSlots denied)
     implements Slots {
 
   @Override
@@ -27,6 +28,7 @@ public record PolicedSlots(Slots slots, PolicyGate gate, PolicyFacts facts, Node
     if (refusal.isPresent()) {
       throw SlotException.notAllowed(refusal.get());
     }
+    denied.loading(wanted);
     return slots.load(wanted);
   }
 

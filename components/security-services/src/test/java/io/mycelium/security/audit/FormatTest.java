@@ -4,19 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.util.List;
-import java.nio.file.Files;
-import java.net.InetAddress;
-import java.net.DatagramSocket;
-import java.net.DatagramPacket;
-import java.io.IOException;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,7 +42,8 @@ final class FormatTest {
   }
 
   @Test
-  void destination_fileAndUdp_getOneLineOrDatagramForEachRecord(@TempDir Path data) throws IOException {
+  void destination_fileAndUdp_getOneLineOrDatagramForEachRecord(@TempDir Path data)
+      throws IOException {
     Destination file = Destination.parse("file:records", data.resolve("audit"));
     file.send(List.of("a", "b"), Format.JSON);
     file.send(List.of("c"), Format.JSON);
@@ -50,7 +51,8 @@ final class FormatTest {
 
     try (DatagramSocket receiver = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"))) {
       receiver.setSoTimeout(30_000);
-      Destination.parse("UDP://127.0.0.1:" + receiver.getLocalPort(), data).send(List.of("one", "two"), Format.SYSLOG);
+      Destination.parse("UDP://127.0.0.1:" + receiver.getLocalPort(), data)
+          .send(List.of("one", "two"), Format.SYSLOG);
       DatagramPacket packet = new DatagramPacket(new byte[16], 16);
       receiver.receive(packet);
       assertThat(new String(packet.getData(), 0, packet.getLength(), UTF_8)).isEqualTo("one");

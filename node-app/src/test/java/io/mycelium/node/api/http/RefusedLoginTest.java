@@ -25,7 +25,8 @@ final class RefusedLoginTest {
             new Route("GET", "/join", Access.PUBLIC, 0, refusing),
             new Route("GET", "/task", Access.VIEWER, 0, refusing));
     Tokens tokens =
-        new Tokens(() -> List.of(new Tokens.Token(new Principal("vic", Role.VIEWER), Tokens.hash("v"))));
+        new Tokens(
+            () -> List.of(new Tokens.Token(new Principal("vic", Role.VIEWER), Tokens.hash("v"))));
     List<RefusedLogin> reported = new CopyOnWriteArrayList<>();
 
     try (HttpApi api = HttpApi.start(HttpSettings.loopback(0), tokens, routes, reported::add);
@@ -44,7 +45,9 @@ final class RefusedLoginTest {
     assertThat(reported)
         .containsExactly(
             new RefusedLogin("127.0.0.1", admin, "", "the token is not valid for this fleet"),
-            new RefusedLogin("127.0.0.1", admin, "vic", "token 'vic' has the role viewer, this needs admin"),
-            new RefusedLogin("127.0.0.1", "GET /join", "", "the join token or signature was refused"));
+            new RefusedLogin(
+                "127.0.0.1", admin, "vic", "token 'vic' has the role viewer, this needs admin"),
+            new RefusedLogin(
+                "127.0.0.1", "GET /join", "", "the join token or signature was refused"));
   }
 }
