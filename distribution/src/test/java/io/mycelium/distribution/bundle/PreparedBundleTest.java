@@ -197,7 +197,7 @@ class PreparedBundleTest {
         "\"prepared\": 1       | \"prepared\": 2       | prepared form 2",
         "\"prepared\": 1,      | ``                    | field 'prepared' must be a whole number",
         "\"platform\": \"any\" | \"platform\": 7       | field 'platform' must be a text, it is 7",
-        "\"platform\": \"any\" | \"platform\": \"Any\" | platform 'Any'",
+        "\"platform\": \"any\" | \"platform\": \"all\" | platform 'all'",
         "\"platform\": \"any\" | \"colour\": \"red\"   | field 'platform' must be a text",
         "\"version\": \"1.2.3\"| \"version\": \"1.2\"  | version '1.2' is not",
         "\"component\": \"acme.hello\" | \"component\": \"A\" | 'A'",
