@@ -9,7 +9,7 @@ public final class Addresses {
   private static final Pattern USER = Pattern.compile("(?<=://)[^/?#\\s]*@");
 
   /** Leaves the punctuation that follows an address in a sentence. */
-  private static final Pattern QUERY = Pattern.compile("\\?[^\\s#]*[^\\s#:,.)'\"]");
+  private static final Pattern QUERY = Pattern.compile("(?<=[^\\s?])\\?[^\\s#]*[^\\s#:,.)'\"]");
 
   private Addresses() {}
 
