@@ -201,9 +201,10 @@ public sealed interface Placement {
    */
   private static boolean fitsIfLoaded(
       NodeFacts node, NetworkTask body, List<ReleaseFacts> releases) {
-    return releases.stream().allMatch(release -> node.holdings().mayHold(release.root()))
-        && memoryBytes(releases) <= node.capacity().memoryTotalBytes()
-        && noRoom(node, body.work().requirements(), List.of()) == null;
+    List<ReleaseFacts> absent =
+        releases.stream().filter(release -> !node.holdings().mayHold(release.root())).toList();
+    return memoryBytes(releases) <= node.capacity().memoryTotalBytes()
+        && noRoom(node, body.work().requirements(), absent) == null;
   }
 
   private static long score(Loads.Fit fit) {

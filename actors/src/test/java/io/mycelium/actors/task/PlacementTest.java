@@ -126,6 +126,19 @@ class PlacementTest {
   }
 
   @Test
+  void of_whenOnlyALargeProviderMayBeLoaded_needsMemoryForTheConsumerAlone() {
+    FleetView.ReleaseFacts provider = release("base", GIB);
+    Capacity used = new Capacity(1, GIB * 3 / 4, 2 * GIB, GIB);
+    NodeFacts holder =
+        new NodeFacts(
+            node(1), 1, NodeKind.RHIZOMORPH, "", used, provider.root()::equals, true, false);
+    Besides needs = new Besides.Found(List.of(provider));
+
+    assertThat(place(fleet(List.of(holder), Map.of(SEARCH, needs), SEARCH), search()))
+        .isEqualTo(new Placement.Here(node(1), 1, List.of(need("base", Tasks.ONE.toString()))));
+  }
+
+  @Test
   void of_whenNoNodeWillDo_saysWhyForEach() {
     Capacity small = new Capacity(1, GIB / 8, GIB, GIB);
     Capacity full = new Capacity(1, GIB, GIB, 999);
