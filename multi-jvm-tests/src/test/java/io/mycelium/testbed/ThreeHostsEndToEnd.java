@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
@@ -51,20 +52,25 @@ final class ThreeHostsEndToEnd {
   @Order(2)
   void chunks_travelBetweenHosts_overTls() throws IOException {
     try (EventLog log = fleet.openLog()) {
-      for (HostNode node : fleet.others(fleet.nodes().getFirst())) {
-        tasks.run(SAMPLE.withId("chunks-" + node.name()).on(node));
-        JsonNode evidence = log.evidence(node, SERVICES, "0.1.0");
-        assertThat(Json.items(evidence.path("sources")))
-            .filteredOn(source -> source.path("transferredBytes").asLong() > 0)
-            .as(evidence.toString())
-            .isNotEmpty()
-            .allMatch(source -> source.path("source").asText().startsWith("peer:"));
-      }
+      // The client may have published through any host, which then has the bundle on its own disk.
+      assertThat(fleet.nodes().stream().map(node -> sourcesOf(node, log)).toList())
+          .allMatch(sources -> !sources.isEmpty())
+          .filteredOn(sources -> sources.stream().allMatch(source -> source.startsWith("peer:")))
+          .hasSizeGreaterThanOrEqualTo(2);
     }
     for (HostNode node : fleet.nodes()) {
       assertThat(dataPlaneCertificate(node.host()).getSubjectX500Principal().getName())
           .contains(node.id());
     }
+  }
+
+  /** Runs a task on the node, and returns the sources that sent it chunks. */
+  private List<String> sourcesOf(HostNode node, EventLog log) {
+    tasks.run(SAMPLE.withId("chunks-" + node.name()).on(node));
+    return Json.items(log.evidence(node, SERVICES, "0.1.0").path("sources")).stream()
+        .filter(source -> source.path("transferredBytes").asLong() > 0)
+        .map(source -> source.path("source").asText())
+        .toList();
   }
 
   /** The handshake verifies the certificate against the fleet's authority. */
