@@ -120,7 +120,8 @@ final class ContainersEndToEnd {
 
     start("node-1", "--volume=empty:/var/lib/mycelium");
     assertThat(podman.done("wait", "node-1").strip()).isEqualTo("1");
-    assertThat(podman.done("logs", "node-1")).contains("mycelium node remove founder");
+    assertThat(podman.done("logs", "node-1"))
+        .containsPattern("name founder is taken.*'mycelium node remove [0-9a-f]{64}'");
 
     start("node-1");
     awaitHealthy("node-1");
