@@ -26,6 +26,7 @@
     <module>components/empty</module>
     <module>components/network-services</module>
     <module>components/security-services</module>
+    <module>components/storage-management</module>
     <module>components/template</module>
     <module>components/text-search</module>
     <module>components/vm-manager</module>

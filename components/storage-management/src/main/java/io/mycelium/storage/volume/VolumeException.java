@@ -1,0 +1,45 @@
+package io.mycelium.storage.volume;
+
+/** A refusal or failure whose message is written for the operator; it has no stack trace. */
+public final class VolumeException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  /** Why an operation was not done. */
+  public enum Reason {
+    /** The request is malformed. */
+    INVALID,
+    /** The volume, snapshot or source does not exist. */
+    NOT_FOUND,
+    /** The name belongs to something with other properties. */
+    CONFLICT,
+    /** Somebody uses the volume. */
+    IN_USE,
+    /** A disk, a quota or the store is full. */
+    NO_SPACE,
+    /** The size is too small for the source, or beyond the limits. */
+    OUT_OF_RANGE,
+    /** The volume can't be used on this node. */
+    WRONG_NODE,
+    /** A node, a program or the store is missing; the call may succeed later. */
+    UNAVAILABLE
+  }
+
+  private final Reason reason;
+
+  /** The message names the value, the limit and the remedy. */
+  public VolumeException(Reason reason, String message) {
+    super(message, null, false, false);
+    this.reason = reason;
+  }
+
+  /** Why the operation was not done. */
+  public Reason reason() {
+    return reason;
+  }
+
+  /** The refusal for an unknown volume. */
+  public static VolumeException noVolume(String name) {
+    return new VolumeException(
+        Reason.NOT_FOUND, "there is no volume '%s'; see 'mycelium volume list'".formatted(name));
+  }
+}
