@@ -27,6 +27,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.LifeCycle.State;
 import org.apache.ratis.util.MD5FileUtil;
+import org.apache.ratis.util.SizeInBytes;
 
 /** Connects {@link CoordinationState} to the log and the snapshots of Ratis. */
 final class CoordinationStateMachine extends BaseStateMachine {
@@ -113,8 +114,17 @@ final class CoordinationStateMachine extends BaseStateMachine {
   /** Writes the state as the first snapshot of a recovered group, into that group's directory. */
   synchronized void seed(Path groupDirectory, long epoch) throws IOException {
     state.beginEpoch(epoch);
-    Path folder = Files.createDirectories(groupDirectory.resolve("sm"));
-    var _ = save(folder.resolve(SimpleStateMachineStorage.getSnapshotFileName(1, 1)).toFile());
+    // Ratis deletes the snapshots of a directory that it finds unformatted.
+    try (RaftStorage storage =
+        RaftStorage.newBuilder()
+            .setDirectory(Files.createDirectories(groupDirectory).toFile())
+            .setOption(RaftStorage.StartupOption.FORMAT)
+            .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+            .build()) {
+      storage.initialize();
+      File folder = storage.getStorageDir().getStateMachineDir();
+      var _ = save(new File(folder, SimpleStateMachineStorage.getSnapshotFileName(1, 1)));
+    }
   }
 
   private FileInfo save(File file) throws IOException {

@@ -140,6 +140,8 @@ class RaftGroupEndToEnd {
     b.slot = harness.loadOn(b.id);
     c.slot = harness.loadOn(c.id);
     Stream.of(a, b, c).forEach(Node::serve);
+    // Three JVMs that start at once can take longer than a call waits for a quorum.
+    Stream.of(a, b, c).forEach(node -> node.resident.awaitLog(MEMBER));
     assertThat(store.get("large-49")).contains(199 + "x".repeat(30_000));
   }
 
