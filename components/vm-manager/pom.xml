@@ -68,7 +68,7 @@
             <pause>Pauses a machine.</pause>
             <resume>Resumes a paused machine.</resume>
             <stop>Presses a machine's power button, and waits until it is off.</stop>
-            <migrate>Moves a running machine to another node.</migrate>
+            <migrate>Moves a running machine to another node; by default to the one that runs this operation.</migrate>
           </operations>
           <inputs>
             <check>spec:text</check>
@@ -77,7 +77,7 @@
             <pause>name:text seconds?:number</pause>
             <resume>name:text seconds?:number</resume>
             <stop>name:text seconds?:number</stop>
-            <migrate>name:text to:text seconds?:number</migrate>
+            <migrate>name:text to?:text seconds?:number</migrate>
           </inputs>
         </configuration>
       </plugin>

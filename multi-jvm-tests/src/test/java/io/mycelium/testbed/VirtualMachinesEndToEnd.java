@@ -345,6 +345,8 @@ final class VirtualMachinesEndToEnd {
     MatchResult counter = counters("slow").getFirst();
     assertThat(refused("vm start " + slow)).contains("already runs");
     assertThat(refused("vm migrate slow --to node-2")).contains("stays where it is", "too slow");
+    assertThat(refused("node drain node-1 --move")).contains("machine slow stays", "too slow");
+    done("node resume node-1");
     done("vm console slow --send echo${IFS}$((6*7))typed");
     Waiting.awaitTrue(
         "the guest's answer", LIMIT, () -> done("vm console slow").contains("42typed"));

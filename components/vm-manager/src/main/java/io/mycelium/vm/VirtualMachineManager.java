@@ -135,9 +135,13 @@ public final class VirtualMachineManager implements Component {
                 () ->
                     new MachineException(
                         "no machine named %s runs; see 'mycelium vm list'".formatted(name)));
-    var request =
-        new Requests.Request(
-            task.task(), machine.task(), task.operation(), input.text("to"), limit);
+    String to = input.text("to");
+    if (to.isEmpty()
+        && task.operation().equals("migrate")
+        && machine.spec().namespace().isEmpty()) {
+      to = facilities.context().node().value();
+    }
+    var request = new Requests.Request(task.task(), machine.task(), task.operation(), to, limit);
     return facilities
         .requests()
         .ask(name, request)

@@ -3,9 +3,11 @@ package io.mycelium.node.cli.fleet;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.client.SecondsConverter;
+import io.mycelium.node.cli.vm.MachineDrain;
 import io.mycelium.node.operator.RefusedException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -28,22 +30,25 @@ final class DrainOptions {
       names = "--move",
       description =
           "Restarts the node's tasks on other nodes; the interrupted attempts do not count. A task"
-              + " that no other node can run stays.")
+              + " that no other node can run stays. Virtual machines migrate.")
   private boolean move;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "The timeout of --wait in seconds (default: ${DEFAULT-VALUE}).",
+      description =
+          "The timeout of --wait and of each migration in seconds (default: ${DEFAULT-VALUE}).",
       converter = SecondsConverter.class,
       defaultValue = "300")
   private Duration limit = Duration.ZERO;
 
   /** Returns when the node is empty, or at once if that was not asked for. */
-  void empty(ApiClient client, String node, Consumer<String> progress) {
+  void empty(ApiClient client, String node, MachineDrain machines, Consumer<String> progress)
+      throws InterruptedException {
     if (!wait && !move) {
       return;
     }
+    Set<String> staying = move ? machines.migrateOff(node, limit) : Set.of();
     Duration patience = wait ? limit : MOVE_PATIENCE;
     long end = System.nanoTime() + patience.toNanos();
     int shown = 0;
@@ -56,8 +61,10 @@ final class DrainOptions {
         progress.accept("%s %d tasks".formatted(move ? "moving" : "waiting for", shown));
       }
       for (String task : move ? open : List.<String>of()) {
-        client.postIdempotent(
-            "/v1/nodes/%s/move/%s".formatted(node, Names.part(task)), new byte[0]);
+        if (!staying.contains(task)) {
+          client.postIdempotent(
+              "/v1/nodes/%s/move/%s".formatted(node, Names.part(task)), new byte[0]);
+        }
       }
       LockSupport.parkNanos(POLL.toNanos());
     }

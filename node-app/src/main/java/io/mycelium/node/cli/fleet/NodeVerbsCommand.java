@@ -6,6 +6,7 @@ import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.keys.NodeRemoveCommand;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.vm.MachineDrain;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,12 +47,14 @@ public final class NodeVerbsCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
-      @Mixin DrainOptions running) {
+      @Mixin DrainOptions running)
+      throws InterruptedException {
     int code = tell(fleet, output, node, "drain");
     spec.commandLine().getOut().flush();
     running.empty(
         fleet.client(),
         fleet.nodeId(node),
+        new MachineDrain(fleet.client(), output.display(), spec.commandLine().getErr()),
         line -> spec.commandLine().getErr().printf("%s%n", line).flush());
     return code;
   }

@@ -74,6 +74,15 @@ record Machine(
     return id.matches() ? Integer.parseInt(id.group(2)) : 0;
   }
 
+  boolean isUnderKubeVirt() {
+    return detail.startsWith("KubeVirt");
+  }
+
+  /** Whether a QEMU on the task's node holds the guest. */
+  boolean hasLocalGuest() {
+    return !isUnderKubeVirt() && Set.of("running", "paused", "migrating").contains(state);
+  }
+
   ObjectNode resource() {
     ObjectNode resource = Json.MAPPER.createObjectNode().put("name", name());
     ObjectNode facts =

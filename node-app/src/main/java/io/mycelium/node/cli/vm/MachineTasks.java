@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Finds the tasks of machines, submits operations of {@code vm-manager}, and waits for both. */
 record MachineTasks(ApiClient client, Display display, PrintWriter err) {
@@ -35,6 +36,9 @@ record MachineTasks(ApiClient client, Display display, PrintWriter err) {
 
   /** What an operation gets on top of its own limit, to be placed and loaded. */
   private static final Duration MARGIN = Duration.ofMinutes(2);
+
+  /** How long no node may be eligible before a task is given up. */
+  private static final Duration PLACEMENT_LIMIT = Duration.ofSeconds(3);
 
   /** All machines, oldest first, without the progress of their tasks. */
   List<Machine> all() {
@@ -92,10 +96,36 @@ record MachineTasks(ApiClient client, Display display, PrintWriter err) {
             "/v1/tasks/%s/cancel".formatted(Names.part(id)), "application/json", new byte[0]);
   }
 
+  /** Cancels a task for which no node is eligible, and throws with the reasons. */
+  void requirePlaced(String id) throws InterruptedException {
+    JsonNode whyNot =
+        await(id, PLACEMENT_LIMIT, task -> !task.path("facts").has("why-not"))
+            .path("facts")
+            .path("why-not");
+    if (!whyNot.isEmpty()) {
+      cancel(id);
+      String reasons =
+          whyNot
+              .propertyStream()
+              .map(each -> each.getKey() + ": " + each.getValue().asText())
+              .collect(Collectors.joining("; "));
+      throw new RefusedException(display.named("no node can run the machine; " + reasons));
+    }
+  }
+
   /** Runs an operation, and returns its result. */
   JsonNode run(String operation, Map<String, ?> input, Duration limit) throws InterruptedException {
+    return run(operation, input, Map.of(), limit);
+  }
+
+  /** The same, on a node that meets the task options. */
+  JsonNode run(String operation, Map<String, ?> input, Map<String, String> options, Duration limit)
+      throws InterruptedException {
     String id = "vm-%s-%s".formatted(operation, UUID.randomUUID());
-    submit(id, "run-component", operation, input, Map.of());
+    submit(id, "run-component", operation, input, options);
+    if (!options.isEmpty()) {
+      requirePlaced(id);
+    }
     JsonNode task = await(id, limit.plus(MARGIN), seen -> Machine.of(seen).isOver());
     if (!Machine.of(task).isOver()) {
       cancel(id);

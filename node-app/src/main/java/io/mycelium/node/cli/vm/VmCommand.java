@@ -124,7 +124,7 @@ public final class VmCommand implements Runnable {
       throws InterruptedException {
     MachineTasks tasks = options.tasks();
     Machine machine = tasks.named(name);
-    boolean kubeVirt = machine.detail().startsWith("KubeVirt");
+    boolean kubeVirt = machine.isUnderKubeVirt();
     String target = kubeVirt ? to : options.fleet.nodeId(to);
     JsonNode result = ask(options, machine, "migrate", target);
     Machine after =

@@ -6,7 +6,6 @@ import io.mycelium.node.cli.task.InputFile;
 import io.mycelium.node.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -23,9 +22,6 @@ import picocli.CommandLine.Parameters;
     description = "Starts a machine, and waits until it runs and has its replicas.",
     mixinStandardHelpOptions = true)
 final class VmStartCommand implements Callable<Integer> {
-  /** How long no node may be eligible before the start is given up. */
-  private static final Duration PLACEMENT_LIMIT = Duration.ofSeconds(3);
-
   @Mixin private final VmOptions options = new VmOptions();
 
   @Parameters(paramLabel = "SPEC", description = "The specification, in YAML or JSON.")
@@ -57,7 +53,7 @@ final class VmStartCommand implements Callable<Integer> {
         "host",
         Map.of("spec", text, "on", node),
         requires.isEmpty() ? Map.of() : Map.of("requires", requires));
-    requirePlaced(tasks, id);
+    tasks.requirePlaced(id);
     int replicas = checked.path("replicas").asInt();
     Machine machine =
         Machine.of(
@@ -128,23 +124,6 @@ final class VmStartCommand implements Callable<Integer> {
       return tasks.task(id).isObject();
     } catch (RefusedException e) {
       return false;
-    }
-  }
-
-  private static void requirePlaced(MachineTasks tasks, String id) throws InterruptedException {
-    JsonNode whyNot =
-        tasks
-            .await(id, PLACEMENT_LIMIT, task -> !task.path("facts").has("why-not"))
-            .path("facts")
-            .path("why-not");
-    if (!whyNot.isEmpty()) {
-      tasks.cancel(id);
-      String reasons =
-          whyNot
-              .propertyStream()
-              .map(each -> each.getKey() + ": " + each.getValue().asText())
-              .collect(Collectors.joining("; "));
-      throw new RefusedException(tasks.display().named("no node can run the machine; " + reasons));
     }
   }
 }
