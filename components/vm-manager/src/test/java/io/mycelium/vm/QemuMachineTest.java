@@ -15,9 +15,11 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -155,6 +157,24 @@ class QemuMachineTest {
     }
     assertThat(node.run("stop", NAME)).contains("stopped");
     assertThat(second.result()).contains("powered off");
+  }
+
+  @Test
+  void machine_withoutAKernel_bootsFromItsFirstDisk() throws Exception {
+    // A boot sector that writes the text behind its code to the serial port, and halts.
+    byte[] code = HexFormat.of().parseHex("baf803be157c31c08ed8ac84c07403eeebf8f4ebfd");
+    ByteBuffer disk = ByteBuffer.allocate(1 << 20).put(code).put("from the disk".getBytes(UTF_8));
+    Path raw = Files.write(images.resolve("raw"), disk.putShort(510, (short) 0x55aa).array());
+    run("qemu-img", "convert", "-O", "qcow2", raw.toString(), images + "/boot.qcow2");
+
+    HarnessTask task =
+        node.submit("host", SPEC.replaceAll("kernel: .*", "disks: [{file: boot.qcow2}]"));
+
+    task.awaitLog("booted");
+    await(() -> console().contains("from the disk"));
+    node.tasks().withdraw(new TaskId("t-1"));
+    task.cancel();
+    task.outcome();
   }
 
   @Test
