@@ -14,14 +14,50 @@
   <name>Mycelium :: storage-management</name>
   <description>MyceliumCSIDriver, ReplicationManager and LonghornIntegration.</description>
 
+  <properties>
+    <grpc.version>1.85.1</grpc.version>
+    <protobuf.version>4.36.2</protobuf.version>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-javalite</artifactId><version>${protobuf.version}</version></dependency>
+    <dependency>
+      <groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><version>${grpc.version}</version>
+      <exclusions>
+        <exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.google.j2objc</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>${grpc.version}</version>
+      <exclusions>
+        <exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.google.j2objc</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
 
     <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <!-- Later versions need Maven 3.9. -->
+        <version>3.10.3</version>
+        <executions>
+          <execution>
+            <goals><goal>generate</goal></goals>
+          </execution>
+        </executions>
+        <configuration>
+          <protocVersion>${protobuf.version}</protocVersion>
+          <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
+          <liteOnly>true</liteOnly>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>io.mycelium</groupId>
         <artifactId>component-kit</artifactId>
@@ -36,6 +72,13 @@
           <memory>64 MiB</memory>
           <dataQuota>64 GiB</dataQuota>
           <permissions><permission>submit-tasks</permission></permissions>
+          <acceptedPins>
+            <acceptedPin>
+              <rule>exit</rule>
+              <where>com.google.common.util.concurrent.UncaughtExceptionHandlers</where>
+              <reason>A handler of Guava that neither gRPC nor this component installs.</reason>
+            </acceptedPin>
+          </acceptedPins>
           <operations>
             <create>Creates a volume: empty, or as a copy of a snapshot or another volume.</create>
             <list>Lists the volumes or the snapshots, a page at a time.</list>
@@ -44,6 +87,7 @@
             <delete>Deletes a volume that is not in use.</delete>
             <delete-snapshot>Deletes a snapshot.</delete-snapshot>
             <forwarded>Does the part of another task that needs this node's files.</forwarded>
+            <csi.serve>Runs the CSI driver on a Unix socket until it is cancelled.</csi.serve>
           </operations>
           <inputs>
             <create>name:text size?:text replicas?:number on?:text from-snapshot?:text from-volume?:text</create>
@@ -52,6 +96,7 @@
             <expand>name:text size:text</expand>
             <delete>name:text</delete>
             <delete-snapshot>name:text</delete-snapshot>
+            <csi.serve>socket?:text</csi.serve>
           </inputs>
         </configuration>
       </plugin>

@@ -4,6 +4,8 @@ import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
+import io.mycelium.storage.csi.MyceliumCSIDriver;
+import io.mycelium.storage.longhorn.LonghornIntegration;
 import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.NodeVolumes;
 import io.mycelium.storage.volume.Storage;
@@ -19,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class StorageManagement implements Component {
   private @Nullable Storage storage;
   private @Nullable LocalChanges local;
+  private @Nullable MyceliumCSIDriver csi;
 
   @Override
   public void start(ComponentContext context) throws IOException {
     Storage opened = Storage.open(context);
-    WriteBarrier attachedFiles = (_, _) -> () -> {};
+    csi = new MyceliumCSIDriver(context);
+    WriteBarrier attachedFiles = csi.barrier();
     storage = opened;
     local = new LocalChanges(opened, attachedFiles, InstantSource.system());
     var _ = context.keyValue().watch(Trash.keyOf(context.node()), _ -> opened.emptyTrash());
@@ -38,8 +42,22 @@ public final class StorageManagement implements Component {
         switch (task.operation()) {
           case Forwarding.OPERATION ->
               Forwarding.answer(input, (name, fields) -> forwarded(opened, volumes, name, fields));
-          default -> new Operations(volumes).run(task.operation(), input);
+          case "csi.serve" -> Objects.requireNonNull(csi).serve(task, volumes, input);
+          default -> command(opened.context(), task, volumes, input);
         });
+  }
+
+  /** The commands act on Longhorn if its address is set. */
+  private static Object command(
+      ComponentContext context, TaskContext task, NodeVolumes own, Fields input)
+      throws InterruptedException {
+    String url = context.configuration().text("longhorn-url", "");
+    if (url.isBlank()) {
+      return new Operations(own).run(task.operation(), input);
+    }
+    try (var longhorn = new LonghornIntegration(url, context, task)) {
+      return new Operations(longhorn).run(task.operation(), input);
+    }
   }
 
   private static Object forwarded(

@@ -124,14 +124,19 @@ final class LonghornApi implements AutoCloseable {
     }
     authorization.ifPresent(value -> request.header("Authorization", value));
     var bytes =
-        HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofByteArray(), MAX_ANSWER_BYTES);
+        HttpResponse.BodyHandlers.limiting(
+            HttpResponse.BodyHandlers.ofByteArray(), MAX_ANSWER_BYTES);
     try {
       return read(http.sendAsync(request.build(), bytes).get(LIMIT.toSeconds(), TimeUnit.SECONDS));
     } catch (ExecutionException | TimeoutException e) {
       throw new VolumeException(
           Reason.UNAVAILABLE,
           "Longhorn at %s did not answer within %d s and %d MiB; check the setting longhorn-url, and repeat the command: %s"
-              .formatted(base, LIMIT.toSeconds(), MAX_ANSWER_BYTES >> 20, e.getCause() == null ? e : e.getCause()));
+              .formatted(
+                  base,
+                  LIMIT.toSeconds(),
+                  MAX_ANSWER_BYTES >> 20,
+                  e.getCause() == null ? e : e.getCause()));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.mycelium.storage.longhorn;
 
-
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 import io.mycelium.storage.volume.Fields;
@@ -45,7 +44,8 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
     if (name.length() < 2 || name.length() > MAX_NAME_LENGTH) {
       throw new VolumeException(
           Reason.INVALID,
-          "the name '%s' must have 2 to %d characters in Longhorn".formatted(name, MAX_NAME_LENGTH));
+          "the name '%s' must have 2 to %d characters in Longhorn"
+              .formatted(name, MAX_NAME_LENGTH));
     }
     if (request.node().isPresent()) {
       throw new VolumeException(Reason.INVALID, "Longhorn chooses the nodes itself; name none");
@@ -79,7 +79,8 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
               .orElseThrow(
                   () ->
                       new VolumeException(
-                          Reason.NOT_FOUND, "there is no snapshot '%s' in Longhorn".formatted(from)));
+                          Reason.NOT_FOUND,
+                          "there is no snapshot '%s' in Longhorn".formatted(from)));
       sourceBytes = existing(snapshot.volume()).sizeBytes();
       address = "snap://%s/%s".formatted(snapshot.volume(), from);
     }
@@ -136,7 +137,8 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
     }
     if (!volume.user().isEmpty()) {
       throw new VolumeException(
-          Reason.IN_USE, "volume %s is in use by %s; stop that first".formatted(name, volume.user()));
+          Reason.IN_USE,
+          "volume %s is in use by %s; stop that first".formatted(name, volume.user()));
     }
     List<Snapshot> snapshots = snapshotsOf(name);
     if (!snapshots.isEmpty()) {
@@ -146,7 +148,8 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
               .formatted(snapshots.getFirst().name(), name));
     }
     api.delete(name);
-    return await("delete " + name, () -> find(name).isEmpty() ? Optional.of(true) : Optional.empty());
+    return await(
+        "delete " + name, () -> find(name).isEmpty() ? Optional.of(true) : Optional.empty());
   }
 
   @Override
@@ -163,18 +166,24 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
     try {
       return await(
           "take snapshot " + name,
-          () -> resource(volume, name).filter(it -> it.flag("readyToUse")).map(LonghornResources::snapshot));
+          () ->
+              resource(volume, name)
+                  .filter(it -> it.flag("readyToUse"))
+                  .map(LonghornResources::snapshot));
     } catch (VolumeException e) {
       // Longhorn retries after an error, so it counts only when the time is over.
       String error = resource(volume, name).map(it -> it.text("error")).orElse("");
       throw error.isEmpty()
           ? e
-          : new VolumeException(e.reason(), "%s; it reports: %.500s".formatted(e.getMessage(), error));
+          : new VolumeException(
+              e.reason(), "%s; it reports: %.500s".formatted(e.getMessage(), error));
     }
   }
 
   private Optional<Fields> resource(String volume, String snapshot) throws InterruptedException {
-    return api.snapshots(volume).stream().filter(it -> it.text("name").equals(snapshot)).findFirst();
+    return api.snapshots(volume).stream()
+        .filter(it -> it.text("name").equals(snapshot))
+        .findFirst();
   }
 
   @Override

@@ -78,7 +78,9 @@ final class LonghornResources {
 
   /** Longhorn also makes snapshots for itself, and keeps deleted ones until it can merge them. */
   static boolean isListed(Fields snapshot) {
-    return snapshot.flag("readyToUse") && snapshot.flag("userCreated") && !snapshot.flag("markRemoved");
+    return snapshot.flag("readyToUse")
+        && snapshot.flag("userCreated")
+        && !snapshot.flag("markRemoved");
   }
 
   static Snapshot snapshot(Fields snapshot) {

@@ -99,6 +99,7 @@ final class LonghornFailuresTest {
     HarnessTask task = node.submit("create", "{\"name\":\"data\",\"size\":\"2MiB\"}");
 
     assertThat(task.failure()).contains("is not done after 1 s");
-    assertThat(task.progress().getFirst().message()).isEqualTo("waiting for Longhorn to create data");
+    assertThat(task.progress().getFirst().message())
+        .isEqualTo("waiting for Longhorn to create data");
   }
 }
