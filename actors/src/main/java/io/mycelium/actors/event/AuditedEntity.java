@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.persistence.typed.PersistenceId;
@@ -109,6 +110,9 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   /** Called when the entity stops. */
   protected void stopped(S state) {}
 
+  /** Called after a failure. If the entity is stopped before it restarts, this is the last call. */
+  protected void restarting() {}
+
   /**
    * Sends the entity a command periodically from each recovery on. A timer that is started only
    * once does not survive a journal failure, because a restart cancels all timers.
@@ -171,6 +175,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
               timerStarts.forEach(Runnable::run);
               recovered(audited.state());
             })
+        .onSignal(PreRestart.class, (audited, signal) -> restarting())
         .onSignal(PostStop.class, (audited, signal) -> stopped(audited.state()))
         .build();
   }

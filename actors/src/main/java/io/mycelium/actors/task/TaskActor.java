@@ -173,6 +173,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   @Override
   protected void recovered(TaskState state) {
     queue.track(state);
+    ports.observer().recovered(task, state);
     drive(state);
   }
 
@@ -180,6 +181,12 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   protected void stopped(TaskState state) {
     alarms.ignoreView();
     queue.leave();
+    ports.observer().left(task);
+  }
+
+  @Override
+  protected void restarting() {
+    ports.observer().left(task);
   }
 
   private Decision<TaskEvent, TaskState> admit(
@@ -422,6 +429,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     }
     queue.track(TaskDecisions.fold(before, events));
     return Decision.<TaskEvent, TaskState>persistAll(events)
+        .thenRun(ports.observer().writing(task))
         .thenRun(after -> entered(before, after));
   }
 

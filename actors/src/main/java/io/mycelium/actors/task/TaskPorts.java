@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
  * @param nanos a monotonic clock, for limits
  * @param settings how long things may take
  * @param recovering hears the persistence id of a task that is about to recover
+ * @param observer follows the task's states
  */
 public record TaskPorts(
     Entities entities,
@@ -23,4 +24,17 @@ public record TaskPorts(
     InstantSource clock,
     LongSupplier nanos,
     TaskSettings settings,
-    Consumer<String> recovering) {}
+    Consumer<String> recovering,
+    TaskObserver observer) {
+  /** Ports of a task that nobody observes. */
+  public TaskPorts(
+      Entities entities,
+      FleetViews fleet,
+      TaskQueue queue,
+      InstantSource clock,
+      LongSupplier nanos,
+      TaskSettings settings,
+      Consumer<String> recovering) {
+    this(entities, fleet, queue, clock, nanos, settings, recovering, TaskObserver.NONE);
+  }
+}

@@ -1,6 +1,7 @@
 package io.mycelium.node.api;
 
 import io.mycelium.api.ComponentId;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,5 +38,5 @@ public interface FleetQueries {
   Readiness readiness();
 
   /** What this node measures of itself now. */
-  List<Metric> metrics();
+  MetricSnapshots metrics();
 }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param input the input, by convention JSON
  * @param options what else the kind takes: {@code node}, {@code zone}, {@code not-on} and {@code
  *     requires} restrict the placement
+ * @param traceparent the W3C trace context for its events; empty for none
  */
 public record TaskSubmission(
     TaskId id,
@@ -26,7 +27,8 @@ public record TaskSubmission(
     String versions,
     String operation,
     byte[] input,
-    Map<String, String> options) {
+    Map<String, String> options,
+    String traceparent) {
   /** The most options of a task. */
   public static final int MAX_OPTIONS = 32;
 
@@ -42,6 +44,23 @@ public record TaskSubmission(
           "task %s has %d options, the limit is %d".formatted(id, options.size(), MAX_OPTIONS));
     }
     options = Map.copyOf(options);
+  }
+
+  /** A task outside any trace. */
+  public TaskSubmission(
+      TaskId id,
+      String kind,
+      String component,
+      String versions,
+      String operation,
+      byte[] input,
+      Map<String, String> options) {
+    this(id, kind, component, versions, operation, input, options, "");
+  }
+
+  /** The same task in a trace. */
+  public TaskSubmission traced(String context) {
+    return new TaskSubmission(id, kind, component, versions, operation, input, options, context);
   }
 
   /** The items of an option whose value is a list separated by commas; none if it is absent. */

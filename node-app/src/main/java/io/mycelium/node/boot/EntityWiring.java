@@ -17,6 +17,7 @@ import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskObserver;
 import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskWaker;
 import io.mycelium.api.ComponentId;
@@ -46,10 +47,12 @@ final class EntityWiring {
 
   private final NodeContext context;
   private final JournalReader journal;
+  private final TaskObserver tasks;
 
-  EntityWiring(NodeContext context, JournalReader journal) {
+  EntityWiring(NodeContext context, JournalReader journal, TaskObserver tasks) {
     this.context = context;
     this.journal = journal;
+    this.tasks = tasks;
   }
 
   /** Starts the shard regions. */
@@ -81,6 +84,7 @@ final class EntityWiring {
             observations,
             this::sclerotia,
             taskQueue(reach),
+            tasks,
             HybridClock.of(context.system()),
             withoutPauses(System::nanoTime),
             withoutPauses(journal::nanos)));

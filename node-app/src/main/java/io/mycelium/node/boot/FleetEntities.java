@@ -36,6 +36,7 @@ import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentPorts;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskObserver;
 import io.mycelium.actors.task.TaskPorts;
 import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskSettings;
@@ -85,6 +86,7 @@ final class FleetEntities {
    * @param witness signs what is seen on this node
    * @param sclerotia the node ids that are sclerotia now
    * @param queue the open tasks whose entities live here
+   * @param observer follows those tasks
    * @param clock stamps events
    * @param nanos a monotonic clock
    * @param writableNanos one that stands still while the event log can't be reached
@@ -99,6 +101,7 @@ final class FleetEntities {
       ObservationSigner witness,
       Supplier<Set<String>> sclerotia,
       TaskQueue queue,
+      TaskObserver observer,
       InstantSource clock,
       LongSupplier nanos,
       LongSupplier writableNanos) {}
@@ -182,7 +185,8 @@ final class FleetEntities {
             ports.clock(),
             ports.nanos(),
             TaskSettings.DEFAULTS,
-            ReadAhead.of(system)::expect);
+            ReadAhead.of(system)::expect,
+            ports.observer());
     spread(
         TaskActor.KEY,
         context -> TaskActor.create(new TaskId(context.getEntityId()), task, context.getShard()),

@@ -26,6 +26,8 @@ import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.PolicyRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
+import io.mycelium.node.api.openapi.OpenApi;
+import io.mycelium.node.join.JoinOperations;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.persistence.JournalReader;
@@ -66,7 +68,7 @@ final class LiveNode implements AutoCloseable {
     CardSigner signer = CardSigner.of(identity.certificate().getPublicKey(), identity.key());
     this.features = new NodeFeatures(context, setup, signer);
     ObservationSigner observations = observationSigner(setup, signer);
-    EntityWiring entities = new EntityWiring(context, journal);
+    EntityWiring entities = new EntityWiring(context, journal, features.taskMetrics());
     entities.start(features.agent(), identity, setup.root(), observations);
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
     RoleWiring.start(context, signer, setup.names());
@@ -88,7 +90,7 @@ final class LiveNode implements AutoCloseable {
             ApiWiring.settings(setup),
             setup.keptPort(),
             remote.tokens(),
-            routes,
+            OpenApi.serving(routes, JoinOperations::all),
             security::refused);
     long incarnation = join(agent, observations);
     OrderlyStop.install(context, incarnation, agent);

@@ -15,9 +15,15 @@ import io.mycelium.node.api.actors.MemoryOrders;
 import io.mycelium.node.api.actors.TaskBoard;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.metrics.ComponentMetrics;
+import io.mycelium.node.metrics.Exposition;
+import io.mycelium.node.metrics.Latencies;
 import io.mycelium.node.metrics.NodeMetrics;
+import io.mycelium.node.metrics.TaskMetrics;
+import io.mycelium.node.metrics.TimedSlots;
 import io.mycelium.node.settings.ViewSettings;
 import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.plugin.SystemStore;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +47,8 @@ final class NodeFeatures implements AutoCloseable {
   private final ContextWiring ports;
   private final SecurityWiring security;
   private final ComponentMetrics componentMetrics = new ComponentMetrics();
+  private final TaskMetrics taskMetrics = new TaskMetrics(System::nanoTime);
+  private final Latencies latencies = new Latencies();
 
   /** Opens the cache and the data plane; starts no actor yet. */
   NodeFeatures(NodeContext context, NodeSetup setup, CardSigner signer) {
@@ -56,6 +64,8 @@ final class NodeFeatures implements AutoCloseable {
     this.ports = new ContextWiring(context, setup, agent.line(), signer, dataPlane);
     this.security = new SecurityWiring(context, setup, agent.line(), ports);
     this.downloads = new DownloadWiring(context, cache.cache(), setup.source());
+    downloads.swarms().onEnded(latencies::downloaded);
+    SystemStore.observe(context.system(), latencies::written);
   }
 
   /** Starts the actors and timers; {@code facts} is the first content of the node's card. */
@@ -68,7 +78,9 @@ final class NodeFeatures implements AutoCloseable {
         agent.start(
             facts,
             bundles,
-            security.policed(runtime.slots(cache.cache(), facilities)),
+            security.policed(
+                new TimedSlots(
+                    runtime.slots(cache.cache(), facilities), latencies, System::nanoTime)),
             observations);
     peers.start(facts.host(), bundles);
     cache.start(bundles);
@@ -111,11 +123,12 @@ final class NodeFeatures implements AutoCloseable {
         System::nanoTime);
   }
 
-  private List<Metric> metrics(NodeMetrics node, ProofWiring proof) {
+  private MetricSnapshots metrics(NodeMetrics node, ProofWiring proof) {
     MemoryReading memory = runtime.memory();
     List<Metric> own =
         Stream.of(
                 node.all(),
+                taskMetrics.counts(),
                 NodeMetrics.ofCache(
                     cache.cache().usage().measure(), cache.cache().disk().counters()),
                 NodeMetrics.of(downloads.swarms().totals()),
@@ -127,7 +140,14 @@ final class NodeFeatures implements AutoCloseable {
                 downloads.budgets())
             .flatMap(List::stream)
             .toList();
-    return Stream.concat(own.stream(), componentMetrics.beside(own).stream()).toList();
+    return Exposition.of(
+        Stream.concat(own.stream(), componentMetrics.beside(own).stream()).toList(),
+        Stream.concat(taskMetrics.histograms().stream(), latencies.histograms().stream()).toList());
+  }
+
+  /** Counts the tasks whose entities live here. */
+  TaskMetrics taskMetrics() {
+    return taskMetrics;
   }
 
   /** The node's cache of bundles. */

@@ -4,6 +4,8 @@ import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.node.metrics.Exposition;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -168,9 +170,12 @@ public final class FakeFleet
   }
 
   @Override
-  public List<Metric> metrics() {
-    return List.of(
-        new Metric("leases", "Live \"leases\"", Metric.Type.GAUGE, Map.of("component", "a\"b"), 3));
+  public MetricSnapshots metrics() {
+    return Exposition.of(
+        List.of(
+            new Metric(
+                "leases", "Live \"leases\"", Metric.Type.GAUGE, Map.of("component", "a\"b"), 3)),
+        List.of());
   }
 
   @Override

@@ -70,8 +70,13 @@ public final class JournalPlugin extends AsyncWriteJournal {
     if (events.isEmpty()) {
       return FutureConverters.asScala(CompletableFuture.completedFuture(outcomes));
     }
-    return FutureConverters.asScala(store.events().append(events, change))
-        .map(done -> outcomes, context().dispatcher());
+    SystemStore.WriteObserver observer = SystemStore.observer(context().system());
+    long start = System.nanoTime();
+    var write = store.events().append(events, change);
+    var _ =
+        write.whenComplete(
+            (_, error) -> observer.written(System.nanoTime() - start, error == null));
+    return FutureConverters.asScala(write).map(done -> outcomes, context().dispatcher());
   }
 
   private static Openness openness(AtomicWrite write, Openness before) {

@@ -12,6 +12,13 @@ public final class SystemStore implements Extension {
   private static final Id ID = new Id();
 
   private final JournalStore store;
+  private volatile WriteObserver observer = (_, _) -> {};
+
+  /** Hears of each write of an entity when it has ended; must not block. */
+  @FunctionalInterface
+  public interface WriteObserver {
+    void written(long nanos, boolean succeeded);
+  }
 
   private SystemStore(JournalStore store) {
     this.store = store;
@@ -20,6 +27,15 @@ public final class SystemStore implements Extension {
   /** The store, opened on first use and closed when the system terminates. */
   public static JournalStore of(ClassicActorSystemProvider system) {
     return ID.get(system).store;
+  }
+
+  /** Sets the one observer of writes. */
+  public static void observe(ClassicActorSystemProvider system, WriteObserver observer) {
+    ID.get(system).observer = observer;
+  }
+
+  static WriteObserver observer(ClassicActorSystemProvider system) {
+    return ID.get(system).observer;
   }
 
   private static final class Id extends AbstractExtensionId<SystemStore> {

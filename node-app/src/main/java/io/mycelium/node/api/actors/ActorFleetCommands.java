@@ -97,7 +97,10 @@ final class ActorFleetCommands implements FleetCommands {
       var range = ComponentVersionRegistry.of(registry.log()).rangeForTask(component, asked);
       body = new NetworkTask.RunComponent(component, range, work);
     }
-    Cause cause = cause(who, "submit");
+    Cause cause =
+        task.traceparent().isEmpty()
+            ? cause(who, "submit")
+            : new Cause(who.name(), "submit", null, task.traceparent());
     CountDownLatch never = new CountDownLatch(1);
     try {
       NodeId node = body.work().requirements().node();

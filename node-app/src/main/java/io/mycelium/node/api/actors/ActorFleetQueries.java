@@ -34,12 +34,12 @@ import io.mycelium.node.api.FleetQueries;
 import io.mycelium.node.api.ListFilter;
 import io.mycelium.node.api.ListPage;
 import io.mycelium.node.api.ListQuery;
-import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.Report;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.api.UnavailableException;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -88,7 +88,7 @@ final class ActorFleetQueries implements FleetQueries {
       ResidentOrders residents,
       StatementTimes times,
       Supplier<Readiness> readiness,
-      Supplier<List<Metric>> metrics,
+      Supplier<MetricSnapshots> metrics,
       Swarms swarms,
       Supplier<Report> witnesses,
       Function<ComponentId, Map<String, String>> settings,
@@ -392,7 +392,7 @@ final class ActorFleetQueries implements FleetQueries {
   }
 
   @Override
-  public List<Metric> metrics() {
+  public MetricSnapshots metrics() {
     return sources.metrics().get();
   }
 }

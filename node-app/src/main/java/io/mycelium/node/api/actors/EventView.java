@@ -41,6 +41,9 @@ public final class EventView {
     if (envelope.cause().task() != null) {
       facts.put("task", envelope.cause().task().value());
     }
+    if (!envelope.cause().trace().isEmpty()) {
+      facts.put("trace", envelope.cause().trace());
+    }
     facts.put("writer", envelope.writer());
     facts.put("digest", envelope.digest().hex());
     facts.put("event", payload(envelope));

@@ -15,12 +15,12 @@ import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.FleetAudit;
 import io.mycelium.node.api.FleetProof;
 import io.mycelium.node.api.MemoryControl;
-import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.Report;
 import io.mycelium.node.api.SecretControl;
 import io.mycelium.persistence.JournalReader;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,7 @@ public final class LiveFleet {
       ComponentRegistry registry,
       BundleAccess access,
       Supplier<Readiness> readiness,
-      Supplier<List<Metric>> metrics,
+      Supplier<MetricSnapshots> metrics,
       Swarms swarms,
       Supplier<Report> witnesses,
       Consumer<List<RevokedNode>> revoked,

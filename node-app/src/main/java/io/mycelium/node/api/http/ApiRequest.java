@@ -11,13 +11,25 @@ import java.util.Map;
  * @param body the body, empty when there is none
  * @param streaming whether the caller accepts server-sent events
  * @param who the caller; for public routes a viewer named {@code anonymous}
+ * @param traceparent the W3C trace context; empty without a valid one
  */
 public record ApiRequest(
     Map<String, String> path,
     Map<String, String> query,
     byte[] body,
     boolean streaming,
-    Principal who) {
+    Principal who,
+    String traceparent) {
+  /** A request outside any trace. */
+  public ApiRequest(
+      Map<String, String> path,
+      Map<String, String> query,
+      byte[] body,
+      boolean streaming,
+      Principal who) {
+    this(path, query, body, streaming, who, "");
+  }
+
   /** A placeholder's value; the route has it, else it would not have matched. */
   public String path(String name) {
     String value = path.get(name);

@@ -140,11 +140,14 @@ final class Gatekeeper extends Handler.Abstract {
     Principal who = authorised(matched.route(), request);
     boolean raw = matched.route().template().endsWith(Route.ANY_REST);
     byte[] body = raw ? new byte[0] : body(request, matched.route().maxBodyBytes());
+    String trace = Traceparent.of(request.getHeaders().getValuesList(Traceparent.HEADER));
     try {
       return matched
           .route()
           .handler()
-          .handle(new ApiRequest(matched.values(), query(request), body, streaming(request), who));
+          .handle(
+              new ApiRequest(
+                  matched.values(), query(request), body, streaming(request), who, trace));
     } catch (ApiException e) {
       // A public route is authorized by its body, and its message may quote that.
       if (matched.route().access() == Access.PUBLIC && e.error() == ApiError.FORBIDDEN) {

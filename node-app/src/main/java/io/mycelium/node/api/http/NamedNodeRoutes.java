@@ -67,7 +67,12 @@ public final class NamedNodeRoutes {
             .handler()
             .handle(
                 new ApiRequest(
-                    path, withIds(request.query()), body, request.streaming(), request.who()));
+                    path,
+                    withIds(request.query()),
+                    body,
+                    request.streaming(),
+                    request.who(),
+                    request.traceparent()));
     return kind.filter(each -> each == ResourceKind.NODES || each == ResourceKind.INSTANCES)
         .map(each -> withFacts(each, response))
         .orElse(response);

@@ -14,8 +14,11 @@ import io.mycelium.node.api.ListPage;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.ResourceKind;
+import io.mycelium.node.api.TaskSubmission;
+import io.prometheus.metrics.config.EscapingScheme;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -30,8 +33,6 @@ public final class Routes {
 
   /** The largest task: its input in base64 and the rest. */
   public static final int MAX_TASK_BYTES = TaskContext.MAX_INPUT_BYTES * 2;
-
-  private static final String OPENAPI = "openapi.json";
 
   private Routes() {}
 
@@ -55,7 +56,6 @@ public final class Routes {
     return List.of(
         get("/health/live", PUBLIC, request -> ApiResponse.ok(Map.of("live", true))),
         get("/health/ready", PUBLIC, request -> readiness(fleet.queries().readiness())),
-        get("/openapi.json", PUBLIC, request -> openApi()),
         get("/metrics", VIEWER, request -> metrics(fleet)),
         get("/v1/events", VIEWER, story::events),
         get("/v1/tasks/{task}/log", VIEWER, story::log),
@@ -114,21 +114,16 @@ public final class Routes {
     return new ApiResponse.Json(readiness.ready() ? 200 : 503, readiness);
   }
 
-  private static ApiResponse openApi() {
-    try (InputStream in = Routes.class.getResourceAsStream(OPENAPI)) {
-      if (in == null) {
-        throw new IllegalStateException(OPENAPI + " is not in the jar");
-      }
-      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      return new ApiResponse.Text(200, "application/json", text);
+  private static ApiResponse metrics(FleetApi fleet) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try {
+      PrometheusTextFormatWriter.create()
+          .write(text, fleet.queries().metrics(), EscapingScheme.UNDERSCORE_ESCAPING);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static ApiResponse metrics(FleetApi fleet) {
-    String text = PrometheusText.of(fleet.queries().metrics());
-    return new ApiResponse.Text(200, PrometheusText.CONTENT_TYPE, text);
+    return new ApiResponse.Text(
+        200, PrometheusTextFormatWriter.CONTENT_TYPE, text.toString(StandardCharsets.UTF_8));
   }
 
   private static ApiResponse list(FleetApi fleet, ApiRequest request) {
@@ -182,7 +177,8 @@ public final class Routes {
   }
 
   private static ApiResponse submit(FleetApi fleet, ApiRequest request) {
-    return outcome(fleet.commands().submit(TaskJson.read(request.body()), request.who()));
+    TaskSubmission task = TaskJson.read(request.body()).traced(request.traceparent());
+    return outcome(fleet.commands().submit(task, request.who()));
   }
 
   private static ApiResponse cancel(FleetApi fleet, ApiRequest request) {

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetApi;
@@ -8,6 +9,7 @@ import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.RemoteApi;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.Role;
+import io.mycelium.node.api.openapi.OpenApi;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +34,25 @@ public final class FakeRemote {
             port(RemoteApi.BundleControl.class, fleet),
             port(RemoteApi.Mover.class, fleet));
     RelayRoutes relay = new RelayRoutes(Routes.over(fleet));
-    return Stream.of(
-            PolicyRoutes.over(port(PolicyControl.class, fleet)),
-            RemoteRoutes.before(api, relay.through((_, request) -> relay.serve(request))))
-        .flatMap(List::stream)
-        .toList();
+    List<Route> routes =
+        Stream.of(
+                PolicyRoutes.over(port(PolicyControl.class, fleet)),
+                RemoteRoutes.before(api, relay.through((_, request) -> relay.serve(request))))
+            .flatMap(List::stream)
+            .toList();
+    return OpenApi.serving(routes, List::of);
+  }
+
+  /** The OpenAPI document that these routes serve. */
+  static JsonNode document(List<Route> routes) {
+    ApiRequest request =
+        new ApiRequest(Map.of(), Map.of(), new byte[0], false, new Principal("test", Role.VIEWER));
+    Route route =
+        routes.stream()
+            .filter(each -> each.template().equals("/openapi.json"))
+            .findFirst()
+            .orElseThrow();
+    return Json.MAPPER.valueToTree(((ApiResponse.Json) route.handler().handle(request)).value());
   }
 
   private static <T> T port(Class<T> type, FleetApi fleet) {

@@ -14,7 +14,6 @@ import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.SecretControl;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -146,24 +145,16 @@ final class OpenApiAnswersTest {
     return new Tokens.Token(new Principal(name, role), Tokens.hash("secret-of-" + name));
   }
 
-  private static List<Operation> operations() throws IOException {
+  private List<Operation> operations() {
     List<Operation> all = new ArrayList<>();
-    try (InputStream in = Routes.class.getResourceAsStream("openapi.json")) {
-      JsonNode file = Json.MAPPER.readTree(in);
-      file.path("paths")
-          .properties()
-          .forEach(
-              path ->
-                  path.getValue()
-                      .properties()
-                      .forEach(
-                          method ->
-                              all.add(
-                                  new Operation(
-                                      method.getKey(), path.getKey(), method.getValue(), file))));
+    JsonNode file = FakeRemote.document(FakeRemote.routes(fleet.api()));
+    for (var path : file.path("paths").properties()) {
+      path.getValue()
+          .forEachEntry(
+              (method, node) -> all.add(new Operation(method, path.getKey(), node, file)));
     }
-    // These need signed bodies and a second machine; JoinTest sends them.
-    all.removeIf(each -> each.node().at("/tags/0").asText().equals("machines"));
+    // These are /v1/{kind} for one kind; OpenApiEndToEnd calls them.
+    all.removeIf(each -> each.node().has("x-route"));
     return all;
   }
 
@@ -242,7 +233,7 @@ final class OpenApiAnswersTest {
       note(each, send(server, each, uri, VIEWER, body(each)), seen);
     }
     for (String name : each.parameters("query")) {
-      if (Set.of("integer", "mycelium-time").contains(each.type(name))) {
+      if (Set.of("int64", "mycelium-time").contains(each.type(name))) {
         note(each, send(server, each, uri + "?" + name + "=x", OPERATOR, ""), seen);
       }
     }

@@ -6,60 +6,79 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
+import io.mycelium.node.api.openapi.OpenApi;
+import io.mycelium.node.join.JoinOperations;
 import io.mycelium.node.join.JoinRoutes;
-import java.io.InputStream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class OpenApiTest {
+  private final List<Route> routes =
+      OpenApi.serving(
+          Stream.concat(
+                  FakeRemote.routes(new FakeFleet().api()).stream(),
+                  JoinRoutes.refusing(true).stream())
+              .toList(),
+          JoinOperations::all);
+  private final JsonNode file = FakeRemote.document(routes);
+
   @Test
-  void file_comparedWithTheRoutes_saysTheSame() throws Exception {
-    JsonNode file;
-    try (InputStream in = Routes.class.getResourceAsStream("openapi.json")) {
-      file = Json.MAPPER.readTree(in);
-    }
+  void file_comparedWithTheRoutes_saysTheSame() {
     Set<String> documented = new TreeSet<>();
-    file.path("paths")
-        .properties()
-        .forEach(
-            path ->
-                path.getValue()
-                    .properties()
-                    .forEach(
-                        method ->
-                            documented.add(
-                                line(
-                                    method.getKey(),
-                                    path.getKey(),
-                                    method.getValue().path("x-access").asText(),
-                                    method.getValue().has("requestBody")))));
+    for (var path : file.path("paths").properties()) {
+      path.getValue()
+          .forEachEntry(
+              (method, operation) ->
+                  documented.add(
+                      line(
+                          method,
+                          operation.path("x-route").asText(path.getKey()),
+                          operation.path("x-access").asText(),
+                          operation.has("requestBody"))));
+    }
     Set<String> served = new TreeSet<>();
-    for (Route route : FakeRemote.routes(new FakeFleet().api())) {
+    for (Route route : routes) {
       String access = route.access().name().toLowerCase(Locale.ROOT);
       served.add(line(route.method(), route.template(), access, route.maxBodyBytes() > 0));
     }
-    for (Route route : JoinRoutes.refusing(true)) {
-      String access = route.access().name().toLowerCase(Locale.ROOT);
-      served.add(line(route.method(), route.template(), access, route.maxBodyBytes() > 0));
-    }
-    assertThat(documented).isEqualTo(served);
+    assertThat(documented).as("each route needs an Operation in api.openapi").isEqualTo(served);
     assertThat(file.findPath("/v1/releases").findPath("maxLength").asInt())
         .isEqualTo(Routes.MAX_STATEMENT_BYTES);
   }
 
   @Test
-  void parameters_comparedWithWhatRoutesRead_areTheSame() throws Exception {
-    JsonNode file;
-    try (InputStream in = Routes.class.getResourceAsStream("openapi.json")) {
-      file = Json.MAPPER.readTree(in);
-    }
+  void operations_haveUniqueIds_andReferencesResolve() {
+    assertThat(file.findValuesAsText("operationId"))
+        .contains("submitTask", "listTasks", "getNode")
+        .doesNotHaveDuplicates()
+        .allMatch(id -> id.matches("[a-z][A-Za-z]+"));
+    assertThat(file.findValuesAsText("$ref"))
+        .isNotEmpty()
+        .allMatch(reference -> file.at(reference.substring(1)).isObject());
+  }
+
+  @Test
+  void schema_ofARecord_followsItsComponents() {
+    JsonNode address = file.at("/components/schemas/MemberAddress");
+
+    assertThat(address.path("properties").findValuesAsText("type"))
+        .containsExactly("string", "integer", "integer");
+    assertThat(address.path("required"))
+        .extracting(JsonNode::asText)
+        .containsExactly("host", "port");
+  }
+
+  @Test
+  void parameters_comparedWithWhatRoutesRead_areTheSame() {
     for (Route route : FakeRemote.routes(new FakeFleet().api())) {
       JsonNode operation =
           file.path("paths").path(route.template()).path(route.method().toLowerCase(Locale.ROOT));
@@ -68,6 +87,7 @@ final class OpenApiTest {
           .path("parameters")
           .forEach(
               each -> documented.add(each.path("in").asText() + " " + each.path("name").asText()));
+      documented.remove("header " + Traceparent.HEADER);
       assertThat(documented).as("%s %s", route.method(), route.template()).isEqualTo(readBy(route));
       operation
           .path("parameters")

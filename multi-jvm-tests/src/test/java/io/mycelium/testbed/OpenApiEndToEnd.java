@@ -1,0 +1,188 @@
+package io.mycelium.testbed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Calls a fleet by the operation ids of its {@code openapi.json}, and checks each answer. */
+@Tag("metrics")
+final class OpenApiEndToEnd {
+  private static final String NETWORK = "network-services";
+
+  /** They need signed bodies, a second machine, a role to change, or the policy engine. */
+  private static final String NOT_CALLED =
+      "appendStatement join renewCertificate reportDeath listJoinTokens createJoinToken"
+          + " revokeJoinToken promoteNode demoteNode setSecurityPolicy storeBundle removeBundle";
+
+  @RegisterExtension
+  static final FleetExtension FLEET =
+      FleetExtension.of(FleetPlan.aFleet().withNodes(1).publishing(NETWORK, "10m"));
+
+  private final Fleet fleet = FLEET.fleet();
+  private final NodeApi api = fleet.anyReady().api();
+  private final JsonNode document = api.get("/openapi.json").body();
+  private final Map<String, Operation> operations = new HashMap<>();
+  private final Set<String> faults = new TreeSet<>();
+  private final Set<String> called = new TreeSet<>();
+
+  private record Operation(String method, String path, JsonNode node) {}
+
+  @Test
+  void answers_ofARealFleet_haveTheirSchemas() throws IOException {
+    Files.writeString(fleet.work().resolve("openapi.json"), document.toPrettyString());
+    for (var path : document.path("paths").properties()) {
+      path.getValue()
+          .forEachEntry(
+              (method, node) ->
+                  operations.put(
+                      node.path("operationId").asText(),
+                      new Operation(method, path.getKey(), node)));
+    }
+    String node = fleet.anyReady().id();
+    tasks(node);
+    releases(node);
+    reads(node);
+    others(node);
+
+    assertThat(faults).isEmpty();
+    assertThat(operations.keySet())
+        .filteredOn(id -> !called.contains(id) && !schema(id, "/responses/200").isMissingNode())
+        .containsExactlyInAnyOrder(NOT_CALLED.split(" "));
+  }
+
+  private void tasks(String node) {
+    Map<String, Object> nowhere = Map.of("zone", "x", "requires", List.of("kvm"));
+    send("submitTask", work("id", "done", "operation", "monitor.sample", "input-json", Map.of()));
+    send("submitTask", work("id", "waits", "operation", "monitor.sample", "options", nowhere));
+    send("submitTask", work("id", "runs", "operation", "monitor.watch"));
+    send("addResident", work("name", "agent", "on", "all", "operation", "monitor.watch"));
+    fleet.tasks().awaitSuccess("done");
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> call("getTask", "runs").at("/facts/state").asText().equals("running"));
+    call("cancelTask", "waits");
+    call("retryTask", "waits");
+    call("moveTask", node, "done");
+    for (String task : List.of("done", "waits", "runs")) {
+      Stream.of("getTask", "getTaskLog", "explainTask").forEach(id -> call(id, task));
+    }
+  }
+
+  private void releases(String node) {
+    send("setUpdatePolicy", Map.of("policy", "manual"), NETWORK);
+    fleet.publisher().release(fleet.publisher().signChanged(NETWORK, "0.1.1", "10m"));
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> !call("listUpdates").path("items").isEmpty());
+    call("getUpdate", call("listUpdates").at("/items/0/name").asText());
+    send("pinVersion", Map.of("version", "0.1.0", "node", node), NETWORK);
+    send("unpinVersion", Map.of("node", node), NETWORK);
+    send("preheatRelease", Map.of("version", "0.1.0"), NETWORK);
+    send("startRollout", Map.of("to", "0.1.1", "plan", true), NETWORK);
+    send("startRollout", Map.of("to", "0.1.1"), NETWORK);
+    call("getRollout", NETWORK);
+    call("abortRollout", NETWORK);
+    call("copyBundle", NETWORK, "0.1.0");
+    send("uploadPart", "bytes", "up", "0");
+    call("discardUpload", "up");
+  }
+
+  private void reads(String node) {
+    send("setSecret", "value", NETWORK, "key");
+    call("signCheckpoint");
+    operations.forEach(
+        (id, each) -> {
+          boolean plain = each.method().equals("get") && !each.path().contains("{");
+          if (plain && !NOT_CALLED.contains(id) && !schema(id, "/responses/200").isMissingNode()) {
+            call(id);
+          }
+        });
+    for (String kind :
+        List.of(
+            "Node", "Instance", "Component", "Release", "Statement", "Resident", "Key", "Swarm")) {
+      call("get" + kind, call("list" + kind + "s").at("/items/0/name").asText());
+    }
+    check("listStatements", api.get("/v1/statements?after=0"));
+    check("listTasks", api.get("/v1/tasks?limit=1"));
+    check("diffFleet", api.get("/v1/audit/diff?from=-1s"));
+    call("listResources", "tasks");
+    call("getResource", "nodes", node);
+    Stream.of("getPromotionReadiness", "explainNode").forEach(id -> call(id, node));
+    call("explainInstance", node, NETWORK);
+    call("explainResident", "agent");
+  }
+
+  private void others(String node) {
+    Stream.of("pinBundle", "unpinBundle").forEach(id -> call(id, NETWORK + "-0.1.0"));
+    Stream.of("createToken", "revokeToken").forEach(id -> call(id, "ci"));
+    Stream.of("measureHeap", "clearSecurityPolicy").forEach(this::call);
+    call("removeSecret", NETWORK, "key");
+    call("removeResident", "agent");
+    Stream.of("waits", "runs").forEach(fleet.tasks()::cancel);
+    Stream.of("drainNode", "resumeNode").forEach(id -> call(id, node));
+  }
+
+  private static Map<Object, Object> work(Object... fields) {
+    Map<Object, Object> body = new HashMap<>(Map.of("component", NETWORK));
+    for (int i = 0; i < fields.length; i += 2) {
+      body.put(fields[i], fields[i + 1]);
+    }
+    return body;
+  }
+
+  private JsonNode call(String id, String... names) {
+    String path = path(id, names);
+    return check(id, operation(id).method().equals("get") ? api.get(path) : api.post(path));
+  }
+
+  private void send(String id, Object body, String... names) {
+    compare(id, Json.parse(Json.write(body)), "/requestBody");
+    check(id, api.post(path(id, names), body));
+  }
+
+  private String path(String id, String... names) {
+    String path = operation(id).path();
+    for (String name : names) {
+      path = path.replaceFirst("\\{\\w+}", URLEncoder.encode(name, UTF_8));
+    }
+    return path;
+  }
+
+  private JsonNode check(String id, NodeApi.Reply reply) {
+    called.add(id);
+    if (reply.isDone()) {
+      compare(id, reply.body(), "/responses/200");
+    } else {
+      faults.add(id + " was refused: " + reply);
+    }
+    return reply.body();
+  }
+
+  private void compare(String id, JsonNode value, String part) {
+    faults.addAll(new SchemaCheck(document).faults(id, value, schema(id, part)));
+  }
+
+  private Operation operation(String id) {
+    return Objects.requireNonNull(operations.get(id), id);
+  }
+
+  private JsonNode schema(String id, String part) {
+    return operation(id).node().at(part + "/content/application~1json/schema");
+  }
+}
