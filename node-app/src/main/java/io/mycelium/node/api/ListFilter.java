@@ -70,7 +70,8 @@ public final class ListFilter {
 
   private static boolean passes(Resource item, Map<String, String> facts, ListQuery query) {
     String time = item.text(facts.getOrDefault(TIME, TIME));
-    return has(item, facts.getOrDefault(STATE, STATE), query.state())
+    return query.finds(item.name())
+        && has(item, facts.getOrDefault(STATE, STATE), query.state())
         && has(item, facts.getOrDefault(COMPONENT, COMPONENT), query.component())
         && has(item, facts.getOrDefault(NODE, NODE), query.node())
         && (!isTimed(query) || (!time.isEmpty() && query.covers(Instant.parse(time))));

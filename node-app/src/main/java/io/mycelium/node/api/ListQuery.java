@@ -1,6 +1,7 @@
 package io.mycelium.node.api;
 
 import java.time.Instant;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param newestFirst whether the order is reversed
  * @param limit the most items of a page; 0 for a list without pages
  * @param cursor {@link ListPage#next} of the page before
+ * @param search a part of the name, in any case
  */
 public record ListQuery(
     String state,
@@ -22,7 +24,8 @@ public record ListQuery(
     @Nullable Instant until,
     boolean newestFirst,
     int limit,
-    String cursor) {
+    String cursor,
+    String search) {
   /** The most items of a page. */
   public static final int MAX_LIMIT = 10_000;
 
@@ -39,6 +42,30 @@ public record ListQuery(
       throw new IllegalArgumentException(
           "since (%s) is after until (%s); swap them".formatted(since, until));
     }
+    search = search.strip().toLowerCase(Locale.ROOT);
+  }
+
+  /** A query without a search. */
+  public ListQuery(
+      String state,
+      String component,
+      String node,
+      @Nullable Instant since,
+      @Nullable Instant until,
+      boolean newestFirst,
+      int limit,
+      String cursor) {
+    this(state, component, node, since, until, newestFirst, limit, cursor, "");
+  }
+
+  /** The same with another size of its page. */
+  public ListQuery withLimit(int other) {
+    return new ListQuery(state, component, node, since, until, newestFirst, other, cursor, search);
+  }
+
+  /** Whether a name passes the search. */
+  public boolean finds(String name) {
+    return search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search);
   }
 
   /** Whether a time passes the filter. */

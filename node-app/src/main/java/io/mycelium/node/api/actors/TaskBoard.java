@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,12 @@ public final class TaskBoard {
           catchUp();
           return index.page(query);
         });
+  }
+
+  synchronized Map<String, Long> countsByState() {
+    var _ = page(ListQuery.ALL.withLimit(1));
+    return index.all().stream()
+        .collect(Collectors.groupingBy(TaskLine::state, Collectors.counting()));
   }
 
   /** One task from its own events, whether it is listed or not. */
@@ -114,11 +122,16 @@ public final class TaskBoard {
   }
 
   private Optional<TaskLine> replay(String task, long upTo) {
+    return replay(journal, PREFIX + task, upTo);
+  }
+
+  /** A task's entity after its event number {@code upTo}. */
+  static Optional<TaskLine> replay(JournalReader journal, String entity, long upTo) {
     Optional<TaskLine> line = Optional.empty();
     long from = 1;
     List<StoredRow> rows;
     do {
-      rows = journal.events(PREFIX + task, from, upTo, PAGE);
+      rows = journal.events(entity, from, upTo, PAGE);
       for (StoredRow row : rows) {
         line = after(line.orElse(null), row);
         from = row.sequenceNr() + 1;
@@ -128,11 +141,15 @@ public final class TaskBoard {
   }
 
   private static Optional<TaskLine> after(@Nullable TaskLine before, StoredRow row) {
-    Envelope envelope = row.envelope();
+    return after(before, row.ordering(), row.envelope());
+  }
+
+  /** A task after the event with this index in the feed. */
+  static Optional<TaskLine> after(@Nullable TaskLine before, long index, Envelope envelope) {
     TaskEvent event = TaskActor.EVENTS.decode(envelope.payload());
     long timeMs = envelope.time().wallMs();
     return event instanceof TaskEvent.Submitted submitted
-        ? Optional.of(TaskLine.of(submitted, row.ordering(), timeMs))
+        ? Optional.of(TaskLine.of(submitted, index, timeMs))
         : Optional.ofNullable(before).map(line -> line.after(event, timeMs));
   }
 }

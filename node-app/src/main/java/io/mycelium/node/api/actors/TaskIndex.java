@@ -73,6 +73,25 @@ final class TaskIndex {
 
   /** A page. Its cursor is the index of a submission, so it stays valid when tasks leave. */
   Page page(ListQuery query) {
+    return select(rest(query), query);
+  }
+
+  /** The same of other tasks, which are in the order of their submission. */
+  static Page page(List<TaskLine> lines, ListQuery query) {
+    List<TaskLine> ordered = query.newestFirst() ? lines.reversed() : lines;
+    if (query.cursor().isEmpty()) {
+      return select(ordered, query);
+    }
+    long cursor = cursor(query);
+    int after = query.newestFirst() ? -1 : 1;
+    return select(
+        ordered.stream()
+            .filter(line -> Long.signum(line.submission().index() - cursor) == after)
+            .toList(),
+        query);
+  }
+
+  private static Page select(Collection<TaskLine> rest, ListQuery query) {
     // The log does not tell these two apart.
     String state = query.state().equals("preparing") ? "placed" : query.state();
     if (!state.isEmpty() && !STATES.contains(state)) {
@@ -80,7 +99,7 @@ final class TaskIndex {
           "'%s' is no state of a task; use one of %s".formatted(state, String.join(", ", STATES)));
     }
     List<TaskLine> lines = new ArrayList<>();
-    for (TaskLine line : rest(query)) {
+    for (TaskLine line : rest) {
       if (passes(line, state, query)) {
         if (lines.size() == query.limit() && query.limit() > 0) {
           return new Page(lines, Long.toString(lines.getLast().submission().index()));
@@ -93,14 +112,15 @@ final class TaskIndex {
 
   private Collection<TaskLine> rest(ListQuery query) {
     NavigableMap<Long, TaskLine> ordered = query.newestFirst() ? byIndex.descendingMap() : byIndex;
-    if (query.cursor().isEmpty()) {
-      return ordered.values();
-    }
+    return (query.cursor().isEmpty() ? ordered : ordered.tailMap(cursor(query), false)).values();
+  }
+
+  private static long cursor(ListQuery query) {
     if (!query.cursor().matches("[0-9]{1,18}")) {
       throw new IllegalArgumentException(
           "'%s' is no cursor of tasks; use 'next' of the page before".formatted(query.cursor()));
     }
-    return ordered.tailMap(Long.parseLong(query.cursor()), false).values();
+    return Long.parseLong(query.cursor());
   }
 
   private static boolean passes(TaskLine line, String state, ListQuery query) {
@@ -108,6 +128,7 @@ final class TaskIndex {
         && (query.node().isEmpty() || query.node().equals(line.node()))
         && (query.component().isEmpty()
             || line.submission().components().contains(query.component()))
+        && query.finds(line.task())
         && query.covers(Instant.ofEpochMilli(line.submission().timeMs()));
   }
 

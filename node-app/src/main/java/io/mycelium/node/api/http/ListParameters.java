@@ -31,7 +31,8 @@ final class ListParameters {
         time(request.query("until", ""), now),
         order.equals("newest"),
         (int) limit,
-        request.query("cursor", ""));
+        request.query("cursor", ""),
+        request.query("search", ""));
   }
 
   private static @Nullable Instant time(String text, Instant now) {

@@ -107,7 +107,7 @@ final class AuditOperations {
 
   private static final Schema POSITION = OBJECT.with("entity", TEXT).with("number index", INTEGER);
 
-  private static final Schema VERDICT =
+  static final Schema VERDICT =
       OBJECT
           .with("intact", BOOLEAN)
           .with("fleet root authority", TEXT)
@@ -237,7 +237,7 @@ final class AuditOperations {
             .fails(INVALID));
   }
 
-  private static Parameter time(String name) {
+  static Parameter time(String name) {
     return new Parameter(
         "query",
         name,

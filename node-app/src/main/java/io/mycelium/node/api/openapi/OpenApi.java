@@ -50,6 +50,7 @@ public final class OpenApi {
     add("tasks", TaskOperations.all(), routes);
     add("releases", ReleaseOperations.all(), routes);
     add("audit", AuditOperations.all(), routes);
+    add("views", ViewOperations.all(), routes);
     add("security", SecurityOperations.all(), routes);
     add("machines", ofMachines, routes);
     Map<String, Object> token = object("type", "http", "scheme", "bearer");

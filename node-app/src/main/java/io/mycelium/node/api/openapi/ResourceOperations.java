@@ -81,6 +81,7 @@ final class ResourceOperations {
         .query("node", TEXT, "Only those on this node, by name or id" + refused)
         .query("since", TEXT, "Only those submitted or logged from this time on" + refused)
         .query("until", TEXT, "Only those submitted or logged before this time" + refused)
+        .query("search", TEXT, "Only those whose name contains this text, in any case")
         .query("order", TEXT, "oldest (the default) or newest")
         .query("limit", INTEGER, "The maximum number of items in a page, 1 to 10000")
         .query("cursor", TEXT, "The field next of the page before")

@@ -55,7 +55,7 @@ public final class FakeRemote {
     return Json.MAPPER.valueToTree(((ApiResponse.Json) route.handler().handle(request)).value());
   }
 
-  private static <T> T port(Class<T> type, FleetApi fleet) {
+  static <T> T port(Class<T> type, FleetApi fleet) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),

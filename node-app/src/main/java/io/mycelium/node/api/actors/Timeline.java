@@ -1,0 +1,191 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.event.EventFormatException;
+import io.mycelium.node.api.AuditException;
+import io.mycelium.node.api.AuditQuery;
+import io.mycelium.node.api.FleetAudit;
+import io.mycelium.node.api.ListFilter;
+import io.mycelium.node.api.ListPage;
+import io.mycelium.node.api.ListQuery;
+import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.ResourceKind;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The fleet at any past time, from an index in memory. Each query first reads the events that are
+ * new, so a node that nobody asks has no index. Times before its horizon are replayed.
+ */
+public final class Timeline {
+  /** Enough for 100,000 tasks with their leases. */
+  public static final long CAPACITY = 750_000;
+
+  /** The index is dropped when nobody has asked for this long. */
+  private static final Duration IDLE = Duration.ofMinutes(30);
+
+  /** A query that has read for this long reports its progress instead of the fleet. */
+  private static final Duration TURN = Duration.ofSeconds(1);
+
+  private static final int PAGE = 500;
+  private static final int DEFAULT_LIMIT = 100;
+
+  private final JournalReader journal;
+  private final FleetAudit audit;
+  private final InstantSource clock;
+  private final long capacity;
+
+  /** Fair, so that every caller gets a turn while the index is built. */
+  private final ReentrantLock lock = new ReentrantLock(true);
+
+  private TimelineIndex index;
+  private long readUpTo;
+  private long events;
+  private long askedAtMs;
+
+  /** A timeline of this journal, which {@code audit} replays. */
+  public Timeline(JournalReader journal, FleetAudit audit, InstantSource clock, long capacity) {
+    this.journal = journal;
+    this.audit = audit;
+    this.clock = clock;
+    this.capacity = capacity;
+    this.index = emptyIndex(journal, capacity);
+  }
+
+  private static TimelineIndex emptyIndex(JournalReader journal, long capacity) {
+    return new TimelineIndex(
+        capacity, row -> TaskBoard.replay(journal, row.persistenceId(), row.sequenceNr() - 1));
+  }
+
+  /** See {@link io.mycelium.node.api.FleetViews#at}. */
+  public Map<String, Object> at(Instant time, ListQuery tasks) {
+    ListQuery query = tasks.limit() == 0 ? tasks.withLimit(DEFAULT_LIMIT) : tasks;
+    Map<String, Object> answer = new LinkedHashMap<>();
+    lock.lock();
+    try {
+      if (!EntityClient.reading(this::catchUp)) {
+        return Map.of("indexed-events", events);
+      }
+      answer.put("time", time.toString());
+      answer.put("period", index.period(clock.millis()));
+      if (time.toEpochMilli() >= index.horizonMs()) {
+        answer.putAll(indexed(time.toEpochMilli(), query));
+        return answer;
+      }
+    } catch (EventFormatException | IllegalStateException e) {
+      throw new AuditException(
+          Outcome.Reason.CONFLICT,
+          "the event log can't be replayed: %s; check it with 'mycelium audit verify'"
+              .formatted(e.getMessage()),
+          e);
+    } finally {
+      lock.unlock();
+    }
+    answer.put("replayed", true);
+    answer.putAll(replayed(time, query));
+    return answer;
+  }
+
+  /** Frees the memory of an index that is not in use. */
+  public void dropIfIdle() {
+    if (lock.tryLock()) {
+      try {
+        if (events > 0 && clock.millis() - askedAtMs >= IDLE.toMillis()) {
+          index = emptyIndex(journal, capacity);
+          readUpTo = 0;
+          events = 0;
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /** Whether the end of the log was reached within one turn. */
+  private boolean catchUp() {
+    askedAtMs = clock.millis();
+    List<StoredRow> rows;
+    do {
+      rows = journal.eventsAfter(readUpTo, PAGE);
+      for (StoredRow row : rows) {
+        if (row.isSealed()) {
+          index.add(row);
+        }
+        readUpTo = row.ordering();
+        events++;
+      }
+    } while (rows.size() == PAGE && clock.millis() - askedAtMs < TURN.toMillis());
+    return rows.size() < PAGE;
+  }
+
+  private Map<String, Object> indexed(long timeMs, ListQuery query) {
+    List<TaskLine> lines = index.tasks(timeMs);
+    TaskIndex.Page page = TaskIndex.page(lines, query);
+    List<String> notes =
+        index.horizonMs() == 0
+            ? List.of()
+            : List.of(
+                "Tasks that ended before %s are left out."
+                    .formatted(Instant.ofEpochMilli(index.horizonMs())));
+    return fields(
+        index.nodes(timeMs),
+        index.instances(timeMs),
+        new ListPage(page.lines().stream().map(TaskView::of).toList(), page.next()),
+        counts(lines, TaskLine::state),
+        notes);
+  }
+
+  private Map<String, Object> replayed(Instant time, ListQuery query) {
+    List<ResourceKind> kinds =
+        List.of(ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS);
+    Map<String, Object> past = audit.answer(new AuditQuery.At(time, kinds, ""), _ -> {});
+    List<Resource> tasks = list(past, "tasks", Resource.class);
+    return fields(
+        list(past, "nodes", Resource.class),
+        list(past, "instances", Resource.class),
+        ListFilter.page(ResourceKind.TASKS, tasks, query),
+        counts(tasks, task -> task.text("state")),
+        list(past, "notes", String.class));
+  }
+
+  private static <T> List<T> list(Map<String, Object> answer, String field, Class<T> type) {
+    return Optional.ofNullable((List<?>) answer.get(field)).orElseThrow().stream()
+        .map(type::cast)
+        .toList();
+  }
+
+  private static <T> Map<String, Long> counts(List<T> tasks, Function<T, String> state) {
+    return new TreeMap<>(
+        tasks.stream().collect(Collectors.groupingBy(state, Collectors.counting())));
+  }
+
+  private static Map<String, Object> fields(
+      List<Resource> nodes,
+      List<Resource> instances,
+      ListPage tasks,
+      Map<String, Long> counts,
+      List<String> notes) {
+    return Map.of(
+        "nodes",
+        nodes,
+        "instances",
+        instances,
+        "tasks",
+        tasks,
+        "task-counts",
+        counts,
+        "notes",
+        notes);
+  }
+}

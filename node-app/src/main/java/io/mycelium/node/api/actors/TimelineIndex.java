@@ -1,0 +1,242 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.fleet.FleetState;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.instance.Attempts;
+import io.mycelium.actors.instance.ComponentActor;
+import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.node.api.Resource;
+import io.mycelium.persistence.StoredRow;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every recent state of the nodes, instances and tasks, by time. When it is full it forgets the
+ * oldest states, which moves its horizon. Not thread-safe.
+ */
+final class TimelineIndex {
+  private static final int SEGMENTS = 50;
+  private static final int MAX_LOSSES = 100;
+  private static final int BUCKETS = 120;
+
+  private final long segmentWeight;
+  private final Function<StoredRow, Optional<TaskLine>> replay;
+  private final Track<FleetState> fleet = new Track<>(0, FleetState.EMPTY);
+  private final Map<String, Track<NodeState>> nodes = new HashMap<>();
+  private final Map<String, ComponentState> instanceStates = new HashMap<>();
+  private final Map<String, Track<Held>> instances = new HashMap<>();
+  private final Map<String, Track<TaskLine>> tasks = new HashMap<>();
+  private final NavigableMap<Long, Track<TaskLine>> tasksInOrder = new TreeMap<>();
+  private final Deque<Map<String, String>> losses = new ArrayDeque<>();
+  private final Deque<Long> segmentEndsMs = new ArrayDeque<>();
+  private long weight;
+  private long beginsMs = Long.MAX_VALUE;
+  private long horizonMs;
+
+  /** The state of an instance without its leases, which many steps share, and their number. */
+  private record Held(ComponentState shape, int leases) {}
+
+  /**
+   * An empty index.
+   *
+   * @param capacity in units of about 80 bytes, which is one ordinary event
+   * @param replay gives the task of a row as it was before that row
+   */
+  TimelineIndex(long capacity, Function<StoredRow, Optional<TaskLine>> replay) {
+    this.segmentWeight = capacity / SEGMENTS;
+    this.replay = replay;
+  }
+
+  void add(StoredRow row) {
+    Envelope envelope = row.envelope();
+    long timeMs = envelope.time().wallMs();
+    beginsMs = Math.min(beginsMs, timeMs);
+    int bar = row.persistenceId().indexOf('|');
+    String type = row.persistenceId().substring(0, Math.max(0, bar));
+    String id = row.persistenceId().substring(bar + 1);
+    if (type.equals(TaskActor.KEY.name())) {
+      addTask(id, row, envelope);
+    } else if (type.equals(ComponentActor.KEY.name())) {
+      addInstance(id, envelope);
+    } else if (type.equals(NodeActor.KEY.name())) {
+      Track<NodeState> node = nodes.computeIfAbsent(id, _ -> new Track<>(0, NodeState.EMPTY));
+      node.add(timeMs, node.last().after(NodeActor.EVENTS.decode(envelope.payload())));
+      weight += 4;
+    } else if (type.equals(FleetSupervisor.KEY.name())) {
+      addFleet(envelope);
+    }
+    if (weight >= segmentWeight) {
+      weight = 0;
+      segmentEndsMs.add(timeMs);
+      if (segmentEndsMs.size() > SEGMENTS) {
+        dropBefore(segmentEndsMs.remove());
+      }
+    }
+  }
+
+  private void addTask(String id, StoredRow row, Envelope envelope) {
+    Track<TaskLine> track = tasks.get(id);
+    // A task that was dropped comes back when it is retried.
+    TaskLine before =
+        track != null
+            ? track.last()
+            : row.sequenceNr() == 1 ? null : replay.apply(row).orElse(null);
+    TaskLine line = TaskBoard.after(before, row.ordering(), envelope).orElse(null);
+    if (line == null || line.equals(before)) {
+      return;
+    }
+    if (track == null) {
+      TaskLine first = before == null ? line : before;
+      track = new Track<>(first.changedMs(), first);
+      tasks.put(line.task(), track);
+      tasksInOrder.put(line.submission().index(), track);
+    }
+    track.add(line.changedMs(), line);
+    weight += 1 + line.reason().length() / 80;
+  }
+
+  private void addInstance(String id, Envelope envelope) {
+    ComponentState state =
+        instanceStates
+            .getOrDefault(id, ComponentState.EMPTY)
+            .after(ComponentActor.EVENTS.decode(envelope.payload()));
+    instanceStates.put(id, withoutAttempts(state, true));
+    Track<Held> track =
+        instances.computeIfAbsent(id, _ -> new Track<>(0, new Held(ComponentState.EMPTY, 0)));
+    ComponentState shape = withoutAttempts(state, false);
+    boolean same = shape.equals(track.last().shape());
+    track.add(
+        envelope.time().wallMs(),
+        new Held(same ? track.last().shape() : shape, state.leases().size()));
+    weight += same ? 1 : 6;
+  }
+
+  /** Leaves out what no view shows, which is most of a busy instance's state. */
+  private static ComponentState withoutAttempts(ComponentState state, boolean withLeases) {
+    return new ComponentState(
+        state.incarnation(),
+        state.lost(),
+        state.generation(),
+        state.bundles(),
+        state.slots(),
+        withLeases ? state.leases() : List.of(),
+        Attempts.NONE,
+        withLeases ? state.voided() : List.of(),
+        List.of(),
+        state.conducts(),
+        state.deferrals());
+  }
+
+  private void addFleet(Envelope envelope) {
+    FleetEvent event = FleetSupervisor.EVENTS.decode(envelope.payload());
+    fleet.add(envelope.time().wallMs(), fleet.last().after(event));
+    weight += 4 + fleet.last().nodes().size() / 4;
+    if (event instanceof FleetEvent.NodeLost lost) {
+      losses.add(Map.of("node", lost.node().value(), "time", envelope.time().wall().toString()));
+      if (losses.size() > MAX_LOSSES) {
+        losses.remove();
+      }
+    }
+  }
+
+  private void dropBefore(long timeMs) {
+    horizonMs = Math.max(horizonMs, timeMs);
+    for (var tracks : List.of(tasks.values(), tasksInOrder.values())) {
+      tracks.removeIf(task -> task.last().hasEnded() && task.last().changedMs() < horizonMs);
+    }
+    tracks().forEach(track -> track.dropBefore(horizonMs));
+  }
+
+  private Stream<Track<?>> tracks() {
+    return Stream.<Collection<? extends Track<?>>>of(
+            List.of(fleet), nodes.values(), instances.values(), tasksInOrder.values())
+        .flatMap(Collection::stream);
+  }
+
+  /** The earliest time that the index answers for; 0 while it has forgotten nothing. */
+  long horizonMs() {
+    return horizonMs;
+  }
+
+  /** The period from the first event to now, with its losses of nodes and its changes. */
+  Map<String, Object> period(long nowMs) {
+    long fromMs = Math.min(beginsMs, nowMs);
+    int[] changes = new int[BUCKETS];
+    tracks().forEach(track -> track.countChanges(Math.max(fromMs, 1), nowMs, changes));
+    Map<String, Object> period = new LinkedHashMap<>();
+    period.put("from", Instant.ofEpochMilli(fromMs).toString());
+    period.put("to", Instant.ofEpochMilli(nowMs).toString());
+    period.put("changes", changes);
+    period.put("losses", List.copyOf(losses));
+    return period;
+  }
+
+  List<Resource> nodes(long timeMs) {
+    List<Resource> shown = new ArrayList<>();
+    members(timeMs)
+        .forEach((id, node) -> shown.add(RecordedViews.node(id, node, node(id, timeMs))));
+    return shown;
+  }
+
+  /** Their slots name no holders. */
+  List<Resource> instances(long timeMs) {
+    List<Resource> shown = new ArrayList<>();
+    for (NodeId node : members(timeMs).keySet()) {
+      for (ComponentId component : node(node, timeMs).instances()) {
+        InstanceId id = new InstanceId(node, component);
+        Held held = at(instances.get(id.toString()), timeMs, new Held(ComponentState.EMPTY, 0));
+        Map<String, Object> facts =
+            new LinkedHashMap<>(RecordedViews.instance(id, held.shape()).facts());
+        facts.put("leases", held.leases());
+        shown.add(new Resource(id.toString(), facts));
+      }
+    }
+    return shown;
+  }
+
+  /** In the order of their submission. */
+  List<TaskLine> tasks(long timeMs) {
+    List<TaskLine> lines = new ArrayList<>();
+    for (Track<TaskLine> task : tasksInOrder.values()) {
+      TaskLine line = task.at(timeMs);
+      if (line != null) {
+        lines.add(line);
+      }
+    }
+    return lines;
+  }
+
+  private Map<NodeId, FleetState.Node> members(long timeMs) {
+    return new TreeMap<>(at(fleet, timeMs, FleetState.EMPTY).nodes());
+  }
+
+  private NodeState node(NodeId id, long timeMs) {
+    return at(nodes.get(id.value()), timeMs, NodeState.EMPTY);
+  }
+
+  private static <V> V at(@Nullable Track<V> track, long timeMs, V otherwise) {
+    return track == null ? otherwise : Objects.requireNonNullElse(track.at(timeMs), otherwise);
+  }
+}

@@ -1,0 +1,81 @@
+package io.mycelium.node.api.actors;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueCommand;
+import io.mycelium.actors.keyvalue.KeyValueEntry;
+import io.mycelium.actors.keyvalue.KeyValueReply;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.http.Json;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The volumes of {@code storage-management}, read from the records in its key-value store. Asking
+ * the component would take a task, which a viewer can't submit, and would load it.
+ */
+final class VolumeList {
+  private static final String STORE = "storage-management";
+  private static final String PREFIX = "volumes/";
+  private static final int FORMAT = 1;
+
+  private VolumeList() {}
+
+  /** All volumes by name, given the ids of the nodes that are up. */
+  static List<Resource> read(EntityClient asking, Collection<String> up) {
+    List<Resource> volumes = new ArrayList<>();
+    String after = "";
+    while (true) {
+      String from = after;
+      KeyValueReply.Entries page =
+          (KeyValueReply.Entries)
+              asking.untilAnswered(
+                  KeyValueActor.KEY,
+                  STORE,
+                  (ActorRef<KeyValueReply> to) -> new KeyValueCommand.Page(PREFIX, from, to));
+      for (KeyValueEntry entry : page.entries()) {
+        Json.readObject(entry.value(), "the record " + entry.key())
+            .forEachEntry(
+                (name, record) -> volumes.add(new Resource(name, facts(name, record, up))));
+        after = entry.key();
+      }
+      if (!page.more() || page.entries().isEmpty()) {
+        volumes.sort(Comparator.comparing(Resource::name));
+        return volumes;
+      }
+    }
+  }
+
+  private static Map<String, Object> facts(String name, JsonNode record, Collection<String> up) {
+    if (record.path("format").asInt() != FORMAT) {
+      return Map.of("volume", name, "state", "unknown", "detail", "see 'mycelium volume list'");
+    }
+    JsonNode copies = record.path("copies");
+    String primary = copies.path("primary").asText();
+    List<String> current =
+        Stream.concat(
+                Stream.of(primary), copies.path("current").valueStream().map(JsonNode::asText))
+            .distinct()
+            .toList();
+    int replicas = copies.path("nodes").size();
+    boolean complete = current.stream().filter(up::contains).count() >= replicas;
+    String health =
+        !record.path("ready").asBoolean() ? "creating" : complete ? "healthy" : "degraded";
+    boolean free = record.at("/claim/state").asText().equals("FREE");
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("volume", name);
+    facts.put("state", up.contains(primary) ? health : "unavailable");
+    facts.put("size-bytes", record.path("size").asLong());
+    facts.put("replicas", replicas);
+    facts.put("nodes", current);
+    facts.put("user", free ? "" : record.at("/claim/user").asText());
+    facts.put("detail", copies.path("note").asText());
+    return facts;
+  }
+}
