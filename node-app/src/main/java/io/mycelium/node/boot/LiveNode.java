@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -80,6 +81,10 @@ final class LiveNode implements AutoCloseable {
     features.ports().start(api.commands(), security.pastTasks(api.queries()));
     RemoteWiring remote = new RemoteWiring(context, setup, parts, features.disk());
     List<Route> routes = new ArrayList<>(setup.machineRoutes());
+    DashboardWiring dashboard = new DashboardWiring(context, remote);
+    routes.addAll(
+        NamedNodeRoutes.over(
+            dashboard.start(proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(
         NamedNodeRoutes.over(
@@ -89,7 +94,7 @@ final class LiveNode implements AutoCloseable {
         ApiWiring.start(
             ApiWiring.settings(setup),
             setup.keptPort(),
-            remote.tokens(),
+            dashboard.tokens(),
             OpenApi.serving(routes, JoinOperations::all),
             security::refused);
     long incarnation = join(agent, observations);

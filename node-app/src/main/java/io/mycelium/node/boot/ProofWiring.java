@@ -5,19 +5,20 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.node.api.AuditException;
 import io.mycelium.node.api.FleetAudit;
-import io.mycelium.node.api.FleetProof;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.audit.JournalAudit;
 import io.mycelium.node.proof.ArchivedJournal;
 import io.mycelium.node.proof.CheckpointSigner;
 import io.mycelium.node.proof.JournalProof;
+import io.mycelium.node.proof.LastVerification;
 import io.mycelium.node.proof.NodeCheckpoints;
 import io.mycelium.node.proof.NodeKey;
 import io.mycelium.node.proof.Witnesses;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -41,6 +42,7 @@ final class ProofWiring implements Witnesses, AutoCloseable {
 
   private final NodeContext context;
   private final JournalProof proof;
+  private final LastVerification remembered;
   private final ArchivedJournal archived;
   private final CheckpointSigner signer;
   private final ScheduledExecutorService rounds =
@@ -54,6 +56,8 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     this.signer = new CheckpointSigner(journal, context.folders().root(), key, clock);
     this.archived = new ArchivedJournal(journal, setup.archives());
     this.proof = new JournalProof(journal, setup.archives(), setup.trust(), key, this, clock);
+    Path verification = setup.keptPort().root().resolve("verification.json");
+    this.remembered = new LastVerification(proof, verification, clock);
   }
 
   /** Starts to sign, and to answer other nodes. */
@@ -63,8 +67,13 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     var _ = rounds.scheduleWithFixedDelay(this::round, 0, intervalMs, TimeUnit.MILLISECONDS);
   }
 
-  FleetProof proof() {
-    return proof;
+  LastVerification proof() {
+    return remembered;
+  }
+
+  /** The log with its archives. */
+  JournalReader journal() {
+    return archived;
   }
 
   /** Replays the log with its archives; the notes of an answer name those that are missing. */

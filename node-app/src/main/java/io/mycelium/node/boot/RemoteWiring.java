@@ -83,7 +83,8 @@ final class RemoteWiring {
     return RemoteRoutes.before(api, relay.through(this::call));
   }
 
-  private RelayEndpoint.Answer call(String target, RelayEndpoint.Request request) {
+  /** Runs a request on a node, which may be this one. */
+  RelayEndpoint.Answer call(String target, RelayEndpoint.Request request) {
     NodeId node = new NodeId(setup.names().get().id(target));
     ClusterReach reach = context.reach();
     if (!reach.get().reachable().contains(node)) {

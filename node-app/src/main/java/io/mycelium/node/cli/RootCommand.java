@@ -3,6 +3,7 @@ package io.mycelium.node.cli;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.node.cli.audit.AuditCommand;
 import io.mycelium.node.cli.bundle.BundleCommand;
+import io.mycelium.node.cli.dashboard.DashboardCommand;
 import io.mycelium.node.cli.fleet.BackupCommand;
 import io.mycelium.node.cli.fleet.CacheCommand;
 import io.mycelium.node.cli.fleet.DescribeCommand;
@@ -71,6 +72,7 @@ public final class RootCommand implements Callable<Integer> {
           JoinTokenCommand.class,
           DownCommand.class,
           StatusCommand.class,
+          DashboardCommand.class,
           GetCommand.class,
           DescribeCommand.class,
           WaitCommand.class,

@@ -194,14 +194,13 @@ final class Gatekeeper extends Handler.Abstract {
       return ANONYMOUS;
     }
     String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
-    if (header == null || !header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-      throw unauthenticated(route, request, "the header 'Authorization: Bearer TOKEN' is missing");
-    }
     Principal who =
-        tokens
-            .principal(header.substring(BEARER.length()).strip())
-            .orElseThrow(
-                () -> unauthenticated(route, request, "the token is not valid for this fleet"));
+        header == null || !header.regionMatches(true, 0, BEARER, 0, BEARER.length())
+            ? loggedIn(route, request)
+            : tokens
+                .principal(header.substring(BEARER.length()).strip())
+                .orElseThrow(
+                    () -> unauthenticated(route, request, "the token is not valid for this fleet"));
     if (!who.role().includes(needed.get())) {
       String reason =
           "token '%s' has the role %s, this needs %s"
@@ -210,6 +209,19 @@ final class Gatekeeper extends Handler.Abstract {
       throw new ApiException(ApiError.FORBIDDEN, reason);
     }
     return who;
+  }
+
+  private Principal loggedIn(Route route, Request request) {
+    Optional<Principal> owner;
+    try {
+      owner = tokens.logins().owner(route, request);
+    } catch (ApiException e) {
+      report(route, request, "", String.valueOf(e.getMessage()));
+      throw e;
+    }
+    return owner.orElseThrow(
+        () ->
+            unauthenticated(route, request, "the header 'Authorization: Bearer TOKEN' is missing"));
   }
 
   private ApiException unauthenticated(Route route, Request request, String reason) {

@@ -20,6 +20,7 @@ public final class Tokens {
 
   private final Supplier<List<Token>> known;
   private final Runnable refresh;
+  private final BrowserLogins logins;
   private final Semaphore refreshing = new Semaphore(MAX_REFRESHING);
 
   /**
@@ -32,17 +33,43 @@ public final class Tokens {
 
   /** Those that are known at the time of a request. */
   public Tokens(Supplier<List<Token>> known) {
-    this(known, () -> {});
+    this(known, () -> {}, BrowserLogins.NONE);
   }
 
-  private Tokens(Supplier<List<Token>> known, Runnable refresh) {
+  private Tokens(Supplier<List<Token>> known, Runnable refresh, BrowserLogins logins) {
     this.known = known;
     this.refresh = refresh;
+    this.logins = logins;
   }
 
   /** The same tokens, refreshed before an unknown one is refused; {@code action} may block. */
   public Tokens refreshedBy(Runnable action) {
-    return new Tokens(known, action);
+    return new Tokens(known, action, logins);
+  }
+
+  /** The same tokens, and these logins of browsers. */
+  public Tokens with(BrowserLogins accepted) {
+    return new Tokens(known, refresh, accepted);
+  }
+
+  BrowserLogins logins() {
+    return logins;
+  }
+
+  /** The hash of an owner's token. */
+  public Optional<String> hashOf(Principal owner) {
+    return known.get().stream()
+        .filter(is -> is.principal().equals(owner))
+        .map(Token::sha256)
+        .findFirst();
+  }
+
+  /** The owner of the token with this hash, unless it has been revoked. */
+  public Optional<Principal> ownerOf(String sha256) {
+    return known.get().stream()
+        .filter(is -> is.sha256().equals(sha256))
+        .map(Token::principal)
+        .findFirst();
   }
 
   /** The hash that is stored instead of a token. */

@@ -64,6 +64,7 @@ public final class ApiClient {
   private final String token;
   private final Duration answerLimit;
   private final String target;
+  private final boolean pinned;
 
   public ApiClient(URI base, String token) {
     this(base, token, ANSWER_LIMIT);
@@ -86,6 +87,7 @@ public final class ApiClient {
     this.token = token;
     this.answerLimit = answerLimit;
     this.target = "";
+    this.pinned = !authority.isEmpty();
   }
 
   private ApiClient(ApiClient like, Endpoints nodes, String target) {
@@ -94,6 +96,7 @@ public final class ApiClient {
     this.token = like.token;
     this.answerLimit = like.answerLimit;
     this.target = target;
+    this.pinned = like.pinned;
   }
 
   /** A client whose requests about a cache, memory or downloads are relayed to this node. */
@@ -126,6 +129,16 @@ public final class ApiClient {
   /** A client of one node that gives up early if the node is frozen. */
   static ApiClient impatient(URI base, String token, Duration patience) {
     return new ApiClient(List.of(base), token, ANSWER_LIMIT, patience, "");
+  }
+
+  /** The node in use, which is the one that has answered last. */
+  public URI address() {
+    return nodes.current();
+  }
+
+  /** Whether that node is verified by the fleet's own certificate authority. */
+  public boolean isPinnedTls() {
+    return pinned && "https".equalsIgnoreCase(address().getScheme());
   }
 
   public JsonNode get(String path) {

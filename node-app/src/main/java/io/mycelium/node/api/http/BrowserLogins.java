@@ -1,0 +1,19 @@
+package io.mycelium.node.api.http;
+
+import io.mycelium.node.api.Principal;
+import java.util.Optional;
+import org.eclipse.jetty.server.Request;
+
+/** Authenticates requests that have no bearer token. */
+@FunctionalInterface
+public interface BrowserLogins {
+  /** Accepts no request. */
+  BrowserLogins NONE = (_, _) -> Optional.empty();
+
+  /**
+   * The owner of the request's login; empty if the request claims none.
+   *
+   * @throws ApiException if the login is not valid for this request; the message quotes nothing
+   */
+  Optional<Principal> owner(Route route, Request request);
+}

@@ -1,0 +1,50 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.node.api.actors.JournalViews;
+import io.mycelium.node.api.actors.TaskBoard;
+import io.mycelium.node.api.actors.Timeline;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.api.http.ViewRoutes;
+import io.mycelium.node.dashboard.LoginRoutes;
+import io.mycelium.node.dashboard.Logins;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Wires the dashboard's pages, its login, and the views that it polls. */
+final class DashboardWiring {
+  private final NodeContext context;
+  private final RemoteWiring remote;
+  private final LoginRoutes login;
+
+  DashboardWiring(NodeContext context, RemoteWiring remote) {
+    this.context = context;
+    this.remote = remote;
+    Logins logins =
+        new Logins(InstantSource.system(), new SecureRandom());
+    this.login = new LoginRoutes(logins, remote.tokens());
+  }
+
+  /** The API's tokens, and the logins that stand for them. */
+  Tokens tokens() {
+    return remote.tokens().with(login);
+  }
+
+  /** Returns the routes, which must come before {@code /v1/{kind}}. */
+  List<Route> start(ProofWiring proof, TaskBoard tasks) {
+    Timeline timeline =
+        new Timeline(proof.journal(), proof.audit(), InstantSource.system(), Timeline.CAPACITY);
+    context.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), timeline::dropIfIdle);
+    List<Route> views =
+        ViewRoutes.over(
+            new JournalViews(
+                proof.journal(), context.entities(), tasks, timeline, proof.proof()::read),
+            () -> context.reach().get().reachable().stream().map(NodeId::value).toList(),
+            remote::call);
+    return Stream.concat(login.routes().stream(), views.stream()).toList();
+  }
+}

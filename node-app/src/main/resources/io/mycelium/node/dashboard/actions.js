@@ -1,0 +1,90 @@
+// Changes of the fleet: their buttons, the question before them, and the message after them.
+import { request } from './api.js';
+import { capital, named } from './format.js';
+import { redraw, refresh, watch } from './store.js';
+import { el } from './ui.js';
+
+let asked;
+let toast;
+let toastTimer;
+
+/** Who is logged in. It is asked for often, since it also tells whether the node is there. */
+export const whoami = () => watch('/v1/whoami', { limitMs: 8000 });
+
+export const mayAct = () => ['OPERATOR', 'ADMIN'].includes(whoami().data?.role.toUpperCase());
+
+export function tell(kind, text) {
+  toast = { kind, text };
+  clearTimeout(toastTimer);
+  if (kind !== 'bad') {
+    toastTimer = setTimeout(dismiss, 5000);
+  }
+  redraw();
+}
+
+function dismiss() {
+  toast = undefined;
+  redraw();
+}
+
+/** Sends a change, and says how it went. Returns whether it is done. */
+export async function act(path, done, body) {
+  try {
+    await request(path, { method: 'POST', body });
+    tell('good', done);
+    return true;
+  } catch (error) {
+    const doubt = error.status === 0 ? '; the change may have been made' : '';
+    tell('bad', `${capital(named(error.message))}${doubt}.`);
+    return false;
+  } finally {
+    refresh();
+  }
+}
+
+/** A button for operators; with a `question` it asks first. */
+export function action({ label, path, done, question, effect, danger }) {
+  const onClick = () => {
+    if (question) {
+      asked = { label, path, done, question, effect, danger };
+      redraw();
+    } else {
+      act(path, done);
+    }
+  };
+  return mayAct() && el('button', { onClick, class: danger && 'danger' }, label);
+}
+
+function dialog({ label, path, done, question, effect, danger }) {
+  const close = (event) => event.target.closest('dialog').close();
+  return el('dialog', {
+    'aria-labelledby': 'question',
+    ref: showModal,
+    onClose: () => {
+      asked = undefined;
+      redraw();
+    },
+  },
+  el('h2', { id: 'question' }, question),
+  el('p.muted', effect),
+  el('.actions',
+    el('button', { onClick: close }, 'Back'),
+    el('button.primary', {
+      class: danger && 'danger',
+      onClick: (event) => {
+        close(event);
+        act(path, done);
+      },
+    }, label)));
+}
+
+function showModal(element) {
+  // The element is in the document only after this drawing.
+  queueMicrotask(() => element?.showModal());
+}
+
+export const overlays = () => [
+  asked && dialog(asked),
+  el('.toasts', { role: 'status' }, toast && el('.toast', { class: toast.kind },
+    el('span', toast.text), el('button.quiet', { onClick: dismiss, 'aria-label': 'Dismiss' }, '×'))),
+];

@@ -1,0 +1,87 @@
+// Requests to the node, with the half of the login that the page holds.
+
+const KEY = 'mycelium-key';
+
+/** A refusal of the node, or status 0 if it did not answer. */
+export class ApiError extends Error {
+  constructor(status, message) {
+    super(message);
+    this.status = status;
+  }
+
+  /** Whether the same request may succeed later. */
+  get passing() {
+    return this.status === 0 || this.status === 429 || this.status >= 500;
+  }
+}
+
+/** Why the node has ended the login, if it has. */
+export let endedBecause;
+
+export const isLoggedIn = () => localStorage.getItem(KEY) !== null;
+
+async function send(path, { signal, ...options }, limitMs = 30_000) {
+  const signals = [signal, AbortSignal.timeout(limitMs)].filter(Boolean);
+  let response, text;
+  try {
+    response = await fetch(path, { ...options, signal: AbortSignal.any(signals) });
+    text = await response.text();
+  } catch {
+    throw new ApiError(0, `${location.host} does not answer`);
+  }
+  let body;
+  try {
+    body = JSON.parse(text);
+  } catch {
+    throw new ApiError(502, `${location.host} answered with status ${response.status} and no JSON`);
+  }
+  if (!response.ok) {
+    throw new ApiError(response.status, body.error?.message ?? `status ${response.status}`);
+  }
+  return body;
+}
+
+export async function request(path, { method = 'GET', body, limitMs, signal } = {}) {
+  const key = localStorage.getItem(KEY) ?? '';
+  try {
+    return await send(path, { method, body, signal, headers: { 'Mycelium-Key': key } }, limitMs);
+  } catch (error) {
+    // Another tab may have logged in since.
+    if (error.status === 401 && localStorage.getItem(KEY) === key) {
+      localStorage.removeItem(KEY);
+      endedBecause = error.message;
+    }
+    throw error;
+  }
+}
+
+export async function logInWithCode(code) {
+  const headers = { 'Mycelium-Code': code };
+  localStorage.setItem(KEY, (await send('login', { method: 'POST', headers })).key);
+  endedBecause = undefined;
+}
+
+/** The token is sent once and not kept. */
+export async function logInWithToken(token) {
+  if (!/^[!-~]+$/.test(token)) {
+    throw new ApiError(400, 'a token is one word of ASCII characters');
+  }
+  const headers = { Authorization: `Bearer ${token}` };
+  await logInWithCode((await send('codes', { method: 'POST', headers })).code);
+}
+
+/** Without the key the cookie is useless, so this holds even if the node does not answer. */
+export async function logOut() {
+  const headers = { 'Mycelium-Key': localStorage.getItem(KEY) };
+  localStorage.removeItem(KEY);
+  await send('logout', { method: 'POST', headers }, 5000);
+}
+
+/** A template tag that encodes each value as one part of a path. */
+export const path = (parts, ...values) => String.raw(parts, ...values.map(encodeURIComponent));
+
+/** A path with those parameters that have a value. */
+export function withQuery(base, parameters) {
+  const query = String(new URLSearchParams(Object.entries(parameters).filter(([, is]) => is)));
+  return query ? `${base}?${query}` : base;
+}

@@ -1,0 +1,27 @@
+// What a browser without a login sees. The address stays, so a shared view opens after the login.
+import { tell } from './actions.js';
+import { endedBecause, logInWithToken } from './api.js';
+import { capital } from './format.js';
+import { el } from './ui.js';
+
+async function onSubmit(event) {
+  event.preventDefault();
+  try {
+    await logInWithToken(event.target.elements.token.value.trim());
+    tell('good', 'Logged in.');
+  } catch (error) {
+    tell('bad', `${capital(error.message)}.`);
+  }
+}
+
+export const loginView = () =>
+  el('main.login', el('.card',
+    el('img', { src: 'icon.svg', alt: '' }),
+    el('h1', { tabIndex: -1 }, 'Log in to Mycelium'),
+    endedBecause && el('.notice.warn', `${capital(endedBecause)}.`),
+    el('p.muted', 'Run this command, and open the link that it prints:'),
+    el('pre', 'mycelium dashboard'),
+    el('form', { onSubmit },
+      el('label', 'Or paste an API token',
+        el('input', { type: 'password', name: 'token', required: true, autocomplete: 'off' })),
+      el('button.primary', 'Log in'))));

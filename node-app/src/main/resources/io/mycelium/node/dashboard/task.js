@@ -1,0 +1,99 @@
+// One task: why it waits, its attempts, its log and its result.
+import { action } from './actions.js';
+import { path } from './api.js';
+import { byText, capital, duration, localTime, named, nodeName, plural } from './format.js';
+import { factsOf, need, watch } from './store.js';
+import { badge, commas, componentLink, el, empty, facts, header, meter, nodeLink, notice, section, table, tone, whyLink } from './ui.js';
+
+const ENDED = ['succeeded', 'failed', 'cancelled'];
+const MAX_LINES = 2000;
+
+function taskActions({ task, state }) {
+  if (!ENDED.includes(state)) {
+    return action({
+      label: 'Cancel task', danger: true, path: path`/v1/tasks/${task}/cancel`, done: `Task ${task} is told to stop.`,
+      question: `Cancel task ${task}?`, effect: 'Its attempt is stopped, and no other one follows.',
+    });
+  }
+  return state !== 'succeeded' && action({ label: 'Retry', path: path`/v1/tasks/${task}/retry`, done: `Task ${task} runs again.` });
+}
+
+function timeline(attempts) {
+  const from = Date.parse(attempts[0].waiting);
+  const endOf = (attempt) => (attempt.ended ? Date.parse(attempt.ended) : Math.max(Date.now(), Date.parse(attempt.running ?? attempt.placed)));
+  const span = Math.max(1, endOf(attempts.at(-1)) - from);
+  const bar = (kind, label, start, end) => el('span', {
+    class: kind, title: `${label} for ${duration(end - start)}`,
+    style: { left: `${100 * (start - from) / span}%`, width: `${100 * (end - start) / span}%` },
+  });
+  return el('.card.attempts', attempts.map((attempt) => {
+    const [waiting, placed, end] = [Date.parse(attempt.waiting), Date.parse(attempt.placed), endOf(attempt)];
+    const running = attempt.running ? Date.parse(attempt.running) : end;
+    const state = attempt.outcome ?? (attempt.running ? 'running' : 'preparing');
+    return el('.attempt', { key: attempt.attempt },
+      el('', el('strong', `Attempt ${attempt.attempt}`), ' on ', nodeLink(attempt.node)),
+      el('.lane', { 'aria-hidden': true }, bar('plain', 'waited', waiting, placed), bar('warn', 'prepared', placed, running),
+        attempt.running && bar(tone(state), 'ran', running, end)),
+      el('.right', duration(end - placed), ' ', badge(state)),
+      attempt.outcome === 'lost' && el('p.note', capital(named(attempt.reason))));
+  }),
+  el('.axis', el('span', localTime(from)),
+    el('span.legend', [['plain', 'waiting'], ['warn', 'fetching and loading'], ['busy', 'running']]
+      .map(([kind, label]) => [el('span.dot', { class: kind }), label])),
+    el('span', `+${duration(span)}`)));
+}
+
+/** The node keeps only the last lines; those that this page has seen stay. */
+function mergeLines(before = [], answer) {
+  const lines = answer.items.map((item) => ({ ...item.facts, number: Number(item.name), key: `${item.facts.attempt}/${item.name}` }));
+  const known = new Set(lines.map((line) => line.key));
+  return [...before.filter((line) => !known.has(line.key)), ...lines].slice(-MAX_LINES);
+}
+
+function log(task) {
+  const ended = ENDED.includes(task.state);
+  const lines = watch(path`/v1/tasks/${task.task}/log`, { every: ended ? 10_000 : 1000, merge: mergeLines }).data;
+  if (!lines?.length) {
+    return empty('No log lines', ended && 'The fleet keeps them in memory only.');
+  }
+  // The reversed column keeps the view at the end until the reader scrolls.
+  return el('.card.log', { tabIndex: 0, role: 'log', 'aria-label': 'Log' }, el('', lines.map((line, index) => {
+    const before = lines[index - 1];
+    const missing = line.number - 1 - (before?.attempt === line.attempt ? before.number : 0);
+    return [before && before.attempt !== line.attempt && el('.muted', `Attempt ${line.attempt}`),
+      missing > 0 && el('.muted', `… ${plural(missing, 'line')} no longer kept`), el('', line.line)];
+  })));
+}
+
+const whyNot = (reasons) => table(Object.entries(reasons ?? {}).sort(byText(([node]) => nodeName(node))), ([node]) => node, [
+  ['Node', ([node]) => nodeLink(node), 'nowrap'], ['Why not there', ([, reason]) => named(reason)]]);
+
+/** The fact `result` has only the size of a long text. */
+function result(task) {
+  try {
+    const bytes = Uint8Array.from(atob(task['result-base64'] ?? ''), (char) => char.charCodeAt(0));
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes) || task.result;
+  } catch {
+    return task.result;
+  }
+}
+
+export function taskView(id) {
+  const attempts = factsOf(watch(path`/v1/tasks/${id}/attempts`).data);
+  const task = need(watch(path`/v1/tasks/${id}`, { every: 1000 }))[0].facts;
+  const waits = ['submitted', 'placed', 'preparing'].includes(task.state);
+  const loads = task.loads.map((load) => load.split(' ')[0]);
+  return [
+    header([id, badge(task.state)], [`Operation ${task.operation} of `, commas(loads.map(componentLink))],
+      whyLink('tasks', id), taskActions(task)),
+    waits && section('Why it waits', notice('warn', capital(named(task.reason || 'it is being placed'))), whyNot(task['why-not'])),
+    facts(['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
+      ['Requires', task.requires?.join(', ')],
+      ['Progress', task.state === 'running' && [`${Math.round(100 * task.progress)} % ${named(task.reason)}`, meter(task.progress, 'busy')]]),
+    ENDED.includes(task.state) && task.reason && section('Reason', el('pre.card', named(task.reason, String))),
+    'result' in task && section('Result', el('pre.card.result', result(task) || '(empty)')),
+    attempts.length > 0 && section('Attempts', timeline(attempts)),
+    section('Log', log(task)),
+    task.input && section('Input', el('pre.card', task.input)),
+  ];
+}

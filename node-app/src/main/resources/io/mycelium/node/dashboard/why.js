@@ -1,0 +1,41 @@
+// The events that led to the state of a task, an instance or a node.
+import { path, withQuery } from './api.js';
+import { localIso, localTime, named, nodeName } from './format.js';
+import { route } from './route.js';
+import { factsOf, need, watch } from './store.js';
+import { el, empty, header, link, notes, notice } from './ui.js';
+
+function tone(type) {
+  if (/lost|failed|leaked|died|voided|quarantined|expired|reverted/.test(type)) return 'bad';
+  if (/succeeded|activated|cached|promoted/.test(type)) return 'good';
+  return type.startsWith('task.') ? 'busy' : 'plain';
+}
+
+function subject(kind, name) {
+  const [node, component] = name.split('/');
+  switch (kind) {
+    case 'tasks': return [path`tasks/${name}`, `Task ${name}`, path`#/tasks/${name}`];
+    case 'nodes': return [path`nodes/${name}`, nodeName(name), path`#/nodes/${name}`];
+    case 'instances': return [path`instances/${node}/${component}`, `${component} on ${nodeName(node)}`, path`#/components/${component}`];
+    default: return [];
+  }
+}
+
+export function whyView(kind, name = '') {
+  const [asked, title, present] = subject(kind, name);
+  if (!asked) {
+    return [header('Not found'), empty('Causes are known of tasks, instances and nodes')];
+  }
+  const { at } = route.query;
+  // Each answer is a replay, of which a node runs only two at a time.
+  const [answer] = need(watch(withQuery(`/v1/audit/why/${asked}`, { at }), { every: at ? Infinity : 10_000 }));
+  return [
+    header(`Why: ${title}`, 'The events that led here, the earliest first. A time leads to the fleet at that moment.', link(present, 'Show as it is now')),
+    notice('plain', named(answer.summary).replace(answer.time, localTime(answer.time))),
+    el('ol.card.steps', factsOf(answer).map((step) => el('li', { key: step.index },
+      el('a', { href: withQuery('#/audit', { at: step.at }), title: localTime(step.at) }, localIso(step.at).slice(5).replace('T', ' ')),
+      el('span.dot', { class: tone(step.type) }),
+      el('span', named(step.says))))),
+    notes(answer.notes.map(named)),
+  ];
+}
