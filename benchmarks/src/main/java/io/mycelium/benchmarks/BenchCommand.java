@@ -34,6 +34,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new SourceBench())
         .addSubcommand(new ReleaseLogBench())
         .addSubcommand(new TaskListBench(program))
+        .addSubcommand(new DashboardBench(program))
         .addSubcommand(new TaskBench(program))
         .addSubcommand(new ThroughputBench(program))
         .addSubcommand(new JoinBench())

@@ -24,8 +24,7 @@ final class DashboardWiring {
   DashboardWiring(NodeContext context, RemoteWiring remote) {
     this.context = context;
     this.remote = remote;
-    Logins logins =
-        new Logins(InstantSource.system(), new SecureRandom());
+    Logins logins = new Logins(InstantSource.system(), new SecureRandom());
     this.login = new LoginRoutes(logins, remote.tokens());
   }
 

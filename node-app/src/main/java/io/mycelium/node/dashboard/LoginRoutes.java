@@ -80,7 +80,10 @@ public final class LoginRoutes implements BrowserLogins {
             .flatMap(cookie -> logins.token(new Logins.Login(key, cookie.getValue())).stream())
             .flatMap(hash -> tokens.ownerOf(hash).stream())
             .findFirst()
-            .orElseThrow(() -> unauthenticated("the login has expired, its token was revoked, or its server has restarted"));
+            .orElseThrow(
+                () ->
+                    unauthenticated(
+                        "the login has expired, its token was revoked, or its server has restarted"));
     String path = request.getHttpURI().getPath();
     boolean allowed =
         request.getMethod().equals("GET")

@@ -34,7 +34,10 @@ final class DashboardProxy implements AutoCloseable {
   private static final int MAX_PARTS = 5;
 
   /** The first parts that the pages use. The user's token may allow much more. */
-  private static final List<String> FORWARDED = List.of("audit components each-node instances memory nodes releases task-counts tasks volumes whoami".split(" "));
+  private static final List<String> FORWARDED =
+      List.of(
+          "audit components each-node instances memory nodes releases task-counts tasks volumes whoami"
+              .split(" "));
 
   private final HttpApi http;
   private final LoginRoutes login;
@@ -55,7 +58,8 @@ final class DashboardProxy implements AutoCloseable {
     LoginRoutes login =
         new LoginRoutes(new Logins(InstantSource.system(), new SecureRandom()), tokens);
     List<Route> routes = new ArrayList<>(login.routes());
-    routes.addFirst(new Route("POST", LoginRoutes.CODES, Access.PUBLIC, 0, DashboardProxy::refuseToken));
+    routes.addFirst(
+        new Route("POST", LoginRoutes.CODES, Access.PUBLIC, 0, DashboardProxy::refuseToken));
     StringBuilder template = new StringBuilder("/v1");
     for (int part = 0; part < MAX_PARTS; part++) {
       String path = template.append("/{").append(part).append('}').toString();
@@ -78,7 +82,9 @@ final class DashboardProxy implements AutoCloseable {
   }
 
   private static ApiResponse refuseToken(ApiRequest request) {
-    throw new ApiException(ApiError.INVALID, "'mycelium dashboard' serves this page; end it, and run it again for a new link");
+    throw new ApiException(
+        ApiError.INVALID,
+        "'mycelium dashboard' serves this page; end it, and run it again for a new link");
   }
 
   private static ApiResponse forward(ApiClient fleet, String method, ApiRequest request) {

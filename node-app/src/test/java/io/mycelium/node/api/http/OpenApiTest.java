@@ -1,11 +1,11 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.FleetViews;
-import io.mycelium.actors.relay.RelayEndpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.node.api.FakeFleet;
+import io.mycelium.node.api.FleetViews;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.openapi.OpenApi;
@@ -26,7 +26,14 @@ import org.junit.jupiter.api.Test;
 final class OpenApiTest {
   private final List<Route> routes =
       OpenApi.serving(
-          Stream.of(FakeRemote.routes(new FakeFleet().api()), JoinRoutes.refusing(true), ViewRoutes.over(FakeRemote.port(FleetViews.class, new FakeFleet().api()), List::of, (_, _) -> new RelayEndpoint.Answer(200, "{}"))).flatMap(List::stream)
+          Stream.of(
+                  FakeRemote.routes(new FakeFleet().api()),
+                  JoinRoutes.refusing(true),
+                  ViewRoutes.over(
+                      FakeRemote.port(FleetViews.class, new FakeFleet().api()),
+                      List::of,
+                      (_, _) -> new RelayEndpoint.Answer(200, "{}")))
+              .flatMap(List::stream)
               .toList(),
           JoinOperations::all);
   private final JsonNode file = FakeRemote.document(routes);
