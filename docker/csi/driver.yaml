@@ -108,7 +108,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: controller, namespace: mycelium-csi}
 spec:
-  replicas: 1
+  replicas: 2
   selector:
     matchLabels: {app.kubernetes.io/name: controller}
   template:
@@ -117,6 +117,14 @@ spec:
     spec:
       serviceAccountName: controller
       priorityClassName: system-cluster-critical
+      # The second pod takes over when the driver on the first one's machine stops.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector: {matchLabels: {app.kubernetes.io/name: controller}}
       nodeSelector: {mycelium.io/csi: "true"}
       securityContext: {runAsUser: 0, seLinuxOptions: {type: spc_t}}
       containers:

@@ -55,9 +55,9 @@ final class CsiManifestsTest {
         }
       }
       Waiting.awaitTrue(
-          "a registrar and a controller",
+          "a registrar and two controllers",
           Waiting.LIMIT,
-          () -> api.get("pods", NAMESPACE).path("items").size() == 2);
+          () -> api.get("pods", NAMESPACE).path("items").size() == 3);
 
       assertThat(api.get("pods", NAMESPACE).toString())
           .contains("worker-1")

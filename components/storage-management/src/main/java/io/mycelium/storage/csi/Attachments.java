@@ -78,15 +78,13 @@ final class Attachments {
   }
 
   /** The file of a replicated volume ends with the node's process, but its mounts stay. */
-  void requireConnected(String volume) throws IOException {
-    Path file = Path.of(load(volume).text("file"));
-    try {
-      FileChannel.open(file).close();
-    } catch (IOException e) {
+  void requireConnected(String volume) throws IOException, InterruptedException {
+    Programs.Ended probe = programs.run("stat", "-f", load(volume).text("file"));
+    if (probe.status() != 0) {
       throw refusal(
           FAILED_PRECONDITION,
-          "volume %s has lost its file; stop all its users, so that it is staged again: %s"
-              .formatted(volume, e));
+          "volume %s has lost its file; stop all its users, so that it is staged again. %s"
+              .formatted(volume, probe.summary()));
     }
   }
 
@@ -134,7 +132,17 @@ final class Attachments {
       }
       LockSupport.parkNanos(POLL.toNanos());
     }
-    Files.deleteIfExists(state(volume));
+  }
+
+  boolean knows(String volume) throws IOException {
+    return Names.isValid(volume) && Files.exists(state(volume));
+  }
+
+  /** Deletes the state of a volume that has no device. */
+  void forget(String volume) throws IOException {
+    if (knows(volume)) {
+      Files.delete(state(volume));
+    }
   }
 
   /** Whether the volume holds the remains of an unfinished {@code mkfs}, and nothing else. */
@@ -177,9 +185,7 @@ final class Attachments {
   }
 
   private Fields load(String volume) throws IOException {
-    return Names.isValid(volume) && Files.exists(state(volume))
-        ? Fields.of(Files.readAllBytes(state(volume)))
-        : new Fields(Map.of());
+    return knows(volume) ? Fields.of(Files.readAllBytes(state(volume))) : new Fields(Map.of());
   }
 
   private void store(String volume, Map<String, ?> state) throws IOException {

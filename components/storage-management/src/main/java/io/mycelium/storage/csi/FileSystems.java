@@ -24,12 +24,19 @@ record FileSystems(Programs programs, Attachments attachments) {
     List<String> flags = new ArrayList<>(access.flags());
     // A copy of a volume has the UUID of the original, which XFS would refuse.
     flags.addFirst(type.equals("xfs") ? "nouuid" : "defaults");
+    Object[] arguments = {"-t", type, "-o", String.join(",", flags), device, point};
     if (type.equals("ext4") && isWritable) {
-      checkAndGrow(volume, device);
+      check(volume, device, "-p");
     }
-    var _ = programs.done("mount", "-t", type, "-o", String.join(",", flags), device, point);
-    if (type.equals("xfs") && isWritable) {
-      var _ = programs.done("xfs_growfs", "-d", point);
+    var _ = programs.done("mount", arguments);
+    // Growth is journalled only in a mounted file system, so offline growth is the last resort.
+    if (isWritable && tryToGrow(type, device, point).status() != 0 && type.equals("ext4")) {
+      var _ = programs.done("umount", point);
+      check(volume, device, "-pf");
+      if (programs.run("resize2fs", device).status() != 0) {
+        check(volume, device, "-pf");
+      }
+      var _ = programs.done("mount", arguments);
     }
   }
 
@@ -60,12 +67,16 @@ record FileSystems(Programs programs, Attachments attachments) {
     return type;
   }
 
-  /** Makes a volume blank again if {@code mkfs} has failed or was interrupted. */
-  void undoFormatting(String volume, String device) throws IOException, InterruptedException {
-    if (attachments.isFormatting(volume)) {
-      var _ = programs.done("dd", "if=/dev/zero", "of=" + device, "bs=1M", "count=1", "conv=fsync");
+  /** Makes a volume blank again after an unfinished {@code mkfs}; false if it can't be written. */
+  boolean undoFormatting(String volume, String device) throws IOException, InterruptedException {
+    if (attachments.isFormatting(volume)
+        && programs
+                .run("dd", "if=/dev/zero", "of=" + device, "bs=1M", "count=1", "conv=fsync")
+                .status()
+            == 0) {
       attachments.setFormatting(volume, false);
     }
+    return !attachments.isFormatting(volume);
   }
 
   private String typeOf(String volume, String device, Access access)
@@ -84,23 +95,27 @@ record FileSystems(Programs programs, Attachments attachments) {
     return type;
   }
 
-  private void checkAndGrow(String volume, String device) throws IOException, InterruptedException {
-    Programs.Ended check = programs.run("e2fsck", "-p", device);
+  private void check(String volume, String device, String options)
+      throws IOException, InterruptedException {
+    Programs.Ended check = programs.run("e2fsck", options, device);
     if (check.status() > 1) {
       throw refusal(
           FAILED_PRECONDITION,
           "volume %s needs a repair; take a snapshot, and run e2fsck on it as a block volume. %s"
               .formatted(volume, check.summary()));
     }
-    var _ = programs.done("resize2fs", "-f", device);
+  }
+
+  private Programs.Ended tryToGrow(String type, String device, Path point)
+      throws IOException, InterruptedException {
+    return type.equals("xfs")
+        ? programs.run("xfs_growfs", "-d", point)
+        : programs.run("resize2fs", device);
   }
 
   /** Grows a mounted file system to the size of its device. */
   void grow(Mount staged) throws IOException, InterruptedException {
-    Programs.Ended ended =
-        staged.type().equals("xfs")
-            ? programs.run("xfs_growfs", "-d", staged.point())
-            : programs.run("resize2fs", staged.device());
+    Programs.Ended ended = tryToGrow(staged.type(), staged.device(), staged.point());
     if (ended.status() != 0) {
       throw refusal(
           FAILED_PRECONDITION,

@@ -3,6 +3,7 @@ package io.mycelium.storage.csi;
 import static io.grpc.Status.Code.ALREADY_EXISTS;
 import static io.grpc.Status.Code.FAILED_PRECONDITION;
 import static io.grpc.Status.Code.OUT_OF_RANGE;
+import static io.grpc.Status.Code.UNAVAILABLE;
 import static io.mycelium.storage.csi.Calls.refusal;
 
 import io.grpc.StatusRuntimeException;
@@ -46,7 +47,11 @@ record Mounter(NodeVolumes volumes, Attachments attachments, Programs programs) 
     Files.createDirectories(staging);
     try {
       String device = attach(volume);
-      fileSystems().undoFormatting(volume, device);
+      if (!fileSystems().undoFormatting(volume, device)) {
+        throw refusal(
+            UNAVAILABLE,
+            "volume %s can't be written; see 'mycelium volume list'".formatted(volume));
+      }
       if (access.isBlock()) {
         bind(device, point, true, List.of("rw"));
       } else {
@@ -63,14 +68,16 @@ record Mounter(NodeVolumes volumes, Attachments attachments, Programs programs) 
   }
 
   private String attach(String volume) throws IOException, InterruptedException {
-    if (attachments.device(volume).isPresent()) {
-      removeDevice(volume);
+    attachments.detach(volume);
+    // Others may have filled the volume since this node left a format unfinished.
+    if (volumes.find(volume).filter(it -> it.user().equals(attachments.user())).isEmpty()) {
+      attachments.forget(volume);
     }
     return attachments.attach(volume, volumes.attach(volume, attachments.user()));
   }
 
   void unstage(String volume, Path staging) throws IOException, InterruptedException {
-    List<Mount> mounts = mounts(volume);
+    List<Mount> mounts = mountsToRemove(volume, staging);
     if (!mounts.isEmpty()) {
       Optional<Mount> staged = staged(mounts, staging);
       if (staged.isEmpty()) {
@@ -82,16 +89,14 @@ record Mounter(NodeVolumes volumes, Attachments attachments, Programs programs) 
         removeIfEmpty(staged.get().point());
       }
     }
-    removeDevice(volume);
-    volumes.detach(volume, attachments.user());
-  }
-
-  private void removeDevice(String volume) throws IOException, InterruptedException {
     Optional<String> device = attachments.device(volume);
     if (device.isPresent()) {
-      fileSystems().undoFormatting(volume, device.get());
+      // If the device is dead, the remains count as data from now on.
+      var _ = fileSystems().undoFormatting(volume, device.get());
     }
     attachments.detach(volume);
+    attachments.forget(volume);
+    volumes.detach(volume, attachments.user());
   }
 
   void publish(String volume, Path staging, Path target, Access access, boolean readOnly)
@@ -128,7 +133,7 @@ record Mounter(NodeVolumes volumes, Attachments attachments, Programs programs) 
   }
 
   void unpublish(String volume, Path target) throws IOException, InterruptedException {
-    if (mounts(volume).stream().anyMatch(it -> it.isAt(target))) {
+    if (mountsToRemove(volume, target).stream().anyMatch(it -> it.isAt(target))) {
       unmount(target);
     }
     if (Mount.all().stream().noneMatch(it -> it.isAt(target))) {
@@ -168,6 +173,14 @@ record Mounter(NodeVolumes volumes, Attachments attachments, Programs programs) 
       throw VolumeException.noVolume(volume);
     }
     return mounts;
+  }
+
+  /** What a deleted volume has left on this node can still be removed. */
+  private List<Mount> mountsToRemove(String volume, Path path)
+      throws IOException, InterruptedException {
+    return attachments.knows(volume) || Files.exists(path)
+        ? attachments.mounts(volume)
+        : mounts(volume);
   }
 
   private static Optional<Mount> staged(List<Mount> mounts, Path staging) {

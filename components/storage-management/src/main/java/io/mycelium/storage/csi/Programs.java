@@ -30,12 +30,12 @@ final class Programs {
   private static final Pattern LARGE = Pattern.compile("mkfs.*|e2fsck|resize2fs");
   private static final long LARGE_BYTES = 128L << 20;
   private static final long SMALL_BYTES = 16L << 20;
-  private static final int MAX_RUNNING = 3;
+  private static final int MAX_LARGE_RUNNING = 2;
   private static final int MAX_SHOWN_LENGTH = 600;
   private static final Duration LIMIT = Duration.ofMinutes(30);
 
   private final ComponentContext context;
-  private final Semaphore room = new Semaphore(MAX_RUNNING, true);
+  private final Semaphore room = new Semaphore(MAX_LARGE_RUNNING, true);
 
   /** How a program ended, with its output and errors. */
   record Ended(String program, int status, String output) {
@@ -115,7 +115,11 @@ final class Programs {
   }
 
   private int exit(Processes.Spec spec, Path output) throws IOException, InterruptedException {
-    room.acquire();
+    // Small programs never wait for a turn, since one of them thaws a file system.
+    boolean isLarge = spec.memoryBytes() == LARGE_BYTES;
+    if (isLarge) {
+      room.acquire();
+    }
     try {
       Processes.Child child = context.processes().start(spec, output, output);
       try {
@@ -126,8 +130,10 @@ final class Programs {
       } finally {
         child.stop(Duration.ofSeconds(1));
       }
+    } catch (IllegalStateException e) {
+      throw refusal(RESOURCE_EXHAUSTED, String.valueOf(e.getMessage()));
     } finally {
-      room.release();
+      room.release(isLarge ? 1 : 0);
     }
   }
 }

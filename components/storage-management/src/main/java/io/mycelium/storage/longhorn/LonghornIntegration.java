@@ -62,7 +62,30 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
           "volume %s exists in Longhorn with another size, number of replicas or source; choose another name"
               .formatted(name));
     }
-    return await("create " + name, () -> find(name).filter(it -> !it.state().equals("creating")));
+    try {
+      return await("create " + name, () -> ready(name));
+    } catch (VolumeException e) {
+      throw with(e, api.volume(name).map(it -> it.text("notReadyMessage")).orElse(""));
+    }
+  }
+
+  /** A clone is ready only when it has all its data. */
+  private Optional<Volume> ready(String name) throws InterruptedException {
+    Optional<Fields> volume = api.volume(name);
+    if (volume.filter(it -> it.object("cloneStatus").text("state").equals("failed")).isPresent()) {
+      throw new VolumeException(
+          Reason.UNAVAILABLE,
+          "Longhorn has failed to copy the data of %s; delete it, and create it again"
+              .formatted(name));
+    }
+    return volume.filter(it -> it.flag("ready")).map(LonghornResources::volume);
+  }
+
+  private static VolumeException with(VolumeException failure, String report) {
+    return report.isEmpty()
+        ? failure
+        : new VolumeException(
+            failure.reason(), "%s; it reports: %.500s".formatted(failure.getMessage(), report));
   }
 
   private Map<String, Object> specification(Request request, long size)
@@ -172,11 +195,7 @@ public final class LonghornIntegration implements Volumes, AutoCloseable {
                   .map(LonghornResources::snapshot));
     } catch (VolumeException e) {
       // Longhorn retries after an error, so it counts only when the time is over.
-      String error = resource(volume, name).map(it -> it.text("error")).orElse("");
-      throw error.isEmpty()
-          ? e
-          : new VolumeException(
-              e.reason(), "%s; it reports: %.500s".formatted(e.getMessage(), error));
+      throw with(e, resource(volume, name).map(it -> it.text("error")).orElse(""));
     }
   }
 

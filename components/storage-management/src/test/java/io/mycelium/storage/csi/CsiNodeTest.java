@@ -28,6 +28,7 @@ import io.mycelium.storage.csi.Csi.NodeGetVolumeStatsResponse;
 import io.mycelium.storage.csi.Csi.NodePublishVolumeRequest;
 import io.mycelium.storage.csi.Csi.NodeStageVolumeRequest;
 import io.mycelium.storage.csi.Csi.NodeUnpublishVolumeRequest;
+import io.mycelium.storage.csi.Csi.NodeUnpublishVolumeResponse;
 import io.mycelium.storage.csi.Csi.NodeUnstageVolumeRequest;
 import io.mycelium.storage.csi.Csi.VolumeCapability;
 import io.mycelium.storage.csi.Csi.VolumeCapability.AccessMode.Mode;
@@ -70,10 +71,17 @@ final class CsiNodeTest {
     csi.close();
     List<Mount> left = Mount.all().stream().filter(it -> it.point().startsWith(folder)).toList();
     for (Mount mount : left.reversed()) {
-      run("fsfreeze", "--unfreeze", mount.point().toString());
-      run("umount", mount.point().toString());
+      if (List.of("ext4", "xfs").contains(mount.type())) {
+        run("fsfreeze", "--unfreeze", mount.point().toString());
+      }
+      run("umount", "--lazy", mount.point().toString());
     }
-    for (String device : left.reversed().stream().map(Mount::device).distinct().toList()) {
+    for (String device :
+        left.reversed().stream()
+            .map(Mount::device)
+            .filter(it -> it.startsWith("/dev/loop"))
+            .distinct()
+            .toList()) {
       run("losetup", "--detach", device);
     }
     assertThat(left).isEmpty();
@@ -182,7 +190,14 @@ final class CsiNodeTest {
 
     assertThat(run("umount", path("a"))).isZero();
     Path record = state.resolve("a.json");
-    Files.writeString(record, Files.readString(record).replace("false", "true"));
+    String unfinished = Files.readString(record).replace("false", "true");
+    csi.twice(unstage("a"));
+    Files.writeString(record, unfinished);
+    csi.twice(stage("a", EXT4));
+    assertThat(folder.resolve("a/file")).as("the volume was free meanwhile").hasContent("text");
+
+    assertThat(run("umount", path("a"))).isZero();
+    Files.writeString(record, unfinished);
     csi.twice(stage("a", EXT4));
     assertThat(folder.resolve("a/file")).doesNotExist();
     csi.twice(unstage("a"), deletion("a"));
@@ -228,7 +243,10 @@ final class CsiNodeTest {
         .contains("mount ended with status 32");
 
     assertThat(folder.resolve("full/file")).hasContent("kept");
-    csi.twice(deletion("a"));
+    csi.twice(deletion("a"), unstage("a"));
+    Path left = Files.createDirectory(folder.resolve("pod"));
+    csi.call(unpublish("a", "pod"), NodeUnpublishVolumeResponse.parser());
+    assertThat(left).doesNotExist();
   }
 
   private void restart() {

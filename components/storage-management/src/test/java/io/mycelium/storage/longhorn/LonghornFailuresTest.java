@@ -93,12 +93,14 @@ final class LonghornFailuresTest {
 
   @Test
   void volumeThatStaysUnfinished_endsTheWait_withProgress() {
-    answer(200, "{'name':'data','size':'2097152','numberOfReplicas':1,'state':'creating'}");
+    answer(
+        200,
+        "{'name':'data','size':'2097152','numberOfReplicas':1,'state':'detached','notReadyMessage':'no disk'}");
     node.settings().set("longhorn-wait", "1s");
 
     HarnessTask task = node.submit("create", "{\"name\":\"data\",\"size\":\"2MiB\"}");
 
-    assertThat(task.failure()).contains("is not done after 1 s");
+    assertThat(task.failure()).contains("is not done after 1 s", "no disk");
     assertThat(task.progress().getFirst().message())
         .isEqualTo("waiting for Longhorn to create data");
   }
