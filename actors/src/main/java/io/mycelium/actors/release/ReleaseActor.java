@@ -138,14 +138,14 @@ public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEve
           carry(state, ReleaseDecisions.unpin(state.rules(), node), replyTo::tell);
       case ReleaseCommand.Describe(var replyTo) ->
           carry(state, decisions().advance(state, clock.instant()), replyTo::tell);
-      case ReleaseCommand.StartRollout(var to, var plan, var cause, var replyTo) ->
+      case ReleaseCommand.StartRollout(var to, var plan, var waves, var cause, var replyTo) ->
           refused(rollouts().refusal(decisions().standing(state), to, plan), replyTo::tell)
               .orElseGet(
                   () ->
                       carry(
                           state,
                           RolloutDecisions.start(
-                              decisions().standing(state), to, plan, clock.instant()),
+                              decisions().standing(state), to, plan, waves, clock.instant()),
                           replyTo::tell));
       case ReleaseCommand.CheckRollout(var to, var plan, var replyTo) ->
           refused(rollouts().refusal(decisions().standing(state), to, plan), replyTo::tell)

@@ -5,9 +5,11 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.version.MaintenanceWindow;
 import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.UpdatePolicy;
+import io.mycelium.actors.version.Waves;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import java.util.List;
+import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +52,21 @@ public sealed interface ReleaseCommand extends WireMessage {
    *
    * @param to which version
    * @param plan how
+   * @param waves who follows the canaries before all others do
    */
-  record StartRollout(Version to, RolloutPlan plan, Cause cause, ActorRef<ReleaseReply> replyTo)
-      implements ReleaseCommand {}
+  record StartRollout(
+      Version to, RolloutPlan plan, Waves waves, Cause cause, ActorRef<ReleaseReply> replyTo)
+      implements ReleaseCommand {
+    /** Nodes with an older program send no waves. */
+    public StartRollout {
+      waves = Objects.requireNonNullElse(waves, Waves.NONE);
+    }
+
+    /** A rollout without waves. */
+    public StartRollout(Version to, RolloutPlan plan, Cause cause, ActorRef<ReleaseReply> replyTo) {
+      this(to, plan, Waves.NONE, cause, replyTo);
+    }
+  }
 
   /** Could the version be rolled out so? Begins nothing. */
   record CheckRollout(Version to, RolloutPlan plan, ActorRef<ReleaseReply> replyTo)

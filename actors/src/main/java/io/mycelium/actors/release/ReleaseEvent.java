@@ -7,6 +7,7 @@ import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.VersionObservation;
+import io.mycelium.actors.version.Waves;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import java.util.List;
@@ -41,7 +42,11 @@ public sealed interface ReleaseEvent {
   record RolloutStarted(Version from, Version to, RolloutPlan plan, long atEpochMs)
       implements ReleaseEvent {}
 
-  /** The rollout has come to another stage that is not its end. */
+  /** The rollout that has just started goes through these waves. */
+  @EventType(name = "release.rollout-waves-set", version = 1)
+  record RolloutWavesSet(Waves waves) implements ReleaseEvent {}
+
+  /** The rollout has come to its next wave, or to another stage that is not its end. */
   @EventType(name = "release.rollout-moved", version = 1)
   record RolloutMoved(Rollout.Stage stage, long atEpochMs, String reason) implements ReleaseEvent {}
 

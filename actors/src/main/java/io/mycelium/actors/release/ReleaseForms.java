@@ -57,6 +57,14 @@ final class ReleaseForms {
     return fourth;
   }
 
+  /** In the fifth form of a state no rollout had waves. */
+  static ObjectNode fromFifthState(ObjectNode fifth) {
+    if (fifth.path("rollout") instanceof ObjectNode rollout) {
+      rollout.putObject("waves").put("begun", 0).putArray("groups");
+    }
+    return fifth;
+  }
+
   /** The first form of evidence was not signed, and said neither when nor in which task. */
   static ObjectNode fromFirstEvidence(ObjectNode first) {
     ObjectNode moment = first.objectNode();

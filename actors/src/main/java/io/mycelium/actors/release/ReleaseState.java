@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param evidence what was seen, the oldest first
  * @param witnesses the last that was heard of each node that signs, the last node last
  */
-@EventType(name = "release.state", version = 5)
+@EventType(name = "release.state", version = 6)
 public record ReleaseState(
     UpdateRules rules,
     @Nullable Rollout rollout,
@@ -48,7 +48,8 @@ public record ReleaseState(
           .withUpcast("release.state", 1, ReleaseForms::fromFirstState)
           .withUpcast("release.state", 2, ReleaseForms::fromSecondState)
           .withUpcast("release.state", 3, ReleaseForms::fromThirdState)
-          .withUpcast("release.state", 4, ReleaseForms::fromFourthState);
+          .withUpcast("release.state", 4, ReleaseForms::fromFourthState)
+          .withUpcast("release.state", 5, ReleaseForms::fromFifthState);
 
   /** Copies the lists. */
   public ReleaseState {
@@ -80,6 +81,8 @@ public record ReleaseState(
       case ReleaseEvent.RolloutStarted(var from, var to, var plan, long at) ->
           with(
               Rollout.planned(from, to, plan, at, rollout == null ? List.of() : rollout.courses()));
+      case ReleaseEvent.RolloutWavesSet(var waves) ->
+          rollout == null ? this : with(rollout.through(waves));
       case ReleaseEvent.RolloutMoved(var stage, long at, var reason) -> moved(stage, at, reason);
       case ReleaseEvent.RolloutEnded(var stage, long at, var reason) -> moved(stage, at, reason);
       case ReleaseEvent.RolloutAbortRequested() -> rollout == null ? this : with(rollout.aborted());

@@ -6,6 +6,7 @@ import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.actors.version.VersionObservation;
+import io.mycelium.actors.version.Waves;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -64,10 +65,14 @@ final class RolloutDecisions {
     return registry.exactly(component, version).filter(PublishedVersion::usable).isPresent();
   }
 
-  static List<ReleaseEvent> start(ReleaseState state, Version to, RolloutPlan plan, Instant now) {
-    return List.of(
+  static List<ReleaseEvent> start(
+      ReleaseState state, Version to, RolloutPlan plan, Waves waves, Instant now) {
+    ReleaseEvent started =
         new ReleaseEvent.RolloutStarted(
-            state.rules().ceiling().orElseThrow(), to, plan, now.toEpochMilli()));
+            state.rules().ceiling().orElseThrow(), to, plan, now.toEpochMilli());
+    return waves.equals(Waves.NONE)
+        ? List.of(started)
+        : List.of(started, new ReleaseEvent.RolloutWavesSet(waves));
   }
 
   static List<ReleaseEvent> abort(ReleaseState state) {

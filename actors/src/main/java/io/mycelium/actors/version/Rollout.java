@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param aborting whether somebody wanted it to end
  * @param reason why it is in this stage, for people
  * @param earlier the rollouts before it, the last one last
+ * @param waves who follows the canaries before all others do
  */
 public record Rollout(
     Version from,
@@ -39,7 +41,8 @@ public record Rollout(
     int failures,
     boolean aborting,
     String reason,
-    List<Course> earlier) {
+    List<Course> earlier,
+    Waves waves) {
   /** How long a rollback takes: after that each node knows of it, or updates nothing. */
   public static final Duration ROLLBACK = Duration.ofSeconds(65);
 
@@ -56,7 +59,7 @@ public record Rollout(
     PLANNED,
     /** A window is open and the canaries take it, each at its next task. */
     CANARY,
-    /** All canaries have taken it and are watched; after that it waits for a window again. */
+    /** The canaries, and then each wave, are watched; after each it waits for a window again. */
     SOAK,
     /** All nodes take it and are watched. */
     PROMOTING,
@@ -89,10 +92,11 @@ public record Rollout(
     }
   }
 
-  /** Copies the lists. Nodes with an older program say nothing of earlier rollouts. */
+  /** Copies the lists. Nodes with an older program say nothing of earlier rollouts or waves. */
   public Rollout {
     proven = List.copyOf(proven);
     earlier = List.copyOf(Objects.requireNonNullElse(earlier, List.of()));
+    waves = Objects.requireNonNullElse(waves, Waves.NONE);
   }
 
   /**
@@ -114,7 +118,31 @@ public record Rollout(
         0,
         false,
         "planned",
-        earlier);
+        earlier,
+        Waves.NONE);
+  }
+
+  /** The same with these waves. */
+  public Rollout through(Waves others) {
+    return new Rollout(
+        from,
+        to,
+        plan,
+        startedEpochMs,
+        stage,
+        sinceEpochMs,
+        canaryMs,
+        proven,
+        failures,
+        aborting,
+        reason,
+        earlier,
+        others);
+  }
+
+  /** The canaries, and the nodes of the waves that have begun. */
+  private List<NodeId> admitted() {
+    return Stream.concat(plan.canaries().stream(), waves.admitted().stream()).distinct().toList();
   }
 
   /** The last rollouts with this one as the last. */
@@ -150,7 +178,7 @@ public record Rollout(
   public @Nullable Trial trial() {
     return switch (stage) {
       case PLANNED -> hasBegun() ? new Trial(to, proven) : null;
-      case CANARY, SOAK -> new Trial(to, plan.canaries());
+      case CANARY, SOAK -> new Trial(to, admitted());
       case PROMOTING -> new Trial(to, List.of());
       case DONE, ROLLING_BACK, ROLLED_BACK, ABORTED -> null;
     };
@@ -167,7 +195,7 @@ public record Rollout(
         && trial() != null
         && (seen.passed()
             ? isCanary && !proven.contains(seen.node())
-            : isCanary || stage == Stage.PROMOTING);
+            : admitted().contains(seen.node()) || stage == Stage.PROMOTING);
   }
 
   /** After something was seen that concerns it. */
@@ -180,9 +208,10 @@ public record Rollout(
     return with(stage, sinceEpochMs, more, broken, aborting, reason);
   }
 
-  /** In another stage. */
+  /** In another stage; from one soak to another, in the next wave. */
   public Rollout moved(Stage next, long atEpochMs, String because) {
-    return with(next, atEpochMs, proven, failures, aborting, because);
+    Rollout moved = with(next, atEpochMs, proven, failures, aborting, because);
+    return stage == Stage.SOAK && next == Stage.SOAK ? moved.through(waves.next()) : moved;
   }
 
   /** Told to end. */
@@ -194,7 +223,19 @@ public record Rollout(
       Stage now, long since, List<NodeId> by, int broken, boolean isAborting, String why) {
     long asCanary = canaryMs + (stage == Stage.CANARY ? since - sinceEpochMs : 0);
     return new Rollout(
-        from, to, plan, startedEpochMs, now, since, asCanary, by, broken, isAborting, why, earlier);
+        from,
+        to,
+        plan,
+        startedEpochMs,
+        now,
+        since,
+        asCanary,
+        by,
+        broken,
+        isAborting,
+        why,
+        earlier,
+        waves);
   }
 
   /**
@@ -238,6 +279,10 @@ public record Rollout(
   }
 
   private Optional<Move> soaked(UpdateRules rules, Instant now, Duration past) {
+    if (rules.isOpen(now) && waves.hasNext()) {
+      String wave = "wave %d of %d".formatted(waves.begun() + 1, waves.groups().size() + 1);
+      return after(past, plan.soak(), Stage.SOAK, wave + "; the nodes before it were healthy for ");
+    }
     return rules.isOpen(now)
         ? after(past, plan.soak(), Stage.PROMOTING, "the canaries were healthy for ")
         : after(past.minus(plan.soak()), plan.windowLimit(), Stage.ROLLING_BACK, NO_WINDOW);

@@ -22,6 +22,7 @@ import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.version.MaintenanceWindow;
 import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.UpdatePolicy;
+import io.mycelium.actors.version.Waves;
 import io.mycelium.actors.witness.Endorsement;
 import io.mycelium.actors.witness.WitnessChain;
 import io.mycelium.api.ComponentId;
@@ -86,7 +87,7 @@ class LargestStatesTest {
           entry("ReleaseState.witnesses", 256),
           entry("UpdateRules.windows", 16),
           entry("UpdateRules.nodePins", 1_024),
-          entry("Trial.canaries", RolloutPlan.MAX_CANARIES),
+          entry("Trial.canaries", RolloutPlan.MAX_CANARIES + Waves.MAX_NODES),
           entry("Rollout.proven", RolloutPlan.MAX_CANARIES),
           entry("Rollout.earlier", 32));
 
@@ -107,6 +108,11 @@ class LargestStatesTest {
               MaintenanceWindow.class,
               () -> new MaintenanceWindow(List.of(DayOfWeek.values()), 600, 700, "Europe/Berlin")),
           entry(RolloutPlan.class, this::plan),
+          entry(
+              Waves.class,
+              () ->
+                  new Waves(
+                      Stream.generate(() -> List.of(node())).limit(Waves.MAX_NODES).toList(), 1)),
           entry(Endorsement.class, () -> Endorsement.of(new byte[44], new byte[64])),
           entry(KeyValueEntry.class, this::keyValueEntry),
           entry(

@@ -10,6 +10,7 @@ import io.mycelium.actors.version.FakeVersions;
 import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.UpdatePolicy;
+import io.mycelium.actors.version.Waves;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -39,7 +40,7 @@ class GivenUpVersionsTest {
 
   private void fails(String version) {
     versions.publish("acme.hello", version);
-    RolloutDecisions.start(state, Version.parse(version), PLAN, NOW)
+    RolloutDecisions.start(state, Version.parse(version), PLAN, Waves.NONE, NOW)
         .forEach(event -> state = state.after(event));
     state = state.after(new ReleaseEvent.RolloutEnded(Rollout.Stage.ROLLED_BACK, 0, "1 failures"));
   }

@@ -19,6 +19,7 @@ import io.mycelium.actors.version.Trial;
 import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.actors.version.VersionObservation;
+import io.mycelium.actors.version.Waves;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -212,6 +213,7 @@ class ReleaseLogActorTest {
             new ReleaseEvent.RolloutStarted(
                 Version.parse("1.2.3"), Version.parse("1.3.0"), PLAN, 1_000),
             new ReleaseEvent.RolloutMoved(Rollout.Stage.SOAK, 2_000, "all 1 canaries use it"),
+            new ReleaseEvent.RolloutWavesSet(new Waves(List.of(List.of(NODE)), 0)),
             new ReleaseEvent.RolloutAbortRequested(),
             new ReleaseEvent.RolloutEnded(Rollout.Stage.DONE, 3_000, "all nodes were well"),
             new ReleaseEvent.EvidenceSeen(SIGHTING, new byte[] {1, 2}),

@@ -10,6 +10,7 @@ import io.mycelium.actors.version.Rollout.Stage;
 import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.VersionObservation;
+import io.mycelium.actors.version.Waves;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -142,7 +143,7 @@ class RolloutHistoryTest {
     }
     RolloutPlan plan = plan(random);
     assertThat(decisions.refusal(state, TO, plan)).isEmpty();
-    apply(RolloutDecisions.start(state, TO, plan, now));
+    apply(RolloutDecisions.start(state, TO, plan, Waves.NONE, now));
     for (int i = random.nextInt(FACTS); i > 0; i--) {
       apply(fact(random));
     }

@@ -16,6 +16,7 @@ import io.mycelium.actors.version.RolloutPlan;
 import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.VersionChoice;
 import io.mycelium.actors.version.VersionObservation;
+import io.mycelium.actors.version.Waves;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -62,7 +63,7 @@ class RolloutWindowsTest {
   private void startsOnSaturday(String windows) {
     now = Instant.parse("2026-11-28T01:00:00Z");
     apply(List.of(new ReleaseEvent.WindowsSet(List.of(MaintenanceWindow.parse(windows)))));
-    apply(RolloutDecisions.start(state, NEW, PLAN, now));
+    apply(RolloutDecisions.start(state, NEW, PLAN, Waves.NONE, now));
   }
 
   private Stage at(String time) {

@@ -47,6 +47,26 @@ class RolloutTest {
   }
 
   @Test
+  void waves_takeItOneAfterTheOther_andTheirFailuresCount() {
+    NodeId last = new NodeId("d".repeat(NodeId.LENGTH));
+    Rollout soak = in(Stage.SOAK).through(new Waves(List.of(List.of(OTHER), List.of(last)), 0));
+    assertThat(soak.trial()).isEqualTo(new Trial(TO, List.of(ONE, TWO)));
+    assertThat(soak.concerns(evidence(OTHER, false))).isFalse();
+    assertThat(after(soak, PLAN.soak().minusMillis(1))).isEmpty();
+    assertThat(after(soak, PLAN.soak()))
+        .hasValue(new Move(Stage.SOAK, "wave 1 of 3; the nodes before it were healthy for PT10M"));
+
+    Rollout first = soak.moved(Stage.SOAK, START.toEpochMilli(), "so");
+    assertThat(first.trial()).isEqualTo(new Trial(TO, List.of(ONE, TWO, OTHER)));
+    assertThat(first.concerns(evidence(OTHER, false))).isTrue();
+    assertThat(first.concerns(evidence(last, false))).isFalse();
+
+    Rollout second = first.moved(Stage.SOAK, START.toEpochMilli(), "so");
+    assertThat(after(second, PLAN.soak()).map(Move::stage)).hasValue(Stage.PROMOTING);
+    assertThat(second.moved(Stage.ROLLING_BACK, START.toEpochMilli(), "so").trial()).isNull();
+  }
+
+  @Test
   void canaries_onceAllHaveUsedIt_areWatchedAndThenAllNodesAre() {
     Rollout canary = in(Stage.CANARY).seen(evidence(ONE, true));
     assertThat(after(canary, Duration.ZERO)).isEmpty();
