@@ -100,4 +100,9 @@ public interface ComponentContext {
   default Tasks tasks() {
     throw new NotAvailableException(Facility.TASKS, "this context does not provide it");
   }
+
+  /** Available updates and rollouts; the manifest needs the permission {@code manage-updates}. */
+  default Updates updates() {
+    throw new NotAvailableException(Facility.UPDATES, "this context does not provide it");
+  }
 }

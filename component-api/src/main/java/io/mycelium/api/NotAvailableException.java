@@ -38,7 +38,9 @@ public final class NotAvailableException extends RuntimeException {
     /** {@link ComponentContext#endpoints()}. */
     ENDPOINTS,
     /** {@link ComponentContext#tasks()}. */
-    TASKS
+    TASKS,
+    /** {@link ComponentContext#updates()}. */
+    UPDATES
   }
 
   /**

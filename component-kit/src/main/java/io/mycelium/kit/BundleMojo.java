@@ -132,7 +132,7 @@ public final class BundleMojo extends AbstractMojo {
   @Parameter(defaultValue = "0")
   String scratchQuota = "0";
 
-  /** What it may do beyond the usual: {@code submit-tasks}, {@code read-audit}. */
+  /** Its permissions: {@code submit-tasks}, {@code read-audit}, {@code manage-updates}. */
   @Parameter List<String> permissions = new ArrayList<>();
 
   /**

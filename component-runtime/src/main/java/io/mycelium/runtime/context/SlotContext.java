@@ -21,6 +21,7 @@ import io.mycelium.api.Secrets;
 import io.mycelium.api.Services;
 import io.mycelium.api.Tasks;
 import io.mycelium.api.Timers;
+import io.mycelium.api.Updates;
 import io.mycelium.api.Version;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.SlotPrograms;
@@ -235,6 +236,11 @@ public final class SlotContext implements ComponentContext {
   @Override
   public Tasks tasks() {
     return ports.get(Facility.TASKS, Tasks.class);
+  }
+
+  @Override
+  public Updates updates() {
+    return ports.get(Facility.UPDATES, Updates.class);
   }
 
   /** The quota that is used up, as text, or null. */

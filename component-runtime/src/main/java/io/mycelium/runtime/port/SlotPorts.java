@@ -6,6 +6,7 @@ import io.mycelium.api.NotAvailableException;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Registration;
 import io.mycelium.api.Tasks;
+import io.mycelium.api.Updates;
 import java.util.Map;
 
 /** The ports that the node provides to one slot, by facility. */
@@ -26,6 +27,7 @@ public record SlotPorts(Map<Facility, Object> provided) implements AutoCloseable
       case AUDIT -> Audit.class;
       case ENDPOINTS -> Endpoints.class;
       case TASKS -> Tasks.class;
+      case UPDATES -> Updates.class;
       case KEY_VALUE, CONFIGURATION, METRICS, SERVICES, MEMBERS, PROCESSES ->
           throw new IllegalArgumentException("facility %s has no port".formatted(facility));
     };
@@ -37,9 +39,11 @@ public record SlotPorts(Map<Facility, Object> provided) implements AutoCloseable
     if (port == null) {
       throw new NotAvailableException(
           facility,
-          facility == Facility.TASKS
-              ? "the component's manifest lacks the permission 'submit-tasks'"
-              : "this node does not provide it to the component");
+          switch (facility) {
+            case TASKS -> "the component's manifest lacks the permission 'submit-tasks'";
+            case UPDATES -> "it needs a fleet, and the permission 'manage-updates' in the manifest";
+            default -> "this node does not provide it to the component";
+          });
     }
     return port;
   }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  *
  * @param dataBytes the quota that it needs for its data directory; 0 for the node's default
  * @param scratchBytes the same for its scratch directory
- * @param permissions {@value #SUBMIT_TASKS} and {@value #READ_AUDIT}; sorted, each once
+ * @param permissions some of {@link #PERMISSIONS}; sorted, each once
  * @param inputs for each operation that says so, its inputs as {@link OperationInput} reads them
  */
 public record Extras(
@@ -23,8 +23,11 @@ public record Extras(
   /** Allows reading the audit events of other components. */
   public static final String READ_AUDIT = "read-audit";
 
+  /** Allows {@code updates()}. */
+  public static final String MANAGE_UPDATES = "manage-updates";
+
   /** All permissions. */
-  public static final List<String> PERMISSIONS = List.of(READ_AUDIT, SUBMIT_TASKS);
+  public static final List<String> PERMISSIONS = List.of(MANAGE_UPDATES, READ_AUDIT, SUBMIT_TASKS);
 
   /** Of a component that says none of this. */
   public static final Extras NONE = new Extras(0, 0, List.of(), Map.of());

@@ -7,6 +7,7 @@ import io.mycelium.actors.keyvalue.KeyValueWriter;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
@@ -22,12 +23,14 @@ import io.mycelium.distribution.peer.NodeChannels;
 import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.peer.Wire;
 import io.mycelium.node.api.FleetCommands;
+import io.mycelium.node.api.FleetQueries;
 import io.mycelium.node.api.SecretControl;
 import io.mycelium.node.api.http.ComponentRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.context.FleetAuditPort;
 import io.mycelium.node.context.FleetEndpoints;
 import io.mycelium.node.context.FleetTaskPort;
+import io.mycelium.node.context.FleetUpdatePort;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.secret.SecretKeys;
 import io.mycelium.node.security.PastTasks;
@@ -77,6 +80,7 @@ final class ContextWiring implements AutoCloseable {
   private final FleetSecrets secrets;
   private final FleetEndpoints endpoints;
   private final CompletableFuture<FleetCommands> commands = new CompletableFuture<>();
+  private final CompletableFuture<FleetQueries> queries = new CompletableFuture<>();
   private final CompletableFuture<PastTasks> pastTasks = new CompletableFuture<>();
 
   ContextWiring(
@@ -113,6 +117,7 @@ final class ContextWiring implements AutoCloseable {
   /** Starts the timers and the watch on secrets; the shard regions must have started. */
   void start(FleetCommands fleet, PastTasks past) {
     pastTasks.complete(past);
+    queries.complete(past.queries());
     commands.complete(fleet);
     context.repeat(StreamExchange.SWEEP_EVERY, StreamExchange.SWEEP_EVERY, streams::sweep);
     var _ = secrets.watch(context.blocking());
@@ -133,6 +138,16 @@ final class ContextWiring implements AutoCloseable {
     ports.put(Facility.AUDIT, audit(component, permissions.contains(Extras.READ_AUDIT)));
     if (permissions.contains(Extras.SUBMIT_TASKS)) {
       ports.put(Facility.TASKS, new FleetTaskPort(commands::join, context.entities(), component));
+    }
+    if (permissions.contains(Extras.MANAGE_UPDATES)) {
+      ports.put(
+          Facility.UPDATES,
+          new FleetUpdatePort(
+              queries::join,
+              () -> ComponentVersionRegistry.of(context.registry().log()),
+              context.entities(),
+              component,
+              InstantSource.system()));
     }
     return new SlotPorts(ports);
   }
