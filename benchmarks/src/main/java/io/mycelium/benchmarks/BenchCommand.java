@@ -40,6 +40,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new JoinBench())
         .addSubcommand(new RevokeBench(program))
         .addSubcommand(new HealBench())
+        .addSubcommand(new NetworkBench())
         .addSubcommand(new ConsensusBench(program))
         .addSubcommand(new VmBench())
         .addSubcommand(new SwarmSimulationBench())

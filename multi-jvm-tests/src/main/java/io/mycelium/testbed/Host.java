@@ -242,6 +242,7 @@ public final class Host {
     Namespaces namespaces = Namespaces.create();
     try {
       // JVMs name their files in hsperfdata by process id, and the ids of hosts overlap.
+      // So do the names of interfaces, by which wireguard-go names its sockets.
       namespaces.run(
           """
           echo "$1" >/proc/sys/kernel/hostname
@@ -250,6 +251,8 @@ public final class Host {
           mount --bind "$4" /etc/passwd
           mkdir -p /tmp/hsperfdata_root
           mount -t tmpfs -o mode=755 tmpfs /tmp/hsperfdata_root
+          mkdir -p /run/wireguard
+          mount -t tmpfs -o mode=755 tmpfs /run/wireguard
           """,
           name,
           network.hostsFile(),

@@ -1,7 +1,9 @@
 package io.mycelium.testbed;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -48,7 +50,12 @@ public final class Tasks {
 
   /** The result of a task that has succeeded. */
   public static JsonNode result(JsonNode task) {
-    return Json.parse(task.path("result").asText());
+    // A long result is only in Base64.
+    JsonNode encoded = task.path("result-base64");
+    return Json.parse(
+        encoded.isTextual()
+            ? new String(Base64.getDecoder().decode(encoded.asText()), StandardCharsets.UTF_8)
+            : task.path("result").asText());
   }
 
   /** What any node says of a task; nothing while none can say. */

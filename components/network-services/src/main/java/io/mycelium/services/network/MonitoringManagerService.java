@@ -31,19 +31,21 @@ public final class MonitoringManagerService {
   /** The most thresholds of a fleet. */
   static final int MAX_THRESHOLDS = 64;
 
+  static final String THRESHOLDS = "monitor/thresholds";
+
   private static final String LATEST = "monitor/latest/";
-  private static final String THRESHOLDS = "monitor/thresholds";
   private static final int MAX_TRIES = 16;
 
   /** More than any watch takes in its life: a sample every second for thousands of years. */
   private static final long MAX_SAMPLES = 1L << 40;
 
-  private static final long MAX_INTERVAL_MS = 3_600_000;
+  static final long MAX_INTERVAL_MS = 3_600_000;
 
   private final ComponentContext context;
   private final NodeSample source;
   private final InstantSource clock;
   private final Path history;
+  private final Object sampling = new Object();
 
   MonitoringManagerService(ComponentContext context, NodeSample source, InstantSource clock) {
     this.context = context;
@@ -53,16 +55,32 @@ public final class MonitoringManagerService {
   }
 
   /** Samples the node, keeps and shares the sample, and names its alerts. */
-  synchronized Map<String, @Nullable Object> sample() throws IOException {
-    Map<String, Double> figures = source.read();
+  Map<String, @Nullable Object> sample() throws IOException {
+    // The history has its own lock, so that a resident's sample never waits for the store.
+    synchronized (sampling) {
+      Map<String, Double> figures = figures();
+      Map<String, @Nullable Object> sample = sampleOf(figures, alertsOf(figures, thresholds()));
+      append(sample);
+      share(sample);
+      return sample;
+    }
+  }
+
+  Map<String, Double> figures() throws IOException {
+    return source.read();
+  }
+
+  Map<String, @Nullable Object> sampleOf(Map<String, Double> figures, Map<String, String> alerts) {
     Map<String, @Nullable Object> sample = new LinkedHashMap<>();
     sample.put("node", context.node().value());
     sample.put("at", clock.instant().toString());
     sample.put("figures", figures);
-    sample.put("alerts", alertsOf(figures));
-    append(sample);
-    replace(LATEST + context.node().value(), Json.bytes(sample));
+    sample.put("alerts", List.copyOf(alerts.values()));
     return sample;
+  }
+
+  void share(Map<String, @Nullable Object> sample) {
+    replace(LATEST + context.node().value(), Json.bytes(sample));
   }
 
   /** The latest sample of each node. */
@@ -74,7 +92,7 @@ public final class MonitoringManagerService {
 
   /** The last samples of this node, the newest at the end. */
   synchronized List<Map<String, @Nullable Object>> history(long limit) throws IOException {
-    List<String> lines = lines();
+    List<String> lines = lines(text());
     return lines.subList((int) Math.max(0, lines.size() - limit), lines.size()).stream()
         .map(line -> Json.object(line.getBytes(StandardCharsets.UTF_8)))
         .toList();
@@ -152,21 +170,22 @@ public final class MonitoringManagerService {
     return Duration.ofMillis(input.number("intervalMs", 5000, MAX_INTERVAL_MS));
   }
 
-  private List<String> alertsOf(Map<String, Double> figures) {
-    List<String> alerts = new ArrayList<>();
-    thresholds()
-        .forEach(
-            (figure, bound) -> {
-              Double value = figures.get(figure);
-              if (value != null && bound instanceof Map<?, ?> map) {
-                if (map.get("above") instanceof Number above && value > above.doubleValue()) {
-                  alerts.add("%s is %s, above %s".formatted(figure, value, above));
-                }
-                if (map.get("below") instanceof Number below && value < below.doubleValue()) {
-                  alerts.add("%s is %s, below %s".formatted(figure, value, below));
-                }
-              }
-            });
+  /** The summary of each alert, by figure. */
+  static Map<String, String> alertsOf(
+      Map<String, Double> figures, Map<String, @Nullable Object> thresholds) {
+    Map<String, String> alerts = new LinkedHashMap<>();
+    thresholds.forEach(
+        (figure, bound) -> {
+          Double value = figures.get(figure);
+          if (value != null && bound instanceof Map<?, ?> map) {
+            if (map.get("above") instanceof Number above && value > above.doubleValue()) {
+              alerts.put(figure, "%s is %s, above %s".formatted(figure, value, above));
+            }
+            if (map.get("below") instanceof Number below && value < below.doubleValue()) {
+              alerts.put(figure, "%s is %s, below %s".formatted(figure, value, below));
+            }
+          }
+        });
     return alerts;
   }
 
@@ -191,19 +210,28 @@ public final class MonitoringManagerService {
         unanswered);
   }
 
-  private List<String> lines() throws IOException {
-    return Files.exists(history) ? Files.readAllLines(history) : List.of();
+  private String text() throws IOException {
+    return Files.exists(history)
+        ? new String(Files.readAllBytes(history), StandardCharsets.UTF_8)
+        : "";
   }
 
-  private void append(Map<String, @Nullable Object> sample) throws IOException {
+  /** Leaves out the end of the file if a full disk or a power loss has cut it short. */
+  private static List<String> lines(String text) {
+    return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+  }
+
+  synchronized void append(Map<String, @Nullable Object> sample) throws IOException {
     String line = new String(Json.bytes(sample), StandardCharsets.UTF_8);
-    List<String> before = lines();
-    if (before.size() < 2 * MAX_HISTORY) {
+    String text = text();
+    List<String> before = lines(text);
+    if (before.size() < 2 * MAX_HISTORY && (text.isEmpty() || text.endsWith("\n"))) {
       Files.writeString(history, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
       return;
     }
     List<String> kept =
-        new ArrayList<>(before.subList(before.size() - MAX_HISTORY + 1, before.size()));
+        new ArrayList<>(
+            before.subList(Math.max(0, before.size() - MAX_HISTORY + 1), before.size()));
     kept.add(line);
     Path next = history.resolveSibling("samples.next");
     Files.write(next, kept);

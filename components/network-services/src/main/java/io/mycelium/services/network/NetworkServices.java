@@ -4,7 +4,9 @@ import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The component: hands each operation to the service that knows it. JSON in, JSON out. */
 public final class NetworkServices implements Component {
   private final InstantSource clock;
+  private @Nullable ComponentContext context;
   private @Nullable MonitoringManagerService monitoring;
   private @Nullable ConfigurationManagerService configuration;
 
@@ -26,6 +29,7 @@ public final class NetworkServices implements Component {
 
   @Override
   public void start(ComponentContext context) {
+    this.context = context;
     NodeSample sample = new NodeSample(Path.of("/proc"), context.data().path());
     monitoring = new MonitoringManagerService(context, sample, clock);
     configuration = new ConfigurationManagerService(context, clock);
@@ -65,12 +69,49 @@ public final class NetworkServices implements Component {
       case "config.rollback" ->
           Json.bytes(config.rollback(input.number("revision", 0, Long.MAX_VALUE), author(task)));
       case "config.effective" -> Json.bytes(config.effective());
+      default -> Json.indented(manage(task, input, started(context)));
+    };
+  }
+
+  /** These services are made for each task, so that loading the component costs nothing more. */
+  private Map<String, Object> manage(TaskContext task, Input input, ComponentContext node)
+      throws IOException, InterruptedException {
+    return switch (task.operation()) {
+      case "network.plan" -> new NetworkManagerService(node, task).plan(input);
+      case "network.apply" -> new NetworkManagerService(node, task).apply(input);
+      case "network.list" -> new NetworkManagerService(node, task).list();
+      case "network.status" -> new NetworkManagerService(node, task).status(input.text("name"));
+      case "network.rotate" -> new NetworkManagerService(node, task).rotate(input.text("name"));
+      case "network.remove" -> new NetworkManagerService(node, task).remove(input.text("name"));
+      case "network.serve" -> {
+        new OverlayAgent(node, task, clock).serve(interval(input, 10_000));
+        yield Map.of();
+      }
+      case "update.report" -> updates(node, task).report();
+      case "update.plan" -> updates(node, task).plan(UpdateSchedule.of(input));
+      case "update.run" -> updates(node, task).run(UpdateSchedule.of(input));
+      case "update.serve" -> {
+        updates(node, task).serve(UpdateSchedule.of(input), interval(input, 30_000));
+        yield Map.of();
+      }
+      case "monitor.serve" -> {
+        new MonitoringAgent(node, started(monitoring), task, clock).serve(interval(input, 15_000));
+        yield Map.of();
+      }
       default ->
           throw new IllegalArgumentException(
-              "operation '%s' is unknown; known are monitor.sample, .fleet, .history, .alerts,"
-                      .formatted(task.operation())
-                  + " .thresholds, .watch and config.set, .get, .history, .rollback, .effective");
+              "operation '%s' is unknown; 'mycelium describe component network-services' lists all"
+                  .formatted(task.operation()));
     };
+  }
+
+  private static UpdateManagerService updates(ComponentContext node, TaskContext task) {
+    return new UpdateManagerService(node.updates(), node.members(), task);
+  }
+
+  private static Duration interval(Input input, long defaultMs) {
+    return Duration.ofMillis(
+        input.number("intervalMs", defaultMs, MonitoringManagerService.MAX_INTERVAL_MS));
   }
 
   @Override

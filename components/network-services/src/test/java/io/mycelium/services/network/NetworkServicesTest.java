@@ -85,6 +85,16 @@ class NetworkServicesTest {
   }
 
   @Test
+  void history_whoseLastLineWasCutShort_goesOnWithoutIt() throws Exception {
+    run(first, "monitor.sample", "");
+    Path file = directory.resolve("a/samples.jsonl");
+    Files.writeString(file, Files.readString(file) + "{\"node\":\"a");
+    run(first, "monitor.sample", "");
+
+    assertThat(run(first, "monitor.history", "").split("\"figures\"")).hasSize(3);
+  }
+
+  @Test
   void threshold_setOnOneNode_alertsOnTheOther() throws Exception {
     run(first, "monitor.thresholds", "{\"thresholds\":{\"cpu_count\":{\"above\":0}}}");
 
@@ -211,13 +221,13 @@ class NetworkServicesTest {
   void operations_thatThePomDeclares_areKnown() throws IOException {
     String pom = Files.readString(Path.of("pom.xml"));
     List<String> declared =
-        Pattern.compile("<((?:monitor|config)\\.[a-z]+)>")
+        Pattern.compile("<((?:monitor|config|network|update)\\.[a-z]+)>")
             .matcher(pom.substring(pom.indexOf("<operations>"), pom.indexOf("</operations>")))
             .results()
             .map(tag -> tag.group(1))
             .toList();
 
-    assertThat(declared).hasSize(11).doesNotHaveDuplicates();
+    assertThat(declared).hasSize(23).doesNotHaveDuplicates();
     for (String operation : declared) {
       Throwable refusal = catchThrowable(() -> run(first, operation, ""));
       assertThat(String.valueOf(refusal)).doesNotContain("is unknown");
