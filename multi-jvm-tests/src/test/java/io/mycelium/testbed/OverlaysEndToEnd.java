@@ -44,6 +44,8 @@ final class OverlaysEndToEnd {
   @Order(1)
   void page_doesWhatItSays_andOnlyAllowedPortsAreOpen() throws IOException {
     shell(one, FOREIGN);
+    listen(one);
+    listen(two);
     assertThat(refused("network.plan", "name=apps", "subnet=10.77.0.0/24"))
         .contains("no node runs network.serve");
     String output = "";
@@ -61,9 +63,6 @@ final class OverlaysEndToEnd {
       }
     }
 
-    for (Host host : List.of(one, two)) {
-      listen(host);
-    }
     awaitTraffic(one, two);
     awaitTraffic(two, one);
     assertThat(connects(one, two.address(), DENIED)).as("outside of the overlay").isTrue();
@@ -76,10 +75,10 @@ final class OverlaysEndToEnd {
     assertThat(refused("network.apply", "name=lan", "subnet=10.0.0.128/25"))
         .contains("overlaps the route 10.0.0.0/24 eth0");
     assertThat(refused("network.apply", "name=own", "subnet=10.79.0.0/24"))
-        .contains("host-1: the interface my-own exists");
+        .contains("10.0.0.1: the interface my-own exists");
     try (DatagramSocket _ = two.datagrams(4000)) {
       assertThat(refused("network.apply", "name=apps", "port=4000"))
-          .contains("host-2: UDP port 4000 is in use");
+          .contains("10.0.0.2: UDP port 4000 is in use");
     }
     assertThat(refused("network.apply", "name=apps", "allow=all", "expected=1"))
         .contains("plan again");

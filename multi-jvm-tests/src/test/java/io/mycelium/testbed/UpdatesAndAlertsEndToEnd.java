@@ -96,9 +96,15 @@ final class UpdatesAndAlertsEndToEnd {
     String later =
         InstantSource.system().instant().atZone(ZoneOffset.UTC).plusDays(2).getDayOfWeek().name();
     verbs.done("resident", "remove", "updates");
-    schedule(later.substring(0, 3) + " 01:00-02:00 UTC");
+    await("the end of the resident", () -> !verbs.done("get", "residents").contains("updates"));
     publish("1.2.0", "clock");
-    await("the wait", () -> verbs.done("get", "tasks", "-o", "json").contains("01:00-02:00 UTC"));
+    schedule(later.substring(0, 3) + " 01:00-02:00 UTC");
+    await(
+        "the wait",
+        () ->
+            verbs
+                .done("get", "tasks", "-o", "json")
+                .contains("waiting for the window " + later.substring(0, 3)));
     assertThat(rollout()).isEqualTo("1.1.0 done");
     schedule("daily 00:00-00:00 UTC");
     await("the scheduled rollout", () -> rollout().equals("1.2.0 done"));
@@ -202,7 +208,8 @@ final class UpdatesAndAlertsEndToEnd {
   }
 
   private HttpServer receiver() throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record Commands(Processes processes, TaskId task, Path folder) {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final long MEMORY_BYTES = 64L << 20;
-  private static final String PATH =
+  static final String PATH =
       System.getenv().getOrDefault("PATH", "/usr/bin:/bin") + ":/usr/sbin:/sbin";
   private static final Map<String, String> PACKAGES =
       Map.of("ip", "iproute2", "nft", "nftables", "wg", "wireguard-tools");

@@ -16,7 +16,7 @@ record Device(String publicKey, long port, Map<String, String> peers, List<Long>
   static final Device ABSENT = new Device("", 0, Map.of(), List.of());
 
   /** WireGuard discards a session of this age. */
-  private static final Duration SESSION = Duration.ofSeconds(180);
+  private static final Duration SESSION = Duration.ofMinutes(3);
 
   /** Reads the output of {@code wg show NAME dump}. */
   static Device parse(String dump) {

@@ -25,12 +25,37 @@ record HostNetwork(Commands commands, String owner) {
   /** The kernel removes an address that is not confirmed by then, even if the node has died. */
   private static final String TRIAL_SECONDS = "30";
 
+  /** Fails for a missing program or privilege, but not for what may pass, such as a full disk. */
+  void requireTools() throws IOException, InterruptedException {
+    for (String program : List.of("ip", "nft", "wg")) {
+      Commands.find(program, Commands.PATH);
+    }
+    try {
+      commands.run("nft", "list", "tables");
+    } catch (IOException e) {
+      if (String.valueOf(e.getMessage()).contains("CAP_NET_ADMIN")) {
+        throw e;
+      }
+    }
+  }
+
   HostState state() throws IOException, InterruptedException {
     return HostState.parse(
         owner,
-        commands.run("ip", "-json", "-details", "address", "show"),
-        commands.run("ip", "-json", "-4", "route", "show", "table", "all"),
+        json("ip -json link show"),
+        json("ip -json -4 address show"),
+        json("ip -json -4 route show table all"),
         commands.run("nft", "list", "tables"));
+  }
+
+  private String json(String command) throws IOException, InterruptedException {
+    String output = commands.run(command.split(" ", -1));
+    if (!output.strip().endsWith("]")) {
+      throw new IOException(
+          "the output of '%s' is incomplete: is the disk of %s full?"
+              .formatted(command, commands.folder()));
+    }
+    return output;
   }
 
   NodePlan.Actual actual(HostState host, Overlay overlay) throws IOException, InterruptedException {

@@ -29,20 +29,24 @@ record HostState(String owner, Map<String, Link> links, List<Route> routes, Set<
   /** A route, or an address of the machine. */
   record Route(Subnet to, String link) {}
 
-  /** Reads the output of {@code ip -json} for addresses and routes, and {@code nft list tables}. */
-  static HostState parse(String owner, String addresses, String routes, String tables) {
-    Map<String, Link> links = new HashMap<>();
+  /** Reads three outputs of {@code ip -json}, and that of {@code nft list tables}. */
+  static HostState parse(
+      String owner, String interfaces, String addresses, String routes, String tables) {
+    Map<String, List<String>> assigned = new HashMap<>();
     for (Input link : items(addresses)) {
+      assigned.put(
+          link.printed("ifname"),
+          link.objects("addr_info").stream().map(HostState::address).toList());
+    }
+    Map<String, Link> links = new HashMap<>();
+    for (Input link : items(interfaces)) {
       links.put(
           link.printed("ifname"),
           new Link(
               link.printed("ifalias"),
               link.fields().get("flags") instanceof List<?> flags && flags.contains("UP"),
               link.fields().get("mtu") instanceof Long mtu ? mtu : 0,
-              link.objects("addr_info").stream()
-                  .filter(address -> address.printed("family").equals("inet"))
-                  .map(HostState::address)
-                  .toList()));
+              assigned.getOrDefault(link.printed("ifname"), List.of())));
     }
     return new HostState(
         owner,

@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,7 +54,7 @@ public final class NetworkManagerService {
     Map<String, Overlay> declared = store.overlays();
     Overlay overlay = Overlay.requested(input, declared);
     Overlay before = declared.get(overlay.name());
-    Map<NodeId, Input> plans = plans(overlay);
+    Map<NodeId, Input> plans = plans(overlay, before == null);
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("overlay", overlay.fields());
     result.put("expected", before == null ? 0 : before.revision());
@@ -79,9 +78,10 @@ public final class NetworkManagerService {
           "the plan was for revision %s, but '%s' is at revision %d: plan again"
               .formatted(expected, name, revision));
     }
-    Map<NodeId, Input> plans = plans(overlay);
+    Map<NodeId, Input> plans = plans(overlay, before == null);
     overlay.changesFrom(before).forEach(task::log);
     grouped(plans).forEach(group -> task.log(new String(Json.bytes(group), UTF_8)));
+    Set<NodeId> awaited = before == null ? plans.keySet() : inState(name, "up");
     store.changeOverlays(
         declared -> {
           if (!declared.equals(planned)) {
@@ -89,12 +89,13 @@ public final class NetworkManagerService {
           }
           declared.put(name, overlay);
         });
-    return settled(overlay, plans.keySet());
+    return settled(overlay, awaited);
   }
 
   /** Has each node replace its key; those that are away do so when they return. */
   Map<String, Object> rotate(String name) throws InterruptedException {
     String rotation = task.task().value();
+    Set<NodeId> awaited = inState(name, "up");
     Map<String, Overlay> after =
         store.changeOverlays(
             declared -> {
@@ -102,7 +103,7 @@ public final class NetworkManagerService {
                 declared.put(name, named(name, declared).revised(rotation));
               }
             });
-    return settled(named(name, after), states(name).keySet());
+    return settled(named(name, after), awaited);
   }
 
   Map<String, Object> status(String name) throws InterruptedException {
@@ -110,6 +111,7 @@ public final class NetworkManagerService {
   }
 
   Map<String, Object> remove(String name) throws InterruptedException {
+    Set<NodeId> awaited = required(states(name)).keySet();
     store.changeOverlays(
         declared -> {
           if (task.attempt() == 1) {
@@ -117,9 +119,9 @@ public final class NetworkManagerService {
           }
           declared.remove(name);
         });
-    await(name, states(name).keySet(), () -> state -> state.printed("state").equals("absent"));
+    await(name, awaited, () -> state -> state.printed("state").equals("absent"));
     store.changeMembers(name, _ -> new Allocation(Map.of()));
-    return Map.of("removed", name);
+    return new TreeMap<>(Map.of("removed", name, "skipped", skipped(awaited)));
   }
 
   private static Overlay named(String name, Map<String, Overlay> declared) {
@@ -131,18 +133,19 @@ public final class NetworkManagerService {
     return overlay;
   }
 
-  /** The steps of each node that answers; refuses the declaration if one has a problem. */
-  private Map<NodeId, Input> plans(Overlay overlay) throws InterruptedException {
-    Map<NodeId, Input> plans = agents.callAll(AgentCalls.PLAN, overlay.fields());
-    if (plans.isEmpty()) {
-      throw new IllegalStateException(
-          "no node runs network.serve: mycelium resident add overlays --component network-services"
-              + " --operation network.serve --on all"
-              + " --requires wireguard,nftables,iproute2,net-admin");
-    }
+  /**
+   * The steps or the problem of each node that answers. A problem refuses a new overlay, but a
+   * change only if that node is up: one that can't join must not keep the others' ports open.
+   */
+  private Map<NodeId, Input> plans(Overlay overlay, boolean isNew) throws InterruptedException {
+    Map<NodeId, Input> plans = required(agents.callAll(AgentCalls.PLAN, overlay.fields()));
+    Set<NodeId> deciding = isNew ? plans.keySet() : inState(overlay.name(), "up");
     Set<String> machines = new HashSet<>();
     plans.forEach(
         (node, plan) -> {
+          if (!deciding.contains(node)) {
+            return;
+          }
           String problem =
               machines.add(host(node))
                   ? plan.printed("problem")
@@ -155,20 +158,33 @@ public final class NetworkManagerService {
     return plans;
   }
 
-  private List<Map<String, Object>> grouped(Map<NodeId, Input> plans) {
+  private static Map<NodeId, Input> required(Map<NodeId, Input> answers) {
+    if (answers.isEmpty()) {
+      throw new IllegalStateException(
+          "no node runs network.serve: mycelium resident add overlays --component network-services"
+              + " --operation network.serve --on all"
+              + " --requires wireguard,nftables,iproute2,net-admin");
+    }
+    return answers;
+  }
+
+  private Set<NodeId> inState(String name, String state) throws InterruptedException {
+    Map<NodeId, Input> states = states(name);
+    states.values().removeIf(each -> !each.printed("state").equals(state));
+    return states.keySet();
+  }
+
+  private List<Map<String, @Nullable Object>> grouped(Map<NodeId, Input> plans) {
     Map<Input, Set<String>> hosts = new LinkedHashMap<>();
     plans.forEach(
         (node, plan) -> hosts.computeIfAbsent(plan, _ -> new TreeSet<>()).add(host(node)));
-    List<Map<String, Object>> groups = new ArrayList<>();
+    List<Map<String, @Nullable Object>> groups = new ArrayList<>();
     hosts.forEach(
-        (plan, alike) ->
-            groups.add(
-                new TreeMap<>(
-                    Map.of(
-                        "hosts",
-                        alike,
-                        "steps",
-                        Objects.requireNonNull(plan.fields().get("steps"))))));
+        (plan, alike) -> {
+          Map<String, @Nullable Object> group = new TreeMap<>(plan.fields());
+          group.put("hosts", alike);
+          groups.add(group);
+        });
     return groups;
   }
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** One overlay on this node: joins it, applies its plan, and reverts what cuts the node off. */
 final class NodeOverlay {
   private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
+  private static final Duration HANDSHAKE = Duration.ofSeconds(15);
   private static final Duration MAX_RETRY = Duration.ofHours(1);
 
   private final ComponentContext context;
@@ -32,6 +33,7 @@ final class NodeOverlay {
   private NodePlan.@Nullable Applied applied;
   private @Nullable Overlay tried;
   private long reverts;
+  private Instant changedAt = Instant.MIN;
   private Instant retryAt = Instant.MIN;
   private volatile Map<String, Object> status = Map.of("state", "starting");
 
@@ -98,19 +100,29 @@ final class NodeOverlay {
       NodePlan.Wanted wanted = new NodePlan.Wanted(overlay, address, key, fleet.peers(members));
       if (apply(wanted, actual)) {
         reverts = 0;
-        Map<String, Object> up = new LinkedHashMap<>();
-        up.put("state", "up");
-        up.put("address", address);
-        up.put("key", key.publicKey());
-        up.put("peers", wanted.peers().size());
-        up.put("connected", actual.device().connected(clock.instant()));
-        up.put("revision", overlay.revision());
-        up.put("members", members.digest());
-        status = up;
+        status = up(wanted, actual.device(), members);
       }
     } catch (IOException | UncheckedIOException | IllegalStateException e) {
       report(overlay, "failed", String.valueOf(e.getMessage()));
     }
+  }
+
+  private Map<String, Object> up(NodePlan.Wanted wanted, Device device, Allocation members) {
+    Instant now = clock.instant();
+    long connected = device.connected(now);
+    Map<String, Object> up = new LinkedHashMap<>();
+    up.put("state", "up");
+    up.put("address", wanted.address());
+    up.put("key", wanted.key().publicKey());
+    up.put("peers", wanted.peers().size());
+    up.put("connected", connected);
+    if (connected < wanted.peers().size() && now.isAfter(changedAt.plus(HANDSHAKE))) {
+      up.put(
+          "problem", "a peer is silent: is UDP port %s open?".formatted(wanted.overlay().port()));
+    }
+    up.put("revision", wanted.overlay().revision());
+    up.put("members", members.digest());
+    return up;
   }
 
   private Allocation join(Overlay overlay, OverlayKeys.Key key, FleetAddresses fleet) {
@@ -140,6 +152,7 @@ final class NodeOverlay {
     String rules = actual.rules();
     for (NodePlan.Step step : steps) {
       log.accept(name + ": " + step.text);
+      changedAt = clock.instant();
       network.take(step, wanted, table);
       if (step == NodePlan.Step.RULES) {
         rules = network.rules(table);

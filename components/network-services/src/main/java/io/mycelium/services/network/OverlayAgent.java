@@ -4,7 +4,6 @@ import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -18,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The operation {@code network.serve}: keeps this node in all overlays, and answers questions. */
 final class OverlayAgent {
+  private static final Duration ADOPT_EVERY = Duration.ofSeconds(10);
+
   private final ComponentContext context;
   private final TaskContext task;
   private final InstantSource clock;
@@ -41,18 +42,18 @@ final class OverlayAgent {
   /** Runs until it is cancelled. The overlays stay then, so that an update interrupts nothing. */
   void serve(Duration interval) throws IOException, InterruptedException {
     Semaphore changes = new Semaphore(0);
+    // The wireguard-go processes of an earlier version are ended unless they are adopted.
+    Runnable adopt = () -> context.processes().adopted();
+    adopt.run();
     try (Registration _ = new AgentCalls(context).serve(this::answer);
+        Registration _ = context.timers().every(ADOPT_EVERY, adopt);
         Registration _ = context.keyValue().watch(OverlayStore.PREFIX, _ -> changes.release())) {
-      // Ends the task at once if a program or the privilege is missing.
-      network.commands().run("wg", "--version");
-      network.state();
+      network.requireTools();
       while (!task.cancelled()) {
         changes.drainPermits();
-        // The wireguard-go processes of an earlier version would otherwise be ended.
-        context.processes().adopted();
         try {
           reconcile(new OverlayStore(context.keyValue()).overlays());
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | RuntimeException e) {
           task.log("the overlays were not checked: " + e.getMessage());
         }
         var _ = changes.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS);

@@ -109,7 +109,7 @@ public final class UpdateManagerService {
             return new TreeMap<>(Map.of("done", done, "skipped", skipped));
           }
           if (isOpen(schedule)) {
-            startFirst(steps).ifPresent(followed::add);
+            startFirst(schedule, steps).ifPresent(followed::add);
           }
         }
       } catch (UncheckedIOException e) {
@@ -145,9 +145,9 @@ public final class UpdateManagerService {
     check(schedule);
     do {
       try {
-        if (isOpen(schedule) && !follow(schedule, new HashSet<>(), new ArrayList<>())) {
+        if (isOpen(schedule) && !isBusy(schedule)) {
           task.progress(0, "no rollout is in progress");
-          var _ = startFirst(steps(schedule));
+          var _ = startFirst(schedule, steps(schedule));
         }
       } catch (UncheckedIOException e) {
         task.log("the fleet did not answer: " + e.getMessage());
@@ -167,6 +167,10 @@ public final class UpdateManagerService {
     }
   }
 
+  private boolean isBusy(UpdateSchedule schedule) {
+    return follow(schedule, new HashSet<>(), new ArrayList<>());
+  }
+
   private boolean isOpen(UpdateSchedule schedule) {
     boolean open = schedule.window().isEmpty() || updates.isOpen(schedule.window());
     if (!open) {
@@ -175,9 +179,10 @@ public final class UpdateManagerService {
     return open;
   }
 
-  private Optional<ComponentId> startFirst(List<Step> steps) {
+  private Optional<ComponentId> startFirst(UpdateSchedule schedule, List<Step> steps) {
     Optional<Step> next = steps.stream().filter(step -> step.refusal().isEmpty()).findFirst();
-    if (next.isEmpty()) {
+    // Another node may have started the first step while these were worked out.
+    if (next.isEmpty() || isBusy(schedule)) {
       return Optional.empty();
     }
     Optional<String> refusal = updates.start(next.get().plan());

@@ -141,7 +141,7 @@ class OverlayTest {
 
   private static NodePlan.Actual actual(String links, String routes) {
     return new NodePlan.Actual(
-        HostState.parse("me", links, routes, ""),
+        HostState.parse("me", links, links, routes, ""),
         Device.parse("x\t" + KEY + "\t51820\toff\n"),
         "rules");
   }
