@@ -54,6 +54,7 @@ final class OpenApiEndToEnd {
                       node.path("operationId").asText(),
                       new Operation(method, path.getKey(), node)));
     }
+    assertThat(operations).as("a route without an Operation").doesNotContainKey("");
     String node = fleet.anyReady().id();
     tasks(node);
     releases(node);
@@ -80,7 +81,7 @@ final class OpenApiEndToEnd {
     call("retryTask", "waits");
     call("moveTask", node, "done");
     for (String task : List.of("done", "waits", "runs")) {
-      Stream.of("getTask", "getTaskLog", "explainTask").forEach(id -> call(id, task));
+      Stream.of("getTask", "getTaskLog", "listAttempts", "explainTask").forEach(id -> call(id, task));
     }
   }
 
@@ -105,7 +106,7 @@ final class OpenApiEndToEnd {
 
   private void reads(String node) {
     send("setSecret", "value", NETWORK, "key");
-    call("signCheckpoint");
+    Stream.of("signCheckpoint", "verifyLog").forEach(this::call);
     operations.forEach(
         (id, each) -> {
           boolean plain = each.method().equals("get") && !each.path().contains("{");

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,19 +29,20 @@ public final class OpenApi {
   private OpenApi() {}
 
   /**
-   * These routes, and {@code /openapi.json} that describes them. It is made for each request.
+   * These routes, and {@code /openapi.json} that describes them. The first request makes it.
    *
    * @param ofMachines the operations of the routes between machines
    */
   public static List<Route> serving(List<Route> routes, Supplier<List<Operation>> ofMachines) {
     List<Route> all = new ArrayList<>(routes);
+    AtomicReference<Map<String, Object>> made = new AtomicReference<>(Map.of());
     all.addFirst(
         new Route(
             "GET",
             "/openapi.json",
             Access.PUBLIC,
             0,
-            _ -> ApiResponse.ok(new OpenApi().document(all, ofMachines.get()))));
+            _ -> ApiResponse.ok(made.updateAndGet(known -> known.isEmpty() ? new OpenApi().document(all, ofMachines.get()) : known))));
     return List.copyOf(all);
   }
 
@@ -53,6 +55,7 @@ public final class OpenApi {
     add("views", ViewOperations.all(), routes);
     add("security", SecurityOperations.all(), routes);
     add("machines", ofMachines, routes);
+    add("other", undescribed(routes), routes);
     Map<String, Object> token = object("type", "http", "scheme", "bearer");
     return object(
         "openapi",
@@ -71,6 +74,15 @@ public final class OpenApi {
             "securitySchemes", Map.of("token", token), "schemas", schemas, "responses", responses));
   }
 
+  /** Bare operations without an id, for the routes of the API that have none yet. */
+  private List<Operation> undescribed(List<Route> routes) {
+    return routes.stream()
+        .filter(route -> route.template().startsWith("/v1/"))
+        .filter(route -> !paths.getOrDefault(route.template(), Map.of()).containsKey(route.method().toLowerCase(Locale.ROOT)))
+        .map(route -> new Operation(route.method(), route.template(), "", "Not described"))
+        .toList();
+  }
+
   private void add(String tag, List<Operation> operations, List<Route> routes) {
     for (Operation operation : operations) {
       routes.stream()
@@ -87,6 +99,7 @@ public final class OpenApi {
 
   private Map<String, Object> write(String tag, Operation operation, Route route) {
     Map<String, Object> json = object("operationId", operation.id, "summary", operation.summary);
+    json.remove("operationId", "");
     json.put("tags", List.of(tag));
     json.put("x-access", Schema.word(route.access()));
     if (!operation.path.equals(route.template())) {

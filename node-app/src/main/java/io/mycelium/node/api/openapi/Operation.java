@@ -33,7 +33,7 @@ public final class Operation {
   /** {@code in} is {@code path}, {@code query} or {@code header}. */
   record Parameter(String in, String name, Schema schema, String description) {}
 
-  private Operation(String method, String path, String id, String summary) {
+  Operation(String method, String path, String id, String summary) {
     this.method = method;
     this.path = path;
     this.route = path;

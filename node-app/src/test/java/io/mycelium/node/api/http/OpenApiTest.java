@@ -57,7 +57,7 @@ final class OpenApiTest {
       String access = route.access().name().toLowerCase(Locale.ROOT);
       served.add(line(route.method(), route.template(), access, route.maxBodyBytes() > 0));
     }
-    assertThat(documented).as("each route needs an Operation in api.openapi").isEqualTo(served);
+    assertThat(documented).isEqualTo(served);
     assertThat(file.findPath("/v1/releases").findPath("maxLength").asInt())
         .isEqualTo(Routes.MAX_STATEMENT_BYTES);
   }
@@ -65,12 +65,24 @@ final class OpenApiTest {
   @Test
   void operations_haveUniqueIds_andReferencesResolve() {
     assertThat(file.findValuesAsText("operationId"))
+        .as("each route needs an Operation in api.openapi")
+        .hasSameSizeAs(file.findValues("x-access"))
         .contains("submitTask", "listTasks", "getNode")
         .doesNotHaveDuplicates()
         .allMatch(id -> id.matches("[a-z][A-Za-z]+"));
     assertThat(file.findValuesAsText("$ref"))
         .isNotEmpty()
         .allMatch(reference -> file.at(reference.substring(1)).isObject());
+  }
+
+  @Test
+  void route_withoutAnOperation_isListedWithoutAnId() {
+    Route added = new Route("GET", "/v1/added", Access.ADMIN, 0, _ -> ApiResponse.ok(Map.of()));
+
+    JsonNode operation = FakeRemote.document(OpenApi.serving(List.of(added), List::of)).at("/paths/~1v1~1added/get");
+
+    assertThat(operation.path("x-access").asText()).isEqualTo("admin");
+    assertThat(operation.has("operationId")).isFalse();
   }
 
   @Test
