@@ -3,7 +3,9 @@ groups:
   - name: mycelium
     rules:
       - alert: MyceliumNodeDown
-        expr: up{job=~".*mycelium.*"} == 0
+        expr: >-
+          up{job=~".*mycelium.*"} == 0
+          or (up == 0 and on (job) last_over_time(mycelium_members[1d]))
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -22,13 +24,19 @@ groups:
         annotations:
           summary: "The event log no longer extends what {{ $labels.instance }} has signed"
           description: "Run 'mycelium audit verify'."
-      - alert: MyceliumJournalWritesFail
-        expr: >-
-          increase(mycelium_journal_write_duration_seconds_count{outcome="failed"}[5m]) > 0
+      - alert: MyceliumJournalDown
+        expr: mycelium_journal_available == 0
+        for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} can't write to the journal"
-          description: "Check the warden's journal or Cassandra, and run 'mycelium doctor'."
+          summary: "{{ $labels.instance }} can't reach the journal"
+          description: "Check the warden or Cassandra, and run 'mycelium doctor'."
+      - alert: MyceliumJournalWritesFail
+        expr: increase(mycelium_journal_write_duration_seconds_count{outcome="failed"}[15m]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: "Journal writes of {{ $labels.instance }} fail"
+          description: "Check the space on the journal's disk, and run 'mycelium doctor'."
       - alert: MyceliumJournalSlow
         expr: >-
           histogram_quantile(0.99, sum by (le, job, instance) (rate(mycelium_journal_write_duration_seconds_bucket{outcome="succeeded"}[5m]))) > 1

@@ -43,10 +43,18 @@ tests:
       - {series: 'mycelium_release_log_verified_index{job="mycelium-bad",instance="bad"}', values: 8x60}
       - {series: 'mycelium_release_log_index{job="mycelium-good",instance="good"}', values: 7x60}
       - {series: 'mycelium_release_log_index{job="mycelium-bad",instance="bad"}', values: 7x60}
+      - {series: 'mycelium_journal_available{job="mycelium-good",instance="good"}', values: 1x59 0}
+      - {series: 'mycelium_journal_available{job="mycelium-bad",instance="bad"}', values: 0x60}
+      # A fleet under another name, and a job that is no fleet.
+      - {series: 'mycelium_members{job="prod",instance="a"}', values: 1x10}
+      - {series: 'up{job="prod",instance="a"}', values: 1x10 0x50}
+      - {series: 'up{job="other",instance="b"}', values: 0x60}
     promql_expr_test:
       - expr: count by (job, alertname) (ALERTS{alertstate="firing"})
         eval_time: 60m
         exp_samples:
+          - {labels: '{job="prod",alertname="MyceliumNodeDown"}', value: 1}
+          - {labels: '{job="mycelium-bad",alertname="MyceliumJournalDown"}', value: 1}
           - {labels: '{job="mycelium-bad",alertname="MyceliumNodeDown"}', value: 1}
           - {labels: '{job="mycelium-bad",alertname="MyceliumMembersUnreachable"}', value: 1}
           - {labels: '{job="mycelium-bad",alertname="MyceliumAuditAlarm"}', value: 1}

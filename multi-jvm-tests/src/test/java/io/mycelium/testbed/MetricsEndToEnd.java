@@ -183,6 +183,18 @@ final class MetricsEndToEnd {
     }
   }
 
+  @Test
+  @Order(6)
+  void scrape_whileTheJournalIsDown_saysSo() {
+    fleet.killWarden();
+    try {
+      awaitLines("mycelium_journal_available " + (fleet.hasEmbeddedJournal() ? "0.0" : "1.0"));
+    } finally {
+      fleet.up();
+    }
+    awaitLines("mycelium_journal_available 1.0");
+  }
+
   private void assertQueries(NodeApi prometheus) throws IOException {
     String dashboard = Files.readString(docs.resolve("monitoring/grafana-dashboard.json"));
     Set<String> named =

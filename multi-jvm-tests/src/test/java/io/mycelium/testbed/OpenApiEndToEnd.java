@@ -81,7 +81,8 @@ final class OpenApiEndToEnd {
     call("retryTask", "waits");
     call("moveTask", node, "done");
     for (String task : List.of("done", "waits", "runs")) {
-      Stream.of("getTask", "getTaskLog", "listAttempts", "explainTask").forEach(id -> call(id, task));
+      Stream.of("getTask", "getTaskLog", "listAttempts", "explainTask")
+          .forEach(id -> call(id, task));
     }
   }
 

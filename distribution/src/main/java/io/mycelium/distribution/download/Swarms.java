@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** The downloads of a node: those that go on, the last that have ended, and what came in all. */
 public final class Swarms {
@@ -73,12 +72,6 @@ public final class Swarms {
   private final Set<Transfer> running = new LinkedHashSet<>();
   private final Deque<Swarm> ended = new ArrayDeque<>();
   private Totals ofEnded = new Totals(Map.of(), Map.of(), 0, 0, 0, 0, 0);
-  private Consumer<Swarm> observer = _ -> {};
-
-  /** Sets the one observer of downloads that have ended; it must not block. */
-  public synchronized void onEnded(Consumer<Swarm> newObserver) {
-    observer = newObserver;
-  }
 
   synchronized void begun(Transfer transfer) {
     running.add(transfer);
@@ -91,7 +84,6 @@ public final class Swarms {
     if (ended.size() > MAX_ENDED) {
       ended.removeLast();
     }
-    observer.accept(transfer.swarm());
   }
 
   /** Those that go on, then those that have ended, the last one first. */

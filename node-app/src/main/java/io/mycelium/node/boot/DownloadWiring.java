@@ -7,6 +7,7 @@ import io.mycelium.distribution.download.Swarms;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.swarm.TransferLimits;
 import io.mycelium.node.api.Metric;
+import io.mycelium.node.metrics.Latencies;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -39,7 +40,7 @@ final class DownloadWiring {
   }
 
   /** The bundles of this node, fetched on demand; its card follows what it holds. */
-  HeldBundles bundles(PeerSearch peers, BundleAccess access, AgentLine agent) {
+  HeldBundles bundles(PeerSearch peers, BundleAccess access, AgentLine agent, Latencies latencies) {
     PeerFirstBundles peerFirst =
         new PeerFirstBundles(
             new PeerFirstBundles.Disk(cache.disk(), cache.uses()),
@@ -53,7 +54,10 @@ final class DownloadWiring {
             System::nanoTime,
             InstantSource.system());
     return new HeldBundles(
-        cache.disk(), peerFirst, held -> agent.describe(facts -> facts.withHoldings(held)));
+        cache.disk(),
+        peerFirst,
+        held -> agent.describe(facts -> facts.withHoldings(held)),
+        latencies);
   }
 
   /** The downloads of this node. */

@@ -12,6 +12,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.cache.Holding;
 import io.mycelium.distribution.download.Progress;
+import io.mycelium.node.metrics.Latencies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ final class HeldBundles implements Bundles {
   private final ComponentDiskCache cache;
   private final PeerFirstBundles bundles;
   private final Consumer<HoldingsFilter> changed;
+  private final Latencies latencies;
   private volatile Set<Digest> complete = Set.of();
   private Set<Digest> inSource = Set.of();
 
@@ -37,10 +39,14 @@ final class HeldBundles implements Bundles {
    * @param changed hears of what is held, at first and after each change; must not block
    */
   HeldBundles(
-      ComponentDiskCache cache, PeerFirstBundles bundles, Consumer<HoldingsFilter> changed) {
+      ComponentDiskCache cache,
+      PeerFirstBundles bundles,
+      Consumer<HoldingsFilter> changed,
+      Latencies latencies) {
     this.cache = cache;
     this.bundles = bundles;
     this.changed = changed;
+    this.latencies = latencies;
   }
 
   /** How much of a bundle can be shared; answers from memory. */
@@ -77,8 +83,16 @@ final class HeldBundles implements Bundles {
 
   @Override
   public Optional<AgentReport.BundleEvidence> fetch(Wanted wanted, Progress progress) {
-    Optional<AgentReport.BundleEvidence> evidence = bundles.fetch(wanted, progress);
+    long start = System.nanoTime();
+    Optional<AgentReport.BundleEvidence> evidence;
+    try {
+      evidence = bundles.fetch(wanted, progress);
+    } catch (RuntimeException e) {
+      latencies.downloaded(System.nanoTime() - start, false);
+      throw e;
+    }
     if (evidence.isPresent()) {
+      latencies.downloaded(System.nanoTime() - start, true);
       refresh();
     }
     return evidence;

@@ -16,6 +16,7 @@ import io.mycelium.node.api.actors.TaskBoard;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.node.metrics.Exposition;
+import io.mycelium.node.metrics.JournalProbe;
 import io.mycelium.node.metrics.Latencies;
 import io.mycelium.node.metrics.NodeMetrics;
 import io.mycelium.node.metrics.TaskMetrics;
@@ -64,13 +65,13 @@ final class NodeFeatures implements AutoCloseable {
     this.ports = new ContextWiring(context, setup, agent.line(), signer, dataPlane);
     this.security = new SecurityWiring(context, setup, agent.line(), ports);
     this.downloads = new DownloadWiring(context, cache.cache(), setup.source());
-    downloads.swarms().onEnded(latencies::downloaded);
     SystemStore.observe(context.system(), latencies::written);
   }
 
   /** Starts the actors and timers; {@code facts} is the first content of the node's card. */
   ActorRef<NodeAgent.Command> start(CardFacts facts, ObservationSigner observations) {
-    HeldBundles bundles = downloads.bundles(peers.search(), dataPlane.access(), agent.line());
+    HeldBundles bundles =
+        downloads.bundles(peers.search(), dataPlane.access(), agent.line(), latencies);
     FacilityWiring facilities =
         new FacilityWiring(
             context, agent.line(), componentMetrics, peers.opinions(), runtime.programs(), ports);
@@ -97,6 +98,8 @@ final class NodeFeatures implements AutoCloseable {
       Supplier<Readiness> readiness,
       ProofWiring proof) {
     NodeMetrics node = new NodeMetrics(context.system(), context.spores(), context.registry());
+    JournalProbe probe = new JournalProbe(journal);
+    context.repeatBlocking("checking the journal", JournalProbe.INTERVAL, probe);
     return new LiveFleet.Parts(
         context.system(),
         context.entities(),
@@ -111,7 +114,7 @@ final class NodeFeatures implements AutoCloseable {
         context.registry(),
         dataPlane.access(),
         readiness,
-        () -> metrics(node, proof),
+        () -> metrics(node, proof, probe),
         downloads.swarms(),
         releases::witnesses,
         expulsion::obeyOfOthers,
@@ -123,7 +126,7 @@ final class NodeFeatures implements AutoCloseable {
         System::nanoTime);
   }
 
-  private MetricSnapshots metrics(NodeMetrics node, ProofWiring proof) {
+  private MetricSnapshots metrics(NodeMetrics node, ProofWiring proof, JournalProbe probe) {
     MemoryReading memory = runtime.memory();
     List<Metric> own =
         Stream.of(
@@ -135,7 +138,7 @@ final class NodeFeatures implements AutoCloseable {
                 NodeMetrics.ofPeers(peers.opinions()),
                 NodeMetrics.of(memory),
                 NodeMetrics.ofSlots(memory.slots()),
-                List.of(NodeMetrics.leakedLoaders(runtime.leaked())),
+                List.of(NodeMetrics.leakedLoaders(runtime.leaked()), probe.metric()),
                 proof.metrics(),
                 downloads.budgets())
             .flatMap(List::stream)

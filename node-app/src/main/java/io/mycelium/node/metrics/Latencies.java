@@ -1,13 +1,13 @@
 package io.mycelium.node.metrics;
 
-import io.mycelium.distribution.download.Swarm;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 
 /** How long downloads, loads and writes to the journal take on this node. */
 public final class Latencies {
   private final Latency download =
-      latency("download_duration_seconds", "Time to download and verify a bundle", Latency.LONG);
+      latency(
+          "download_duration_seconds", "Time to find, download and verify a bundle", Latency.LONG);
   private final Latency load =
       latency(
           "load_duration_seconds",
@@ -28,9 +28,8 @@ public final class Latencies {
   }
 
   /** A download has ended. */
-  public void downloaded(Swarm swarm) {
-    download.observe(
-        swarm.report().elapsed().toNanos(), outcome(swarm.state() == Swarm.State.COMPLETE));
+  public void downloaded(long nanos, boolean succeeded) {
+    download.observe(nanos, outcome(succeeded));
   }
 
   /** A write to the journal has ended. */

@@ -42,7 +42,13 @@ public final class OpenApi {
             "/openapi.json",
             Access.PUBLIC,
             0,
-            _ -> ApiResponse.ok(made.updateAndGet(known -> known.isEmpty() ? new OpenApi().document(all, ofMachines.get()) : known))));
+            _ ->
+                ApiResponse.ok(
+                    made.updateAndGet(
+                        known ->
+                            known.isEmpty()
+                                ? new OpenApi().document(all, ofMachines.get())
+                                : known))));
     return List.copyOf(all);
   }
 
@@ -78,7 +84,11 @@ public final class OpenApi {
   private List<Operation> undescribed(List<Route> routes) {
     return routes.stream()
         .filter(route -> route.template().startsWith("/v1/"))
-        .filter(route -> !paths.getOrDefault(route.template(), Map.of()).containsKey(route.method().toLowerCase(Locale.ROOT)))
+        .filter(
+            route ->
+                !paths
+                    .getOrDefault(route.template(), Map.of())
+                    .containsKey(route.method().toLowerCase(Locale.ROOT)))
         .map(route -> new Operation(route.method(), route.template(), "", "Not described"))
         .toList();
   }

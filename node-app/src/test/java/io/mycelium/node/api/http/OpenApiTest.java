@@ -79,7 +79,8 @@ final class OpenApiTest {
   void route_withoutAnOperation_isListedWithoutAnId() {
     Route added = new Route("GET", "/v1/added", Access.ADMIN, 0, _ -> ApiResponse.ok(Map.of()));
 
-    JsonNode operation = FakeRemote.document(OpenApi.serving(List.of(added), List::of)).at("/paths/~1v1~1added/get");
+    JsonNode operation =
+        FakeRemote.document(OpenApi.serving(List.of(added), List::of)).at("/paths/~1v1~1added/get");
 
     assertThat(operation.path("x-access").asText()).isEqualTo("admin");
     assertThat(operation.has("operationId")).isFalse();
