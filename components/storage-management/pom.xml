@@ -86,6 +86,9 @@
             <expand>Makes a volume larger.</expand>
             <delete>Deletes a volume that is not in use.</delete>
             <delete-snapshot>Deletes a snapshot.</delete-snapshot>
+            <release>Ends the claim of a volume's user that is gone.</release>
+            <address>Tells where NBD clients on this node find a volume.</address>
+            <serve>Serves volumes over NBD and replicates them; runs as a resident.</serve>
             <forwarded>Does the part of another task that needs this node's files.</forwarded>
             <csi.serve>Runs the CSI driver on a Unix socket until it is cancelled.</csi.serve>
           </operations>
@@ -97,6 +100,9 @@
             <delete>name:text</delete>
             <delete-snapshot>name:text</delete-snapshot>
             <csi.serve>socket?:text</csi.serve>
+            <release>name:text</release>
+            <address>name:text</address>
+            <serve/>
           </inputs>
         </configuration>
       </plugin>

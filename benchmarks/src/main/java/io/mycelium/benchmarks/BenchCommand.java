@@ -43,6 +43,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new NetworkBench())
         .addSubcommand(new ConsensusBench(program))
         .addSubcommand(new VmBench())
+        .addSubcommand(new StorageBench())
         .addSubcommand(new SwarmSimulationBench())
         .addSubcommand(new TraceCommand());
   }

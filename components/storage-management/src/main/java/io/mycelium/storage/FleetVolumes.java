@@ -2,6 +2,7 @@ package io.mycelium.storage;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
+import io.mycelium.storage.replication.ReplicationManager;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Names;
 import io.mycelium.storage.volume.NodeVolumes;
@@ -25,10 +26,13 @@ import java.util.Optional;
 final class FleetVolumes implements NodeVolumes {
   private final Storage storage;
   private final LocalChanges local;
+  private final ReplicationManager replication;
   private final TaskContext task;
   private final Forwarding forwarding;
 
-  FleetVolumes(Storage storage, LocalChanges local, TaskContext task) {
+  FleetVolumes(
+      Storage storage, LocalChanges local, ReplicationManager replication, TaskContext task) {
+    this.replication = replication;
     this.storage = storage;
     this.local = local;
     this.task = task;
@@ -54,19 +58,19 @@ final class FleetVolumes implements NodeVolumes {
             .or(() -> content)
             .map(it -> it.copies().primary())
             .or(request::node)
-            .orElse(storage.self());
+            .orElseGet(() -> replication.firstNode(request.name(), size));
     if (!home.equals(storage.self())) {
       var _ = forwarding.call(home, "create", input(request, size, home));
       return view(storage.volume(request.name()));
     }
-    List<NodeId> others = List.of();
-    if (request.replicas() > 1) {
-      throw new VolumeException(Reason.UNAVAILABLE, "this version keeps one copy of a volume");
-    }
+    List<NodeId> others =
+        existing.isPresent()
+            ? existing.get().copies().nodes().stream().skip(1).toList()
+            : replication.otherNodes(request.name(), size, request.replicas());
     VolumeRecord draft = local.draft(request.name(), size, request.source(), others);
     VolumeRecord created = local.create(storage.volumes(), draft, content, task);
     requireSame(created, request);
-    return view(created.requireReady());
+    return view(replication.awaitCopies(created.requireReady(), task));
   }
 
   private static Map<String, Object> input(Request request, long size, NodeId node) {
@@ -164,6 +168,7 @@ final class FleetVolumes implements NodeVolumes {
     }
     var _ = storage.files().existing(volume);
     storage.files().requireRoom(size - volume.sizeBytes());
+    replication.requireRoom(volume, size - volume.sizeBytes());
     VolumeRecord expanded = storage.volumes().update(volume, it -> grown(it, size));
     storage.files().grow(volume.id(), size);
     return view(expanded);
@@ -235,7 +240,7 @@ final class FleetVolumes implements NodeVolumes {
         table.change(
             name,
             stored -> {
-              stored.ifPresent(this::requireUnused);
+              stored.ifPresent(FleetVolumes::requireUnused);
               return stored.filter(it -> !it.id().equals(record.id()));
             });
     for (NodeId node : record.copies().nodes()) {
@@ -252,12 +257,13 @@ final class FleetVolumes implements NodeVolumes {
     return true;
   }
 
-  /** Nobody is connected to a volume whose nodes have all left the fleet. */
-  private void requireUnused(VolumeRecord volume) {
-    if (volume.claim().state() == Claim.State.ATTACHED
-        || volume.copies().current().stream().anyMatch(storage::isMember)) {
-      volume.claim().requireFree(volume.name());
-    }
+  private static void requireUnused(VolumeRecord volume) {
+    volume.claim().requireFree(volume.name());
+  }
+
+  /** Whether the node that has attached a volume has left the fleet. */
+  private boolean isAbandoned(Claim claim) {
+    return !claim.node().isEmpty() && !storage.isMember(new NodeId(claim.node()));
   }
 
   @Override
@@ -268,32 +274,62 @@ final class FleetVolumes implements NodeVolumes {
   }
 
   @Override
-  public Path attach(String name, String user) {
+  public Path attach(String name, String user) throws InterruptedException {
     VolumeRecord volume = storage.volume(name).requireReady();
+    if (volume.isReplicated()) {
+      try {
+        return replication.openFile(claim(volume, user), user, task.task());
+      } catch (VolumeException e) {
+        if (!isAttached(volume, user)) {
+          release(name, user);
+        }
+        throw e;
+      }
+    }
     if (!isHere(volume)) {
       throw new VolumeException(
           Reason.WRONG_NODE,
           "volume %s is on node %s; use it there".formatted(name, volume.copies().primary()));
     }
     Path file = storage.files().existing(volume);
-    Claim claim = new Claim(user, 0, Claim.State.ATTACHED);
-    VolumeRecord claimed =
-        storage.volumes().update(volume, it -> it.with(it.claim().replacedBy(claim, name)));
-    storage.files().grow(claimed.id(), claimed.sizeBytes());
+    storage.files().grow(volume.id(), claim(volume, user).sizeBytes());
     return file;
   }
 
+  private VolumeRecord claim(VolumeRecord volume, String user) {
+    Claim next = new Claim(user, 0, Claim.State.ATTACHED, storage.self().value());
+    return storage
+        .volumes()
+        .update(
+            volume,
+            it -> it.with(isAbandoned(it.claim()) ? next : it.claim().replacedBy(next, it.name())));
+  }
+
   @Override
-  public void detach(String name, String user) {
-    if (storage.volumes().load(name).filter(it -> isAttached(it, user)).isPresent()) {
-      var _ =
-          storage
-              .volumes()
-              .change(
-                  name,
-                  stored ->
-                      stored.map(it -> isAttached(it, user) ? it.with(it.claim().released()) : it));
+  public void detach(String name, String user) throws InterruptedException {
+    VolumeRecord volume = storage.volumes().load(name).orElse(null);
+    if (volume == null) {
+      return;
     }
+    boolean isOurs = isAttached(volume, user);
+    // A file may be left here although another node has taken the claim.
+    if (volume.isReplicated()
+        && (isOurs || !volume.claim().node().equals(storage.self().value()))) {
+      replication.closeFile(volume, task.task());
+    }
+    if (isOurs) {
+      release(name, user);
+    }
+  }
+
+  private void release(String name, String user) {
+    var _ =
+        storage
+            .volumes()
+            .change(
+                name,
+                stored ->
+                    stored.map(it -> isAttached(it, user) ? it.with(it.claim().released()) : it));
   }
 
   private static boolean isAttached(VolumeRecord volume, String user) {

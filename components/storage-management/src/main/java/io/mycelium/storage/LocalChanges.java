@@ -3,6 +3,7 @@ package io.mycelium.storage;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
+import io.mycelium.storage.replication.ReplicationManager;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
 import io.mycelium.storage.volume.Records;
@@ -24,10 +25,13 @@ import java.util.stream.Stream;
 final class LocalChanges {
   private final Storage storage;
   private final WriteBarrier barrier;
+  private final ReplicationManager replication;
   private final InstantSource clock;
   private final List<ReentrantLock> locks = Stream.generate(ReentrantLock::new).limit(64).toList();
 
-  LocalChanges(Storage storage, WriteBarrier barrier, InstantSource clock) {
+  LocalChanges(
+      Storage storage, WriteBarrier barrier, ReplicationManager replication, InstantSource clock) {
+    this.replication = replication;
     this.storage = storage;
     this.barrier = barrier;
     this.clock = clock;
@@ -98,11 +102,16 @@ final class LocalChanges {
     }
     VolumeRecord from = content.get();
     String message = "copying %s of %s".formatted(Sizes.text(from.sizeBytes()), from.name());
-    try (Registration _ =
-        record.source().kind() == Source.Kind.VOLUME
-            ? barrier.hold(from.volume(storage::isUp), storage.files().existing(from))
-            : () -> {}) {
-      storage.files().copy(from, record.id(), done -> task.progress(done, message));
+    Runnable copy =
+        () -> storage.files().copy(from, record.id(), done -> task.progress(done, message));
+    if (record.source().kind() == Source.Kind.SNAPSHOT) {
+      copy.run();
+      return;
+    }
+    // A file system writes while it freezes, so it comes first.
+    try (Registration _ = barrier.hold(from.volume(storage::isUp), storage.files().existing(from));
+        Registration _ = replication.holdWrites(from.name())) {
+      copy.run();
     }
   }
 }

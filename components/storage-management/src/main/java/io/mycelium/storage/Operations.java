@@ -94,11 +94,11 @@ record Operations(Volumes volumes) {
     return Map.of("items", items.stream().limit(PAGE).toList(), "more", items.size() > PAGE);
   }
 
-  private static String name(Fields input, String key) {
+  static String name(Fields input, String key) {
     return Names.checked(input.text(key).toLowerCase(Locale.ROOT));
   }
 
-  private static Map<String, Object> json(Volume volume) {
+  static Map<String, Object> json(Volume volume) {
     return Map.of(
         "name", volume.name(),
         "size", Sizes.text(volume.sizeBytes()),

@@ -1,5 +1,6 @@
 package io.mycelium.vm;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +49,26 @@ sealed interface Disk {
     }
   }
 
+  /** A volume of {@code storage-management}, which every node reaches through its NBD socket. */
+  record Volume(String volume, boolean readOnly) implements Disk {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+
+    /** How long the guest's requests wait for the volume before they fail. */
+    private static final int RECONNECT_SECONDS = 600;
+
+    /** The volume refuses the guests of the machine's earlier boots from then on. */
+    Map<String, @Nullable Object> blockDevice(Path socket, MachineRecord machine) {
+      Map<String, @Nullable Object> options = new HashMap<>();
+      options.put("driver", "nbd");
+      options.put("server", Map.of("type", "unix", "path", socket.toString()));
+      options.put(
+          "export", "%s/%d/%s".formatted(volume, machine.hardware().boot(), machine.task()));
+      options.put("reconnect-delay", RECONNECT_SECONDS);
+      options.put("discard", "unmap");
+      return options;
+    }
+  }
+
   /** A container image that holds a disk. */
   record Container(String image, boolean readOnly) implements Disk {
     @Override
@@ -70,12 +91,19 @@ sealed interface Disk {
         ? top.list("disks", MAX_DISKS, "image", "claim", "readOnly").stream()
             .map(Disk::ofCluster)
             .toList()
-        : top.list("disks", MAX_DISKS, "file", "format", "readOnly").stream()
+        : top.list("disks", MAX_DISKS, "file", "format", "volume", "readOnly").stream()
             .map(Disk::ofNode)
             .toList();
   }
 
   private static Disk ofNode(Fields disk) {
+    if (disk.has("volume")) {
+      if (disk.has("file") || disk.has("format")) {
+        throw disk.wrong("volume", "given without a file and a format");
+      }
+      String name = disk.matching("volume", Volume.NAME, "the name of a volume");
+      return new Volume(name, disk.flag("readOnly", false));
+    }
     String file = disk.matching("file", Pattern.compile("(?s).+"), "an image file");
     // The format is never guessed from the content, which a guest can write.
     String format =

@@ -294,7 +294,7 @@ final class HostedMachine {
     }
     if (spec.isBoundToItsNode()) {
       throw new MachineException(
-          "machine %s has a writable disk, which exists only on its node; only machines with read-only disks can migrate"
+          "machine %s has a writable disk, which exists only on its node; only machines with volumes or read-only disks can migrate"
               .formatted(spec.name()));
     }
     activity = "migrating";

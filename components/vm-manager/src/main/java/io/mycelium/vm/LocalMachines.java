@@ -93,7 +93,8 @@ final class LocalMachines {
               Hardware hardware = facilities.qemu().hardware(spec, spec.accelerator(), task);
               long fence = before.map(it -> it.owner().fence()).orElse(0L) + 1;
               var owner = new MachineRecord.Owner(self, id, fence, "");
-              return boot(new MachineRecord(task, text, hardware, owner, List.of()), before, again);
+              Hardware booted = hardware.bootedAs(hardware.machineType(), fence);
+              return boot(new MachineRecord(task, text, booted, owner, List.of()), before, again);
             });
     return get(id);
   }
@@ -115,8 +116,7 @@ final class LocalMachines {
         }
       }
       Hardware probed = draft.hardware();
-      MachineRecord machine =
-          draft.with(new Hardware(guest.machineType(), probed.accelerator(), probed.images()));
+      MachineRecord machine = draft.with(probed.bootedAs(guest.machineType(), probed.boot()));
       var stored =
           store.replace(
               spec.name(),

@@ -18,8 +18,20 @@ import java.util.stream.Stream;
 record MachineRecord(
     TaskId task, String text, Hardware hardware, Owner owner, List<Replica> replicas) {
 
-  /** What must be the same on every node that resumes the machine. */
-  record Hardware(String machineType, String accelerator, String images) {}
+  /**
+   * What must be the same on every node that resumes the machine.
+   *
+   * @param boot the fence of the owner that has booted it
+   */
+  record Hardware(String machineType, String accelerator, String images, long boot) {
+    Hardware(String machineType, String accelerator, String images) {
+      this(machineType, accelerator, images, 0);
+    }
+
+    Hardware bootedAs(String type, long fence) {
+      return new Hardware(type, accelerator, images, fence);
+    }
+  }
 
   /**
    * The only guest that may run.
@@ -160,17 +172,18 @@ record MachineRecord(
   /** The stored form. Versions run side by side, so it may only gain fields. */
   byte[] bytes() {
     return Json.bytes(
-        Map.of(
-            "task", task.value(),
-            "spec", text,
-            "machineType", hardware.machineType(),
-            "accelerator", hardware.accelerator(),
-            "images", hardware.images(),
-            "node", owner.node().value(),
-            "id", owner.id(),
-            "fence", owner.fence(),
-            "end", owner.end(),
-            "replicas", replicas.stream().map(MachineRecord::stored).toList()));
+        Map.ofEntries(
+            Map.entry("task", task.value()),
+            Map.entry("spec", text),
+            Map.entry("machineType", hardware.machineType()),
+            Map.entry("accelerator", hardware.accelerator()),
+            Map.entry("images", hardware.images()),
+            Map.entry("boot", hardware.boot()),
+            Map.entry("node", owner.node().value()),
+            Map.entry("id", owner.id()),
+            Map.entry("fence", owner.fence()),
+            Map.entry("end", owner.end()),
+            Map.entry("replicas", replicas.stream().map(MachineRecord::stored).toList())));
   }
 
   private static Map<String, Object> stored(Replica replica) {
@@ -184,7 +197,10 @@ record MachineRecord(
         new TaskId(text(fields, "task")),
         text(fields, "spec"),
         new Hardware(
-            text(fields, "machineType"), text(fields, "accelerator"), text(fields, "images")),
+            text(fields, "machineType"),
+            text(fields, "accelerator"),
+            text(fields, "images"),
+            fields.get("boot") instanceof Long boot ? boot : 0),
         new Owner(
             new NodeId(text(fields, "node")),
             text(fields, "id"),

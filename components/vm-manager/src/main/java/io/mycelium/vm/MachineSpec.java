@@ -180,7 +180,10 @@ record MachineSpec(
     if (namespace.isPresent() && replication.replicas() > 0) {
       throw top.wrong("replicas", "0 under KubeVirt, which does not replicate memory");
     }
-    if (replication.replicas() > 0 && disks.stream().anyMatch(disk -> !disk.readOnly())) {
+    if (volumes().stream().distinct().count() < volumes().size()) {
+      throw new MachineException("disks names one volume twice; give each disk its own");
+    }
+    if (replication.replicas() > 0 && hasWritableDisk()) {
       throw new MachineException(
           "the machine has replicas and a writable disk, which after a failover would be ahead of"
               + " the memory; set readOnly on every disk, or set replicas to 0");
@@ -189,6 +192,18 @@ record MachineSpec(
 
   long memoryBytes() {
     return memoryMebibytes << 20;
+  }
+
+  boolean hasWritableDisk() {
+    return disks.stream().anyMatch(disk -> !disk.readOnly());
+  }
+
+  /** The names of the volumes among its disks. */
+  List<String> volumes() {
+    return disks.stream()
+        .filter(Disk.Volume.class::isInstance)
+        .map(disk -> ((Disk.Volume) disk).volume())
+        .toList();
   }
 
   /** Whether a disk keeps the machine on the node that first ran it. */

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,10 @@ final class QemuCommand {
 
   /** The arguments for a machine whose memory is the file {@code ram}. */
   static List<String> of(
-      MachineSpec spec, MachineRecord.Hardware hardware, ImageFiles images, String ram) {
+      MachineSpec spec,
+      MachineRecord.Hardware hardware,
+      Function<Disk, Map<String, @Nullable Object>> devices,
+      String ram) {
     List<String> words = new ArrayList<>(bare(hardware.accelerator()));
     String size = spec.memoryMebibytes() + "M";
     add(words, "-name", spec.name(), "-S", "-pidfile", MachineFolders.PID);
@@ -68,7 +72,7 @@ final class QemuCommand {
             });
     for (int index = 0; index < spec.disks().size(); index++) {
       Disk disk = spec.disks().get(index);
-      addDisk(words, "disk" + index, disk.blockDevice(images), disk.readOnly());
+      addDisk(words, "disk" + index, devices.apply(disk), disk.readOnly());
     }
     if (spec.cloudInit().isPresent()) {
       addDisk(words, "seed", Map.of("driver", "vvfat", "dir", "seed", "label", "CIDATA"), true);

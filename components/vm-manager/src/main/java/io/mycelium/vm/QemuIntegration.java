@@ -8,6 +8,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.vm.MachineRecord.Hardware;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
@@ -44,7 +45,11 @@ final class QemuIntegration {
     var _ = program();
     ImageFiles images = images();
     var _ = kernelFiles(spec, images);
-    spec.disks().forEach(disk -> Objects.requireNonNull(disk.blockDevice(images)));
+    spec.disks()
+        .forEach(
+            disk ->
+                Objects.requireNonNull(
+                    disk instanceof Disk.Volume ? volumeSocket() : disk.blockDevice(images)));
     var _ = spec.cloudInit().map(this::userData);
     boolean kvm = !accelerator.equals("tcg") && kvmBoots(task);
     if (!kvm && accelerator.equals("kvm")) {
@@ -52,6 +57,31 @@ final class QemuIntegration {
           "no guest boots with KVM on this node; give the node's user a working /dev/kvm, or set 'accelerator: tcg'");
     }
     return new Hardware("q35", kvm ? "kvm" : "tcg", images.fingerprint());
+  }
+
+  /** The path is the one that {@code storage-management} chooses. */
+  private Path volumeSocket() {
+    Path socket =
+        Path.of(context.configuration().text("volume-socket-folder", "/dev/shm"))
+            .toAbsolutePath()
+            .resolve("mycelium-storage-" + context.node().shortForm(), "nbd");
+    if (!isOwn(socket)) {
+      throw new MachineException(
+          "this node serves no volumes at %s; see 'mycelium volume list' and 'mycelium describe resident storage'"
+              .formatted(socket));
+    }
+    return socket;
+  }
+
+  /** Every user can create files in the default folder. */
+  private static boolean isOwn(Path socket) {
+    try {
+      var user = Files.getOwner(Path.of("/proc/self/task"));
+      return Files.getOwner(socket).equals(user)
+          && Files.getOwner(socket.resolveSibling(""), LinkOption.NOFOLLOW_LINKS).equals(user);
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private ImageFiles images() {
@@ -129,7 +159,15 @@ final class QemuIntegration {
     }
     List<String> command = new ArrayList<>(List.of(program()));
     String ram = folder.resolve(MachineFolders.RAM).toString();
-    command.addAll(QemuCommand.of(spec, machine.hardware(), images, ram));
+    command.addAll(
+        QemuCommand.of(
+            spec,
+            machine.hardware(),
+            disk ->
+                disk instanceof Disk.Volume volume
+                    ? volume.blockDevice(volumeSocket(), machine)
+                    : disk.blockDevice(images),
+            ram));
     if (incoming) {
       command.addAll(List.of("-incoming", "defer"));
     }

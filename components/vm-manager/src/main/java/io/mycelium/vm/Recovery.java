@@ -37,6 +37,10 @@ sealed interface Recovery {
     if (!host.equals(self) && (mayRun || machine.spec().isBoundToItsNode())) {
       return new Follow(host);
     }
+    // The memory that a migration has left is older than the disk.
+    if (machine.spec().hasWritableDisk()) {
+      return new Reboot();
+    }
     List<NodeId> ready = machine.readyNodes().stream().filter(members::contains).toList();
     if (ready.contains(self) || (ready.isEmpty() && machine.replicaOn(self).isPresent())) {
       return new Resume(machine.replicaOn(self).orElseThrow().id());

@@ -84,7 +84,12 @@ public final class VirtualMachineManager implements Component {
   private static Map<String, Object> check(MachineSpec spec) {
     return Map.of(
         "name", spec.name(),
-        "requires", spec.namespace().isPresent() ? List.of() : List.of("qemu"),
+        "requires",
+            spec.namespace().isPresent()
+                ? List.of()
+                : spec.volumes().isEmpty()
+                    ? List.of("qemu")
+                    : List.of("qemu", "qemu-storage-daemon"),
         "replicas", spec.replication().replicas());
   }
 

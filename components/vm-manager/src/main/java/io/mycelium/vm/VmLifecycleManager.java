@@ -101,10 +101,32 @@ final class VmLifecycleManager {
       case Recovery.Resume(String replica) -> resume(machine, replica);
       case Recovery.SeekReplica(List<NodeId> nodes) -> seek(machine, nodes);
       case Recovery.Reboot() -> {
-        return watch(machines.boot(task.task(), text, stored));
+        return watch(reboot(machine));
       }
     }
     return Optional.empty();
+  }
+
+  /** A machine waits for its volumes, which may be failing over with it. */
+  private Optional<HostedMachine> reboot(MachineRecord machine) throws InterruptedException {
+    if (spec.volumes().isEmpty()) {
+      return machines.boot(task.task(), text, Optional.of(machine));
+    }
+    // A new guest takes the volumes before the record, so no migration may claim that any more.
+    if (!machine.withoutMigration().equals(machine)) {
+      var _ =
+          facilities
+              .store()
+              .update(spec.name(), machine.owner().id(), MachineRecord::withoutMigration);
+      return Optional.empty();
+    }
+    try {
+      return machines.boot(task.task(), text, Optional.of(machine));
+    } catch (MachineException e) {
+      report("waiting; " + MachineException.textOf(e));
+      Deadline.after(RETRY).await();
+      return Optional.empty();
+    }
   }
 
   private Optional<String> finish(String owner, String end) {

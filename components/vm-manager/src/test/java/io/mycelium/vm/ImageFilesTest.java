@@ -101,8 +101,13 @@ class ImageFilesTest {
             disks: [{file: "a,cache=none"}]
             """);
 
+    ImageFiles images = images();
     List<String> words =
-        QemuCommand.of(spec, new MachineRecord.Hardware("q35", "tcg", ""), images(), "/ram");
+        QemuCommand.of(
+            spec,
+            new MachineRecord.Hardware("q35", "tcg", ""),
+            disk -> disk.blockDevice(images),
+            "/ram");
 
     assertThat(words).containsSequence("-append", "quiet -usb").doesNotContain("-usb");
     assertThat(words)

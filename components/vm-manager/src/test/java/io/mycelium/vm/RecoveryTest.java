@@ -55,6 +55,21 @@ class RecoveryTest {
   }
 
   @Test
+  void machine_onAVolume_rebootsAnywhere_andNeverResumesOlderMemory() {
+    MachineRecord migrating = machine(true);
+    MachineRecord machine =
+        new MachineRecord(
+            migrating.task(),
+            "{name: web, memory: 64M, disks: [{volume: v}]}",
+            migrating.hardware().bootedAs("q35", 3),
+            migrating.owner(),
+            migrating.replicas());
+
+    assertThat(Recovery.of(machine, REPLICA, SURVIVORS, false)).isEqualTo(new Recovery.Reboot());
+    assertThat(MachineRecord.of(machine.bytes())).isEqualTo(machine);
+  }
+
+  @Test
   void record_inItsStoredForm_isRead() {
     String stored =
         """

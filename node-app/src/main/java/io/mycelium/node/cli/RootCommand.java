@@ -41,6 +41,7 @@ import io.mycelium.node.cli.security.PolicyCommand;
 import io.mycelium.node.cli.task.RunCommand;
 import io.mycelium.node.cli.task.TaskCommand;
 import io.mycelium.node.cli.vm.VmCommand;
+import io.mycelium.node.cli.volume.VolumeCommand;
 import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
@@ -86,6 +87,7 @@ public final class RootCommand implements Callable<Integer> {
           PolicyCommand.class,
           CertificateCommand.class,
           VmCommand.class,
+          VolumeCommand.class,
           KeysCommand.class,
           BundleCommand.class,
           ReleaseCommand.class,

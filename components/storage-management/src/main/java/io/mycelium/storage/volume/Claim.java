@@ -6,9 +6,10 @@ import io.mycelium.storage.volume.VolumeException.Reason;
  * The one user of a volume, or the last one.
  *
  * @param generation grows when the user starts anew; its older instances are then refused
+ * @param node the id of the node that has attached the volume; otherwise empty
  */
-public record Claim(String user, long generation, State state) {
-  public static final Claim NONE = new Claim("", 0, State.FREE);
+public record Claim(String user, long generation, State state, String node) {
+  public static final Claim NONE = new Claim("", 0, State.FREE, "");
 
   /** How the claim ends. */
   public enum State {
@@ -30,19 +31,21 @@ public record Claim(String user, long generation, State state) {
       throw new VolumeException(
           Reason.IN_USE, "volume %s is in use by a later start of %s".formatted(volume, user));
     }
-    return state == State.ATTACHED ? this : next;
+    return state == State.ATTACHED && next.state != State.ATTACHED ? this : next;
   }
 
   /** Throws if the volume is in use. */
   public void requireFree(String volume) {
     if (state != State.FREE) {
       throw new VolumeException(
-          Reason.IN_USE, "volume %s is in use by %s; stop that first".formatted(volume, user));
+          Reason.IN_USE,
+          "volume %s is in use by %s; stop that first, or if it is gone, run 'mycelium volume release %s'"
+              .formatted(volume, user, volume));
     }
   }
 
   /** Ends the claim. */
   public Claim released() {
-    return new Claim(user, generation, State.FREE);
+    return new Claim(user, generation, State.FREE, "");
   }
 }

@@ -103,7 +103,15 @@ public record VolumeRecord(
             "current", texts(copies.current()),
             "note", copies.note()),
         "claim",
-        Map.of("user", claim.user(), "generation", claim.generation(), "state", claim.state()));
+        Map.of(
+            "user",
+            claim.user(),
+            "generation",
+            claim.generation(),
+            "state",
+            claim.state(),
+            "node",
+            claim.node()));
   }
 
   static VolumeRecord of(String name, Fields json) {
@@ -132,7 +140,8 @@ public record VolumeRecord(
         new Claim(
             claim.text("user"),
             claim.number("generation"),
-            Claim.State.valueOf(claim.text("state"))));
+            Claim.State.valueOf(claim.text("state")),
+            claim.text("node")));
   }
 
   private static List<String> texts(List<NodeId> nodes) {

@@ -15,7 +15,7 @@ public interface Volumes {
    *
    * @param sizeBytes 0 for the size of the source
    * @param replicas the number of copies, the first included
-   * @param node where the first copy must be; without it, the source's node or this one
+   * @param node where the first copy must be; without it, the source's node or any
    */
   record Request(String name, long sizeBytes, int replicas, Optional<NodeId> node, Source source) {}
 

@@ -42,6 +42,13 @@ final class DrainOptions {
       defaultValue = "300")
   private Duration limit = Duration.ZERO;
 
+  /** Machines leave first, since the drain stops the resident that serves their volumes. */
+  void prepare(String node, MachineDrain machines) throws InterruptedException {
+    if (move) {
+      var _ = machines.migrateOff(node, limit);
+    }
+  }
+
   /** Returns when the node is empty, or at once if that was not asked for. */
   void empty(ApiClient client, String node, MachineDrain machines, Consumer<String> progress)
       throws InterruptedException {

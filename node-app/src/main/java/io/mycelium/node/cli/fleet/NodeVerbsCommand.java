@@ -49,12 +49,14 @@ public final class NodeVerbsCommand implements Runnable {
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
       @Mixin DrainOptions running)
       throws InterruptedException {
+    var machines = new MachineDrain(fleet.client(), output.display(), spec.commandLine().getErr());
+    running.prepare(fleet.nodeId(node), machines);
     int code = tell(fleet, output, node, "drain");
     spec.commandLine().getOut().flush();
     running.empty(
         fleet.client(),
         fleet.nodeId(node),
-        new MachineDrain(fleet.client(), output.display(), spec.commandLine().getErr()),
+        machines,
         line -> spec.commandLine().getErr().printf("%s%n", line).flush());
     return code;
   }

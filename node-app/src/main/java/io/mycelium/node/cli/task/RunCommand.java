@@ -118,7 +118,8 @@ public final class RunCommand implements Callable<Integer> {
     }
   }
 
-  private static String result(JsonNode task) {
+  /** The result of a task that has succeeded, as text. */
+  public static String result(JsonNode task) {
     JsonNode encoded = task.path("facts").path("result-base64");
     if (encoded.isMissingNode()) {
       return Names.fact(task, "result");

@@ -44,7 +44,7 @@ public final class TaskWaiting {
   public TaskWaiting() {}
 
   /** For a command that always waits. */
-  TaskWaiting(Duration limit, CommandSpec command) {
+  public TaskWaiting(Duration limit, CommandSpec command) {
     this.limit = limit;
     this.command = command;
   }
@@ -58,7 +58,8 @@ public final class TaskWaiting {
   }
 
   /** Shows how far it is while it waits; refused when the time is over. */
-  JsonNode await(ApiClient client, TaskId task, PrintWriter err) throws InterruptedException {
+  public JsonNode await(ApiClient client, TaskId task, PrintWriter err)
+      throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     CountDownLatch never = new CountDownLatch(1);
     String shown = "";

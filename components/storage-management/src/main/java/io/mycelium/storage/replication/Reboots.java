@@ -1,0 +1,36 @@
+package io.mycelium.storage.replication;
+
+import io.mycelium.api.ComponentContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** After a reboot, this node's copies may lack unflushed writes that the other copies have. */
+final class Reboots {
+  private static final Duration HEAD_START = Duration.ofSeconds(30);
+
+  private Reboots() {}
+
+  /** Until when this node leaves its volumes to other current copies. */
+  static Deadline headStart(ComponentContext context) throws IOException {
+    String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
+    Path seen = context.data().path().resolve("boot-id");
+    if (Files.notExists(seen)) {
+      Files.writeString(seen, boot);
+    }
+    if (Files.readString(seen).equals(boot)) {
+      return Deadline.after(Duration.ZERO);
+    }
+    Runnable remember =
+        () -> {
+          try {
+            Files.writeString(seen, boot);
+          } catch (IOException e) {
+            context.log().error("%s can't be written".formatted(seen), e);
+          }
+        };
+    var _ = context.timers().after(HEAD_START, remember);
+    return Deadline.after(HEAD_START);
+  }
+}

@@ -1,0 +1,114 @@
+package io.mycelium.storage.replication;
+
+import io.mycelium.api.Registration;
+import io.mycelium.storage.replication.Nbd.Reply;
+import io.mycelium.storage.replication.Nbd.Request;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.LongConsumer;
+
+/**
+ * Makes a copy equal to the primary's while both are written. It compares blocks of 1 MiB, narrows
+ * the differences down to 4 KiB, and copies those.
+ *
+ * <p>The comparison needs no lock. The link already gets every write, so a byte either becomes
+ * equal by a write, or does not change while it is compared.
+ */
+final class Rebuild {
+  private static final int PAGE_BYTES = 4096;
+
+  private final Digests local;
+  private final ByteChannel remote;
+  private final Link link;
+  private final RangeLock ranges;
+  private long movedBytes;
+
+  Rebuild(Digests local, ByteChannel remote, Link link, RangeLock ranges) {
+    this.local = local;
+    this.remote = remote;
+    this.link = link;
+    this.ranges = ranges;
+  }
+
+  /** Returns the bytes that it has moved in both directions, with digests and headers. */
+  long run(long sizeBytes, LongConsumer progress) throws IOException, InterruptedException {
+    int block = Digests.MAX_BLOCK_BYTES;
+    for (long offset = 0; offset < sizeBytes; offset += (long) block * Digests.FAN_OUT) {
+      if (!link.isOpen()) {
+        throw new IOException(link.whyClosed());
+      }
+      compare(offset, block, (int) Math.min(Digests.FAN_OUT, (sizeBytes - offset) / block));
+      progress.accept(offset);
+    }
+    send(Request.of(Nbd.FLUSH, 0, 0, 0));
+    return movedBytes;
+  }
+
+  private void compare(long offset, int blockBytes, int count)
+      throws IOException, InterruptedException {
+    Wire.write(remote, Digests.question(offset, blockBytes, count));
+    byte[] ours = local.of(offset, blockBytes, count);
+    byte[] theirs = Wire.bytes(remote, ours.length);
+    movedBytes += Digests.QUESTION_BYTES + theirs.length;
+    BitSet pages = new BitSet();
+    for (int index = 0; index < count; index++) {
+      int from = index * Digests.BYTES;
+      int to = from + Digests.BYTES;
+      long start = offset + (long) index * blockBytes;
+      if (Arrays.equals(ours, from, to, theirs, from, to)) {
+        continue;
+      }
+      if (blockBytes == PAGE_BYTES) {
+        pages.set(index);
+      } else if (Digests.isZero(theirs, from, Digests.BYTES)) {
+        copy(start, blockBytes, true);
+      } else if (Digests.isZero(ours, from, Digests.BYTES)) {
+        copy(start, blockBytes, false);
+      } else {
+        compare(start, blockBytes / Digests.FAN_OUT, Digests.FAN_OUT);
+      }
+    }
+    for (int first = pages.nextSetBit(0); first >= 0; ) {
+      int end = pages.nextClearBit(first);
+      copy(offset + (long) first * PAGE_BYTES, (end - first) * PAGE_BYTES, false);
+      first = pages.nextSetBit(end);
+    }
+  }
+
+  /** Sends the runs of data, and those of zeroes unless the copy has them already. */
+  private void copy(long offset, int length, boolean targetIsZero)
+      throws IOException, InterruptedException {
+    try (Registration _ = ranges.lock(offset, length)) {
+      byte[] data = local.read(offset, length);
+      for (int start = 0, end; start < length; start = end) {
+        boolean isZero = Digests.isZero(data, start, PAGE_BYTES);
+        end = start + PAGE_BYTES;
+        while (end < length && Digests.isZero(data, end, PAGE_BYTES) == isZero) {
+          end += PAGE_BYTES;
+        }
+        if (!isZero) {
+          send(
+              new Request(
+                  Nbd.WRITE,
+                  0,
+                  offset + start,
+                  end - start,
+                  ByteBuffer.wrap(data, start, end - start)));
+        } else if (!targetIsZero) {
+          send(Request.of(Nbd.WRITE_ZEROES, 0, offset + start, end - start));
+        }
+      }
+    }
+  }
+
+  private void send(Request request) throws IOException {
+    Reply reply = link.send(request).join();
+    if (reply.error() != 0) {
+      throw new IOException(reply.problem());
+    }
+    movedBytes += Nbd.REQUEST_BYTES + request.payload().remaining() + Nbd.REPLY_BYTES;
+  }
+}

@@ -1,0 +1,149 @@
+package io.mycelium.storage.replication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.api.ComponentContext;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.json.Json;
+import io.mycelium.storage.volume.Fields;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** The node's {@code qemu-storage-daemon}, which exports the files of copies on a Unix socket. */
+final class StorageDaemon {
+  private static final long DEFAULT_MEMORY_MIB = 512;
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration POLL = Duration.ofMillis(10);
+
+  private final Program program;
+  private final Sockets sockets;
+  private final SocketChannel monitor;
+  private final BufferedReader replies;
+
+  private StorageDaemon(Program program, Sockets sockets, SocketChannel monitor) {
+    this.program = program;
+    this.sockets = sockets;
+    this.monitor = monitor;
+    this.replies = new BufferedReader(Channels.newReader(monitor, UTF_8));
+  }
+
+  static StorageDaemon start(ComponentContext context, TaskId task, Sockets sockets)
+      throws IOException, InterruptedException {
+    // The stack of each thread counts towards the memory limit.
+    List<String> command =
+        List.of(
+            Program.DAEMON,
+            "--object",
+            "main-loop,id=main,thread-pool-max=8",
+            "--nbd-server",
+            "addr.type=unix,addr.path=" + escaped(sockets.copies()),
+            "--chardev",
+            "socket,id=qmp,server=on,wait=off,path=" + escaped(sockets.monitor()),
+            "--monitor",
+            "chardev=qmp");
+    long mebibytes = context.configuration().number("daemon-memory-mib", DEFAULT_MEMORY_MIB);
+    Program program = Program.start(context, task, mebibytes << 20, command);
+    boolean started = false;
+    try {
+      StorageDaemon daemon = new StorageDaemon(program, sockets, awaitMonitor(program, sockets));
+      daemon.require("qmp_capabilities", Map.of());
+      started = true;
+      return daemon;
+    } finally {
+      if (!started) {
+        program.child().stop(Duration.ZERO);
+      }
+    }
+  }
+
+  static String escaped(Path path) {
+    return path.toString().replace(",", ",,");
+  }
+
+  private static SocketChannel awaitMonitor(Program program, Sockets sockets)
+      throws IOException, InterruptedException {
+    for (Deadline limit = Deadline.after(LIMIT); ; Deadline.pause(POLL)) {
+      try {
+        return SocketChannel.open(UnixDomainSocketAddress.of(sockets.monitor()));
+      } catch (IOException e) {
+        if (program.hasEnded() || limit.isOver()) {
+          throw Wire.unavailable(
+              "%s did not start; it must be version 7.2 or later: %s"
+                  .formatted(Program.DAEMON, program.output()));
+        }
+      }
+    }
+  }
+
+  /** Exports a file under a new name, and returns a connection that is past its negotiation. */
+  SocketChannel export(String name, Path file) throws IOException {
+    require(
+        "blockdev-add",
+        Map.of(
+            "driver", "file", "node-name", name, "filename", file.toString(), "discard", "unmap"));
+    require(
+        "block-export-add", Map.of("type", "nbd", "id", name, "node-name", name, "writable", true));
+    SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(sockets.copies()));
+    try {
+      NbdHandshake.open(channel, name);
+      return channel;
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  /** Returns when no request of the export can reach its file any more. */
+  void remove(String name) throws IOException, InterruptedException {
+    var _ = execute("block-export-del", Map.of("id", name, "mode", "hard"));
+    for (Deadline limit = Deadline.after(LIMIT); ; Deadline.pause(POLL)) {
+      String error = execute("blockdev-del", Map.of("node-name", name));
+      if (error.isEmpty() || error.startsWith("Failed to find node")) {
+        return;
+      }
+      if (limit.isOver()) {
+        throw new IOException("%s keeps a file open: %s".formatted(Program.DAEMON, error));
+      }
+    }
+  }
+
+  private void require(String command, Map<String, ?> arguments) throws IOException {
+    String error = execute(command, arguments);
+    if (!error.isEmpty()) {
+      throw new IOException("%s refused %s: %s".formatted(Program.DAEMON, command, error));
+    }
+  }
+
+  /** The error of a QMP command; empty if it has succeeded. */
+  private synchronized String execute(String command, Map<String, ?> arguments) throws IOException {
+    Wire.write(
+        monitor, ByteBuffer.wrap(Json.bytes(Map.of("execute", command, "arguments", arguments))));
+    for (String line = replies.readLine(); line != null; line = replies.readLine()) {
+      Fields reply = Fields.of(line.getBytes(UTF_8));
+      if (reply.has("return") || reply.has("error")) {
+        return reply.object("error").text("desc");
+      }
+    }
+    throw new IOException(Program.DAEMON + " has ended");
+  }
+
+  /** Throws if the process has ended. */
+  void check() throws IOException {
+    if (program.hasEnded() || !monitor.isOpen()) {
+      throw Wire.unavailable("%s has ended: %s".formatted(Program.DAEMON, program.output()));
+    }
+  }
+
+  void stop() throws InterruptedException {
+    Wire.close(monitor);
+    program.child().stop(Duration.ofSeconds(3));
+  }
+}

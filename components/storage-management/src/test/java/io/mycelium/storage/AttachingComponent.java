@@ -1,0 +1,31 @@
+package io.mycelium.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.api.Component;
+import io.mycelium.api.ComponentContext;
+import io.mycelium.api.TaskContext;
+import io.mycelium.storage.volume.Fields;
+
+/** The component, with attach and detach as operations. */
+public final class AttachingComponent implements Component {
+  private final StorageManagement component = new StorageManagement();
+
+  @Override
+  public void start(ComponentContext context) throws Exception {
+    component.start(context);
+  }
+
+  @Override
+  public byte[] run(TaskContext task) throws Exception {
+    String user = Fields.of(task.input()).text("user");
+    return switch (task.operation()) {
+      case "attach" -> component.volumes(task).attach("data", user).toString().getBytes(UTF_8);
+      case "detach" -> {
+        component.volumes(task).detach("data", user);
+        yield new byte[0];
+      }
+      default -> component.run(task);
+    };
+  }
+}

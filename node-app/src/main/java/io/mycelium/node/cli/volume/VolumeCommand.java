@@ -1,0 +1,147 @@
+package io.mycelium.node.cli.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.operator.RefusedException;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs of volumes. */
+@Command(
+    name = "volume",
+    description = "Manages block volumes, with snapshots and replicas on other nodes.",
+    mixinStandardHelpOptions = true,
+    subcommands = VolumeCreateCommand.class)
+public final class VolumeCommand implements Runnable {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(),
+        "missing command: create, list, snapshot, expand, delete, release or address");
+  }
+
+  @Command(name = "list", description = "Lists the volumes.", mixinStandardHelpOptions = true)
+  int list(
+      @Mixin VolumeTasks tasks,
+      @Option(names = "--snapshots", description = "Lists the snapshots instead.")
+          boolean snapshots)
+      throws InterruptedException {
+    String kind = snapshots ? "snapshot" : "volume";
+    ArrayNode items = Json.MAPPER.createArrayNode();
+    for (boolean more = true; more; ) {
+      String after = items.path(items.size() - 1).path("name").asText();
+      JsonNode page = tasks.run("list", Map.of("snapshots", snapshots, "after", after));
+      page.path("items").forEach(item -> items.add(VolumeTasks.resource(kind, item)));
+      more = page.path("more").asBoolean();
+    }
+    return tasks.print(
+        tasks.output.list(
+            items,
+            snapshots
+                ? List.of("snapshot", "volume", "size", "node", "created")
+                : List.of("volume", "size", "state", "replicas", "nodes", "user", "detail")));
+  }
+
+  @Command(
+      name = "snapshot",
+      description = "Copies a volume as it is now; its writes wait meanwhile.",
+      mixinStandardHelpOptions = true)
+  int snapshot(
+      @Mixin VolumeTasks tasks,
+      @Parameters(index = "0", paramLabel = "VOLUME") String volume,
+      @Parameters(index = "1", paramLabel = "SNAPSHOT") String name)
+      throws InterruptedException {
+    JsonNode taken = tasks.run("snapshot", Map.of("name", volume, "snapshot", name));
+    return tasks.done(
+        "snapshot",
+        taken,
+        "snapshot %s is on %s, as of %s"
+            .formatted(
+                taken.path("name").asText(),
+                taken.path("node").asText(),
+                taken.path("created").asText()));
+  }
+
+  @Command(name = "expand", description = "Makes a volume larger.", mixinStandardHelpOptions = true)
+  int expand(
+      @Mixin VolumeTasks tasks,
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(
+              names = "--size",
+              required = true,
+              paramLabel = "SIZE",
+              description = "The new size, such as 20GiB.")
+          String size)
+      throws InterruptedException {
+    JsonNode volume = tasks.run("expand", Map.of("name", name, "size", size));
+    return tasks.done(
+        "volume",
+        volume,
+        "volume %s has %s".formatted(volume.path("name").asText(), volume.path("size").asText()));
+  }
+
+  @Command(
+      name = "delete",
+      description = "Deletes a volume that is not in use; its snapshots stay.",
+      mixinStandardHelpOptions = true)
+  int delete(
+      @Mixin VolumeTasks tasks,
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--snapshot", description = "NAME is a snapshot.") boolean snapshot)
+      throws InterruptedException {
+    String kind = snapshot ? "snapshot" : "volume";
+    JsonNode result = tasks.run(snapshot ? "delete-snapshot" : "delete", Map.of("name", name));
+    if (!result.path("deleted").asBoolean()) {
+      throw new RefusedException(
+          "there is no %s '%s'; see 'mycelium volume list%s'"
+              .formatted(kind, name, snapshot ? " --snapshots" : ""));
+    }
+    return tasks.done(
+        kind,
+        Json.MAPPER.valueToTree(Map.of("name", name, "state", "deleted")),
+        "%s %s is deleted".formatted(kind, name));
+  }
+
+  @Command(
+      name = "release",
+      description = "Ends the claim of a user that is gone. Never release a volume that is in use.",
+      mixinStandardHelpOptions = true)
+  int release(@Mixin VolumeTasks tasks, @Parameters(paramLabel = "NAME") String name)
+      throws InterruptedException {
+    JsonNode volume = tasks.run("release", Map.of("name", name));
+    return tasks.done(
+        "volume", volume, "volume %s is free".formatted(volume.path("name").asText()));
+  }
+
+  @Command(
+      name = "address",
+      description = "Prints the NBD address of a volume for programs on a node's machine.",
+      mixinStandardHelpOptions = true)
+  int address(
+      @Mixin VolumeTasks tasks,
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(
+              names = "--on",
+              required = true,
+              paramLabel = "NODE",
+              description = "Any node; it needs no copy of the volume.")
+          String on)
+      throws InterruptedException {
+    JsonNode address =
+        tasks.run("address", Map.of("name", name), Map.of("node", tasks.fleet.nodeId(on)));
+    return tasks.print(
+        tasks.output.done(VolumeTasks.resource("volume", address), address.path("uri").asText()));
+  }
+}
