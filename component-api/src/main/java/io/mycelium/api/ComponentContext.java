@@ -105,4 +105,9 @@ public interface ComponentContext {
   default Updates updates() {
     throw new NotAvailableException(Facility.UPDATES, "this context does not provide it");
   }
+
+  /** The node's Kubernetes cluster; the manifest needs the permission {@code kubernetes}. */
+  default Kubernetes kubernetes() {
+    throw new NotAvailableException(Facility.KUBERNETES, "this context does not provide it");
+  }
 }

@@ -40,7 +40,9 @@ public final class NotAvailableException extends RuntimeException {
     /** {@link ComponentContext#tasks()}. */
     TASKS,
     /** {@link ComponentContext#updates()}. */
-    UPDATES
+    UPDATES,
+    /** {@link ComponentContext#kubernetes()}. */
+    KUBERNETES
   }
 
   /**

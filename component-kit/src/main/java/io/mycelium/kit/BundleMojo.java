@@ -132,7 +132,7 @@ public final class BundleMojo extends AbstractMojo {
   @Parameter(defaultValue = "0")
   String scratchQuota = "0";
 
-  /** Its permissions: {@code submit-tasks}, {@code read-audit}, {@code manage-updates}. */
+  /** Its permissions: {@code submit-tasks}, {@code read-audit}, {@code manage-updates}, {@code kubernetes}. */
   @Parameter List<String> permissions = new ArrayList<>();
 
   /**

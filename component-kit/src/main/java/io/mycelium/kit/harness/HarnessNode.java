@@ -3,6 +3,7 @@ package io.mycelium.kit.harness;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.HttpRoutes;
+import io.mycelium.api.Kubernetes;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Registration;
@@ -19,6 +20,7 @@ import io.mycelium.runtime.port.SlotPorts;
 import io.mycelium.runtime.port.StreamPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -198,6 +200,15 @@ final class HarnessNode {
         audit.port(component, node, what.permissions().contains(Extras.READ_AUDIT)));
     if (what.permissions().contains(Extras.SUBMIT_TASKS)) {
       ports.put(Facility.TASKS, tasks.port());
+    }
+    if (what.permissions().contains(Extras.KUBERNETES)) {
+      Kubernetes cluster =
+          () ->
+              secrets
+                  .port()
+                  .read("kubernetes")
+                  .map(text -> new String(text, StandardCharsets.UTF_8));
+      ports.put(Facility.KUBERNETES, cluster);
     }
     ports.keySet().removeAll(plan.lacking());
     return new SlotPorts(ports);

@@ -10,6 +10,7 @@ import io.mycelium.api.Endpoints;
 import io.mycelium.api.HttpRoutes;
 import io.mycelium.api.Identity;
 import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.Kubernetes;
 import io.mycelium.api.Members;
 import io.mycelium.api.Messaging;
 import io.mycelium.api.Metrics;
@@ -241,6 +242,11 @@ public final class SlotContext implements ComponentContext {
   @Override
   public Updates updates() {
     return ports.get(Facility.UPDATES, Updates.class);
+  }
+
+  @Override
+  public Kubernetes kubernetes() {
+    return ports.get(Facility.KUBERNETES, Kubernetes.class);
   }
 
   /** The quota that is used up, as text, or null. */

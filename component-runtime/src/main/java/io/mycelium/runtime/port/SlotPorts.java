@@ -2,6 +2,7 @@ package io.mycelium.runtime.port;
 
 import io.mycelium.api.Audit;
 import io.mycelium.api.Endpoints;
+import io.mycelium.api.Kubernetes;
 import io.mycelium.api.NotAvailableException;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Registration;
@@ -28,6 +29,7 @@ public record SlotPorts(Map<Facility, Object> provided) implements AutoCloseable
       case ENDPOINTS -> Endpoints.class;
       case TASKS -> Tasks.class;
       case UPDATES -> Updates.class;
+      case KUBERNETES -> Kubernetes.class;
       case KEY_VALUE, CONFIGURATION, METRICS, SERVICES, MEMBERS, PROCESSES ->
           throw new IllegalArgumentException("facility %s has no port".formatted(facility));
     };
@@ -42,6 +44,7 @@ public record SlotPorts(Map<Facility, Object> provided) implements AutoCloseable
           switch (facility) {
             case TASKS -> "the component's manifest lacks the permission 'submit-tasks'";
             case UPDATES -> "it needs a fleet, and the permission 'manage-updates' in the manifest";
+            case KUBERNETES -> "the component's manifest lacks the permission 'kubernetes'";
             default -> "this node does not provide it to the component";
           });
     }

@@ -23,11 +23,14 @@ public record Extras(
   /** Allows reading the audit events of other components. */
   public static final String READ_AUDIT = "read-audit";
 
+  /** Allows {@code kubernetes()}. */
+  public static final String KUBERNETES = "kubernetes";
+
   /** Allows {@code updates()}. */
   public static final String MANAGE_UPDATES = "manage-updates";
 
   /** All permissions. */
-  public static final List<String> PERMISSIONS = List.of(MANAGE_UPDATES, READ_AUDIT, SUBMIT_TASKS);
+  public static final List<String> PERMISSIONS = List.of(KUBERNETES, MANAGE_UPDATES, READ_AUDIT, SUBMIT_TASKS);
 
   /** Of a component that says none of this. */
   public static final Extras NONE = new Extras(0, 0, List.of(), Map.of());

@@ -6,8 +6,11 @@ import io.mycelium.node.capability.CapabilityProbe;
 import io.mycelium.node.settings.DeclaredCapabilities;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Probes this node's capabilities periodically, and exchanges them with the other nodes. */
 final class CapabilityWiring {
@@ -16,7 +19,7 @@ final class CapabilityWiring {
 
   private CapabilityWiring() {}
 
-  static void start(NodeContext context) {
+  static void start(NodeContext context, Supplier<Capability> kubernetes) {
     List<String> declared = DeclaredCapabilities.from(context.system().settings().config());
     CapabilityProbe probe =
         new CapabilityProbe(
@@ -26,6 +29,18 @@ final class CapabilityWiring {
     context.spawn(
         "capabilities",
         CapabilityExchange.create(
-            context.node(), latest::get, context.spores().capabilities(), EXCHANGE_EVERY));
+            context.node(),
+            () -> with(latest.get(), kubernetes.get()),
+            context.spores().capabilities(),
+            EXCHANGE_EVERY));
+  }
+
+  /** A capability of that name is in the list if it was declared, and then stays. */
+  private static List<Capability> with(List<Capability> probed, Capability more) {
+    return probed.stream().anyMatch(each -> each.name().equals(more.name()))
+        ? probed
+        : Stream.concat(probed.stream(), Stream.of(more))
+            .sorted(Comparator.comparing(Capability::name))
+            .toList();
   }
 }

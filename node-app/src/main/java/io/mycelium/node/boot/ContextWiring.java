@@ -79,6 +79,7 @@ final class ContextWiring implements AutoCloseable {
   private final SecretKeys keys;
   private final FleetSecrets secrets;
   private final FleetEndpoints endpoints;
+  private final KubernetesWiring kubernetes;
   private final CompletableFuture<FleetCommands> commands = new CompletableFuture<>();
   private final CompletableFuture<FleetQueries> queries = new CompletableFuture<>();
   private final CompletableFuture<PastTasks> pastTasks = new CompletableFuture<>();
@@ -111,6 +112,9 @@ final class ContextWiring implements AutoCloseable {
             EndpointSettings.from(context.system().settings().config()),
             () -> store("ports", "node:" + context.node()),
             node -> facts(node).map(CardFacts::host));
+    this.kubernetes =
+        new KubernetesWiring(
+            context, setup, () -> store("kubernetes", "node:" + context.node()), secrets);
     dataPlane.serve(channels);
   }
 
@@ -149,6 +153,9 @@ final class ContextWiring implements AutoCloseable {
               component,
               InstantSource.system()));
     }
+    if (permissions.contains(Extras.KUBERNETES)) {
+      ports.put(Facility.KUBERNETES, kubernetes.runtime());
+    }
     return new SlotPorts(ports);
   }
 
@@ -160,6 +167,10 @@ final class ContextWiring implements AutoCloseable {
         context.node(),
         readsAll,
         cursor -> pastTasks.join().page(cursor));
+  }
+
+  KubernetesWiring kubernetes() {
+    return kubernetes;
   }
 
   StreamExchange streams() {

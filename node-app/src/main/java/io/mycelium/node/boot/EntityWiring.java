@@ -69,7 +69,6 @@ final class EntityWiring {
             reach,
             Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("fleet-views").factory()));
-    CapabilityWiring.start(context);
     FleetEntities.start(
         context.system(),
         new FleetEntities.Ports(

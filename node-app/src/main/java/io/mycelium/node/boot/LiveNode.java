@@ -70,6 +70,7 @@ final class LiveNode implements AutoCloseable {
     this.features = new NodeFeatures(context, setup, signer);
     ObservationSigner observations = observationSigner(setup, signer);
     EntityWiring entities = new EntityWiring(context, journal, features.taskMetrics());
+    CapabilityWiring.start(context, features.ports().kubernetes().runtime()::capability);
     entities.start(features.agent(), identity, setup.root(), observations);
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
     RoleWiring.start(context, signer, setup.names());
@@ -105,6 +106,7 @@ final class LiveNode implements AutoCloseable {
         NodeStanding.create(context.node(), incarnation, context.entities(), agent, ended));
     awaitView(context.settings().startLimit());
     proof.start();
+    features.ports().kubernetes().start();
     readiness = new Readiness(true, "incarnation " + incarnation);
   }
 

@@ -191,12 +191,15 @@ final class NodeFeatures implements AutoCloseable {
   @Override
   public void close() {
     CompletableFuture<Void> programsEnd = runtime.programs().end();
+    CompletableFuture<Void> k3sEnd =
+        CompletableFuture.runAsync(ports.kubernetes().runtime()::close, Thread::startVirtualThread);
     dataPlane.close();
     ports.close();
     cache.close();
     runtime.close();
     // Within their limit; what is left then is ended by whoever has started this process.
     programsEnd.join();
+    k3sEnd.join();
     context.blocking().shutdownNow();
   }
 }

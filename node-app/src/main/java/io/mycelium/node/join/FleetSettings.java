@@ -36,6 +36,8 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
       List.of(
           "mycelium.zone",
           "mycelium.capabilities",
+          "mycelium.kubernetes.node-name",
+          "mycelium.kubernetes.kubeconfig",
           "mycelium.api.host",
           "mycelium.api.bind",
           "mycelium.api.port",

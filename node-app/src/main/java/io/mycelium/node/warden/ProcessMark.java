@@ -29,7 +29,7 @@ public record ProcessMark(long pid, String start) {
   private static final int START = 19;
 
   /** The mark of a process. */
-  static ProcessMark of(ProcessHandle handle) {
+  public static ProcessMark of(ProcessHandle handle) {
     return new ProcessMark(handle.pid(), startOf(handle));
   }
 
@@ -53,7 +53,7 @@ public record ProcessMark(long pid, String start) {
   }
 
   /** The process, if it still runs. */
-  Optional<ProcessHandle> running() {
+  public Optional<ProcessHandle> running() {
     if (pid == 0) {
       return Optional.empty();
     }

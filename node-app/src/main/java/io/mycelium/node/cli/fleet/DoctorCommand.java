@@ -93,6 +93,7 @@ public final class DoctorCommand implements Callable<Integer> {
     checks.add(readiness());
     checks.add(releases());
     checks.add(checkpoints());
+    checks.add(kubernetes());
     List<Resource> items = checks.stream().map(Check::resource).toList();
     spec.commandLine().getOut().println(output.list(Json.MAPPER.valueToTree(items), COLUMNS));
     return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
@@ -278,6 +279,19 @@ public final class DoctorCommand implements Callable<Integer> {
       // What is the matter with the nodes has a check of its own.
       return new Check("checkpoints", true, "not known: " + OperatorWords.of(e));
     }
+  }
+
+  private Check kubernetes() {
+    KubernetesReport report = new KubernetesReport();
+    for (WardenState.NodeState node : started()) {
+      try {
+        report.add(node.name(), fleet.clientOf(node).get("/v1/nodes/" + node.node()).path("facts"));
+      } catch (RefusedException e) {
+        report.add(node.name(), "not known: " + OperatorWords.of(e));
+      }
+    }
+    Finding finding = report.isFailing() ? Finding.BAD : report.isOff() ? Finding.HINT : Finding.OK;
+    return new Check("kubernetes", finding, report.text());
   }
 
   private static String withAdvice(String why) {
