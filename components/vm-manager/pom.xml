@@ -60,7 +60,7 @@
           <requires>
             <io.mycelium.ram.contract.DistributedRam>^1.0.0</io.mycelium.ram.contract.DistributedRam>
           </requires>
-          <permissions><permission>submit-tasks</permission></permissions>
+          <permissions><permission>kubernetes</permission><permission>submit-tasks</permission></permissions>
           <operations>
             <check>Validates a specification, and names the machine and the capabilities that it requires.</check>
             <host>Runs a machine until it stops.</host>

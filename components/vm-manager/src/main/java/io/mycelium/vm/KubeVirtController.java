@@ -30,6 +30,7 @@ final class KubeVirtController {
   private static final String GROUP = "kubevirt.io";
   private static final String MACHINE = "VirtualMachine";
   private static final String MIGRATION = "VirtualMachineInstanceMigration";
+  private static final String SECRET = "kubeconfig";
   private static final String MANAGER = "mycelium";
   private static final String TASK_ANNOTATION = "mycelium.io/task";
   private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -42,7 +43,8 @@ final class KubeVirtController {
   private final MachineSpec spec;
   private final String namespace;
   private final String id = Facilities.newId();
-  private final KubernetesClient client;
+  private String kubeconfig;
+  private KubernetesClient client;
   private boolean halted;
 
   KubeVirtController(Facilities facilities, TaskContext task, String text) {
@@ -51,8 +53,45 @@ final class KubeVirtController {
     this.text = text;
     this.spec = MachineSpec.parse(text);
     this.namespace = spec.namespace().orElseThrow();
-    this.client =
-        connect(new String(QemuIntegration.secret(facilities.context(), "kubeconfig"), UTF_8));
+    this.kubeconfig =
+        kubeconfig(facilities)
+            .orElseThrow(
+                () ->
+                    new MachineException(
+                        "this node lacks the capability 'kubernetes'; see 'mycelium describe node', or run 'mycelium secret set vm-manager kubeconfig --file FILE'"));
+    this.client = connect(kubeconfig);
+  }
+
+  /** The capabilities that a machine's task needs. */
+  static List<String> requires(Facilities facilities) {
+    return facilities.context().secrets().read(SECRET).isPresent()
+        ? List.of()
+        : List.of("kubernetes");
+  }
+
+  /** The component's own, or else the node's. */
+  private static Optional<String> kubeconfig(Facilities facilities) {
+    return facilities
+        .context()
+        .secrets()
+        .read(SECRET)
+        .map(secret -> new String(secret, UTF_8))
+        .or(() -> facilities.context().kubernetes().kubeconfig());
+  }
+
+  /** The node may have turned to another server, or the credentials were renewed. */
+  private void reconnect() {
+    try {
+      String now = kubeconfig(facilities).orElse(kubeconfig);
+      if (!now.equals(kubeconfig)) {
+        KubernetesClient old = client;
+        client = connect(now);
+        kubeconfig = now;
+        old.close();
+      }
+    } catch (MachineException | UncheckedIOException e) {
+      task.log(String.valueOf(e.getMessage()));
+    }
   }
 
   private KubernetesClient connect(String kubeconfig) {
@@ -76,7 +115,7 @@ final class KubeVirtController {
 
   /** Returns when the machine is stopped and deleted. */
   String run() throws InterruptedException {
-    try (KubernetesClient _ = client) {
+    try {
       boolean isNew = claim();
       try {
         if (isNew) {
@@ -90,6 +129,8 @@ final class KubeVirtController {
           delete();
         }
       }
+    } finally {
+      client.close();
     }
   }
 
@@ -138,6 +179,7 @@ final class KubeVirtController {
         }
       } catch (KubernetesClientException e) {
         task.progress(0, "unknown; " + explained(e));
+        reconnect();
       } catch (UncheckedIOException e) {
         task.log(String.valueOf(e.getMessage()));
       }
@@ -288,7 +330,7 @@ final class KubeVirtController {
     String remedy =
         failure.getCode() == 404
             ? "check that KubeVirt is installed and namespace %s exists".formatted(namespace)
-            : "check the cluster and the secret 'kubeconfig'";
+            : "check the cluster, and the secret 'kubeconfig' if it is set";
     Throwable cause = failure.getCode() > 0 ? null : failure.getCause();
     return "Kubernetes failed; %s: %s"
         .formatted(remedy, cause == null ? failure.getMessage() : cause);

@@ -52,7 +52,7 @@ public final class VirtualMachineManager implements Component {
     LocalMachines local = Objects.requireNonNull(machines);
     return Json.bytes(
         switch (task.operation()) {
-          case "check" -> check(MachineSpec.parse(text(withSpec(task), "spec")));
+          case "check" -> check(opened, MachineSpec.parse(text(withSpec(task), "spec")));
           case "host" -> Map.of("state", "stopped", "reason", host(opened, local, task));
           case "replica" -> {
             Fields input = new Fields("input", Json.object(task.input()), "name", "id");
@@ -81,12 +81,12 @@ public final class VirtualMachineManager implements Component {
     return Map.of("spec", new String(task.input(), UTF_8));
   }
 
-  private static Map<String, Object> check(MachineSpec spec) {
+  private static Map<String, Object> check(Facilities facilities, MachineSpec spec) {
     return Map.of(
         "name", spec.name(),
         "requires",
             spec.namespace().isPresent()
-                ? List.of()
+                ? KubeVirtController.requires(facilities)
                 : spec.volumes().isEmpty()
                     ? List.of("qemu")
                     : List.of("qemu", "qemu-storage-daemon"),

@@ -109,7 +109,12 @@ record MachineTasks(ApiClient client, Display display, PrintWriter err) {
               .propertyStream()
               .map(each -> each.getKey() + ": " + each.getValue().asText())
               .collect(Collectors.joining("; "));
-      throw new RefusedException(display.named("no node can run the machine; " + reasons));
+      String otherwise =
+          reasons.contains("capability kubernetes")
+              ? "; or run 'mycelium secret set vm-manager kubeconfig --file FILE'"
+              : "";
+      throw new RefusedException(
+          display.named("no node can run the machine; " + reasons + otherwise));
     }
   }
 
