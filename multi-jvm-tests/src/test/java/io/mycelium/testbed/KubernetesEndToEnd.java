@@ -274,6 +274,9 @@ final class KubernetesEndToEnd {
     Signals.kill(() -> Processes.of(folder("node-2")));
     awaitRemedy("node-2", "no space left");
     assertThat(fleet.verbs().refused("doctor")).containsPattern("BAD +kubernetes .*code 1");
+    done("./mycelium node drain node-2");
+    await(() -> kubectl("get node node-2"), it -> it.contains("SchedulingDisabled"));
+    done("./mycelium node resume node-2");
 
     try (ServerSocket _ =
         new ServerSocket(10_250, 1, InetAddress.getByName(fleet.node("node-2").host()))) {
@@ -328,7 +331,12 @@ final class KubernetesEndToEnd {
     try (KubernetesApi api = KubernetesApi.start(fleet.work().resolve("kubernetes"))) {
       String admin = api.done("kubectl", "config", "view", "--minify", "--flatten");
       Path file = fleet.work().resolve("kubeconfig");
-      Files.writeString(file, admin.replaceAll("token: .*", "token: wrong"));
+      // The certificate of another cluster, with which a client stays anonymous.
+      String foreign = Files.readString(folder("node-1").resolve("kubeconfig"));
+      Files.writeString(
+          file,
+          admin.replaceAll(
+              "token: .*", foreign.substring(foreign.indexOf("client-certificate-data")).strip()));
       done(block("sh", "attach"));
       restartWith("node-3", block("hocon", "attach"));
       awaitRemedy("node-3", "refuses the credentials");

@@ -84,10 +84,16 @@ final class KubeVirtController {
     try {
       String now = kubeconfig(facilities).orElse(kubeconfig);
       if (!now.equals(kubeconfig)) {
-        KubernetesClient old = client;
-        client = connect(now);
+        KubernetesClient other = connect(now);
+        // In another cluster, the machine would run a second time.
+        if (!Objects.equals(
+            other.getConfiguration().getCaCertData(), client.getConfiguration().getCaCertData())) {
+          other.close();
+          return;
+        }
+        client.close();
+        client = other;
         kubeconfig = now;
-        old.close();
       }
     } catch (MachineException | UncheckedIOException e) {
       task.log(String.valueOf(e.getMessage()));

@@ -15,9 +15,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The three requests that a node makes to one API server of Kubernetes. */
+/** The requests that a node makes to one API server of Kubernetes. */
 final class ApiServer implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(5);
+  private static final String DISCOVERY = "/api";
   private static final String NODES = "/api/v1/nodes/";
 
   private final Kubeconfig config;
@@ -41,6 +42,8 @@ final class ApiServer implements AutoCloseable {
   /** Fails unless the server is ready and accepts the credentials. */
   void requireReady() {
     var _ = send(request("/readyz"));
+    // Anonymous users may read the first, and a certificate of another cluster is not even sent.
+    var _ = send(request(DISCOVERY));
   }
 
   JsonNode node(String name) {
@@ -70,7 +73,8 @@ final class ApiServer implements AutoCloseable {
     HttpRequest request = builder.build();
     HttpResponse<String> response = answer(request);
     String what = request.method() + " " + request.uri().getPath();
-    return switch (response.statusCode()) {
+    boolean anonymous = response.statusCode() == 403 && !what.contains(NODES);
+    return switch (anonymous ? 401 : response.statusCode()) {
       case 200 -> response.body();
       case 401 -> throw failure("refuses the credentials; renew those of the kubeconfig");
       case 403 ->

@@ -36,7 +36,7 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
   private volatile Health health;
   private int failures;
 
-  /** Ends a k3s that an earlier start of this node has left, whatever the mode is now. */
+  /** Ends a k3s that an earlier start of this node has left, if it is to run none now. */
   public K3sRuntime(K3sConfiguration configuration, SharedState shared, LongSupplier nanoTime) {
     this.configuration = configuration;
     this.settings = configuration.settings();
@@ -44,7 +44,9 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
     this.process = new K3sProcess(configuration.folder(), nanoTime);
     this.supervisor = new K3sSupervisor(configuration, process, shared);
     this.health = new Health(Optional.empty(), isOn() ? "the node is starting" : OFF);
-    process.stop();
+    if (settings.mode() != Mode.K3S) {
+      process.stop();
+    }
   }
 
   /** Whether {@link #check} is to be called. */
@@ -69,7 +71,7 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
    */
   public void check(boolean dedicated, boolean drained) {
     try {
-      ApiServer server = settings.mode() == Mode.K3S ? ofOwnK3s(dedicated) : attached();
+      ApiServer server = settings.mode() == Mode.K3S ? ofOwnK3s(dedicated, drained) : attached();
       if (!settings.nodeName().isEmpty()) {
         follow(server, drained);
       }
@@ -84,7 +86,27 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
     }
   }
 
-  private ApiServer ofOwnK3s(boolean dedicated) throws IOException {
+  private ApiServer ofOwnK3s(boolean dedicated, boolean drained) throws IOException {
+    try {
+      return supervised(dedicated);
+    } catch (KubernetesException e) {
+      if (drained) {
+        cordonThroughAnyServer();
+      }
+      throw e;
+    }
+  }
+
+  /** A node is often drained because its k3s fails. */
+  private void cordonThroughAnyServer() {
+    try {
+      follow(ofFleetK3s(), true);
+    } catch (KubernetesException e) {
+      LOG.debug("while k3s fails: {}", e.getMessage());
+    }
+  }
+
+  private ApiServer supervised(boolean dedicated) throws IOException {
     if (!supervisor.supervise(dedicated)) {
       return ofFleetK3s();
     }
@@ -94,7 +116,9 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
   }
 
   private ApiServer attached() {
+    boolean attaches = settings.mode() == Mode.ATTACH;
     Optional<Kubeconfig> given =
+        !attaches ? Optional.empty() :
         settings
             .kubeconfig()
             .map(Kubeconfig::read)
@@ -103,7 +127,7 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
       return connection.to(given.get());
     }
     if (shared.known().servers().isEmpty() && shared.members().servers().isEmpty()) {
-      throw shared.known().founder().isEmpty()
+      throw attaches && shared.known().founder().isEmpty()
           ? new KubernetesException(
               "no kubeconfig, and no k3s server in the fleet: run 'mycelium secret set kubernetes kubeconfig --file FILE'")
           : shared.known().waiting();
@@ -118,7 +142,7 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
             .orElseThrow(
                 () ->
                     new KubernetesException(
-                        "waits for a k3s server to store the secret 'k3s-kubeconfig'"));
+                        "waits for a k3s server to store its kubeconfig"));
     return connection.toAny(config, () -> List.copyOf(shared.members().servers().values()));
   }
 

@@ -32,7 +32,10 @@ final class K3sSupervisor {
 
   /** Returns whether k3s runs as a server; throws while it does not run. */
   boolean supervise(boolean dedicated) throws IOException {
-    boolean hasEtcd = Files.isDirectory(configuration.etcd());
+    // k3s leaves the tombstone when the member is removed; as a server it would join again.
+    boolean hasEtcd =
+        Files.isDirectory(configuration.etcd())
+            && Files.notExists(configuration.etcd().resolve("tombstone"));
     boolean running = process.poll();
     // A member of etcd stays one, since turning it into an agent could cost the quorum.
     if (running && (server || !dedicated)) {
@@ -53,10 +56,12 @@ final class K3sSupervisor {
     // Before the claim: a node that can't run k3s must not become the founder.
     Path program = program();
     requireRoot();
-    requireNoKubelet();
     PrivateFiles.createDirectories(configuration.folder());
     String node = configuration.node();
     K3sMembers members = shared.members();
+    // The k3s of a killed node serves until now, when the journal has answered.
+    process.stop();
+    requireNoKubelet();
     if (server && members.founder().isEmpty()) {
       members = shared.update(stored -> stored.claimedBy(node));
     }
@@ -67,7 +72,7 @@ final class K3sSupervisor {
     if (token.isPresent()) {
       DurableFile.replace(configuration.tokenFile(), token.get(), DurableFile.OWNER_ONLY);
     } else if (!joinable.isEmpty() && !hasEtcd) {
-      throw new KubernetesException("waits for a k3s server to store the secret 'k3s-token'");
+      throw new KubernetesException("waits for a k3s server to store the join token");
     }
     String join = joinable.isEmpty() ? "" : ready(joinable);
     DurableFile.replace(
@@ -117,7 +122,7 @@ final class K3sSupervisor {
     }
     if (Files.readAllLines(status).stream()
             .noneMatch(line -> line.matches("Uid:\\s+\\d+\\s+0\\s.*"))
-        && !configuration.settings().k3s().options().containsKey("rootless")) {
+        && !String.valueOf(configuration.settings().k3s().options().get("rootless")).equals("true")) {
       throw new KubernetesException(
           "k3s needs root: run the node as root, or run k3s as a service and set mycelium.kubernetes.mode = attach");
     }

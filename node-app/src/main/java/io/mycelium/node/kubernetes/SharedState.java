@@ -47,24 +47,29 @@ public final class SharedState {
     this.cluster = cluster;
   }
 
+  /** A node with another cluster name must not replace the secrets of this cluster. */
+  private String stored(String name) {
+    return name.equals(KUBECONFIG) || cluster.equals("default") ? name : name + "." + cluster;
+  }
+
   Optional<byte[]> secret(String name) {
     SecretPort port = secrets.port(OWNER);
-    long version = port.versions().getOrDefault(name, 0L);
+    long version = port.versions().getOrDefault(stored(name), 0L);
     Secret secret = kept.get(name);
     if (secret == null || secret.version() != version) {
-      secret = new Secret(version, port.read(name));
+      secret = new Secret(version, port.read(stored(name)));
       kept.put(name, secret);
     }
     return secret.value();
   }
 
   Optional<Kubeconfig> kubeconfig(String name) {
-    return secret(name).map(value -> Kubeconfig.ofSecret(value, OWNER + " " + name));
+    return secret(name).map(value -> Kubeconfig.ofSecret(value, OWNER + " " + stored(name)));
   }
 
   void setSecret(String name, String value) {
     kept.remove(name);
-    if (!(secrets.set(OWNER, name, value.getBytes(UTF_8), WRITER) instanceof Outcome.Done)) {
+    if (!(secrets.set(OWNER, stored(name), value.getBytes(UTF_8), WRITER) instanceof Outcome.Done)) {
       throw new KubernetesException("the secret '%s' could not be stored yet".formatted(name));
     }
   }

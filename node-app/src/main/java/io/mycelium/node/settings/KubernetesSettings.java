@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
  */
 public record KubernetesSettings(Mode mode, String nodeName, Optional<Path> kubeconfig, K3s k3s) {
   private static final String PATH = "mycelium.kubernetes";
+  private static final int MAX_CLUSTER_CHARS = 40;
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
   private static final Pattern OPTION = Pattern.compile("[a-z][a-z0-9-]*");
 
@@ -49,7 +50,9 @@ public record KubernetesSettings(Mode mode, String nodeName, Optional<Path> kube
     /** It runs k3s. */
     K3S,
     /** It uses a cluster that it does not run. */
-    ATTACH
+    ATTACH,
+    /** Another node of its machine runs k3s, and it uses that cluster. */
+    BESIDE_K3S
   }
 
   /**
@@ -78,11 +81,15 @@ public record KubernetesSettings(Mode mode, String nodeName, Optional<Path> kube
     boolean byName =
         all.hasPath(ConfigUtil.joinPath("mycelium", "nodes", node, "kubernetes", "mode"));
     Mode asked = mode(config.getString("mode"));
-    Mode mode = asked == Mode.K3S && !firstOfMachine && !byName ? Mode.ATTACH : asked;
+    Mode mode = asked == Mode.K3S && !firstOfMachine && !byName ? Mode.BESIDE_K3S : asked;
     boolean named = !config.getString("node-name").isEmpty();
     // The name of the machine's k3s is not that of the nodes which attach to it.
     String nodeName =
         named && mode == asked ? name(config, "node-name") : mode == Mode.K3S ? node : "";
+    String cluster = name(config, "cluster-name");
+    if (cluster.length() > MAX_CLUSTER_CHARS) {
+      throw wrong("cluster-name", cluster, "at most %d characters".formatted(MAX_CLUSTER_CHARS));
+    }
     int port = config.getInt("api-port");
     if (port < 1 || port > 65_535) {
       throw wrong("api-port", port, "a port from 1 to 65535");
@@ -92,7 +99,7 @@ public record KubernetesSettings(Mode mode, String nodeName, Optional<Path> kube
         nodeName,
         file(config, "kubeconfig"),
         new K3s(
-            name(config, "cluster-name"),
+            cluster,
             config.getString("program"),
             file(config, "data-dir").orElse(nodeDirectory.resolve("k3s/data")),
             port,
@@ -101,11 +108,12 @@ public record KubernetesSettings(Mode mode, String nodeName, Optional<Path> kube
   }
 
   private static Mode mode(String typed) {
-    try {
-      return Mode.valueOf(typed.strip().toUpperCase(Locale.ROOT));
-    } catch (IllegalArgumentException e) {
-      throw wrong("mode", typed, "off, k3s or attach");
-    }
+    return switch (typed.strip().toLowerCase(Locale.ROOT)) {
+      case "off" -> Mode.OFF;
+      case "k3s" -> Mode.K3S;
+      case "attach" -> Mode.ATTACH;
+      default -> throw wrong("mode", typed, "off, k3s or attach");
+    };
   }
 
   private static String name(Config config, String key) {

@@ -8,6 +8,7 @@ import io.mycelium.actors.release.ReleaseLogLimit;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.wasm.WasmLimits;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -66,6 +67,7 @@ public record NodeSettings(
     var _ = StorageQuotas.from(config);
     var _ = EndpointSettings.from(config);
     var _ = DeclaredCapabilities.from(config);
+    var _ = KubernetesSettings.from(config, Path.of("node"), true);
     return new NodeSettings(
         config.getString("mycelium.zone"),
         SourceList.of(config, "mycelium.sources"),

@@ -26,14 +26,14 @@ final class K3sDecisionsTest {
   }
 
   @Test
-  void mode_ofAFurtherNodeOfTheMachine_isAttach() {
+  void mode_ofAFurtherNodeOfTheMachine_usesTheK3sOfTheFirst() {
     assertThat(settings("", true).mode()).isEqualTo(Mode.OFF);
     assertThat(settings("mode = K3S, node-name = Box", true))
         .extracting(KubernetesSettings::mode, KubernetesSettings::nodeName)
         .containsExactly(Mode.K3S, "box");
     assertThat(settings("mode = k3s, node-name = box", false))
         .extracting(KubernetesSettings::mode, KubernetesSettings::nodeName)
-        .containsExactly(Mode.ATTACH, "");
+        .containsExactly(Mode.BESIDE_K3S, "");
   }
 
   @ParameterizedTest
