@@ -132,7 +132,10 @@ public final class BundleMojo extends AbstractMojo {
   @Parameter(defaultValue = "0")
   String scratchQuota = "0";
 
-  /** Its permissions: {@code submit-tasks}, {@code read-audit}, {@code manage-updates}, {@code kubernetes}. */
+  /**
+   * Its permissions: {@code submit-tasks}, {@code read-audit}, {@code manage-updates}, {@code
+   * kubernetes}.
+   */
   @Parameter List<String> permissions = new ArrayList<>();
 
   /**

@@ -30,7 +30,8 @@ public record Extras(
   public static final String MANAGE_UPDATES = "manage-updates";
 
   /** All permissions. */
-  public static final List<String> PERMISSIONS = List.of(KUBERNETES, MANAGE_UPDATES, READ_AUDIT, SUBMIT_TASKS);
+  public static final List<String> PERMISSIONS =
+      List.of(KUBERNETES, MANAGE_UPDATES, READ_AUDIT, SUBMIT_TASKS);
 
   /** Of a component that says none of this. */
   public static final Extras NONE = new Extras(0, 0, List.of(), Map.of());

@@ -47,7 +47,8 @@ final class ExtrasTest {
   @Test
   void extras_thatAreMisspelt_areRefusedByName() {
     assertThatThrownBy(() -> new Extras(0, 0, List.of("root"), Map.of()))
-        .hasMessageContaining("'root' is none of [kubernetes, manage-updates, read-audit, submit-tasks]");
+        .hasMessageContaining(
+            "'root' is none of [kubernetes, manage-updates, read-audit, submit-tasks]");
     assertThatThrownBy(() -> new Extras(0, 0, List.of(), Map.of("put", "key:string")))
         .hasMessageContaining("input 'key:string'");
     assertThatThrownBy(() -> PLAIN.withExtras(new Extras(0, 0, List.of(), Map.of("get", ""))))

@@ -118,11 +118,12 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
   private ApiServer attached() {
     boolean attaches = settings.mode() == Mode.ATTACH;
     Optional<Kubeconfig> given =
-        !attaches ? Optional.empty() :
-        settings
-            .kubeconfig()
-            .map(Kubeconfig::read)
-            .or(() -> shared.kubeconfig(SharedState.KUBECONFIG));
+        !attaches
+            ? Optional.empty()
+            : settings
+                .kubeconfig()
+                .map(Kubeconfig::read)
+                .or(() -> shared.kubeconfig(SharedState.KUBECONFIG));
     if (given.isPresent()) {
       return connection.to(given.get());
     }
@@ -140,9 +141,7 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
         shared
             .kubeconfig(SharedState.K3S_KUBECONFIG)
             .orElseThrow(
-                () ->
-                    new KubernetesException(
-                        "waits for a k3s server to store its kubeconfig"));
+                () -> new KubernetesException("waits for a k3s server to store its kubeconfig"));
     return connection.toAny(config, () -> List.copyOf(shared.members().servers().values()));
   }
 

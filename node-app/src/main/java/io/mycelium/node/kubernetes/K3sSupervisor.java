@@ -122,7 +122,8 @@ final class K3sSupervisor {
     }
     if (Files.readAllLines(status).stream()
             .noneMatch(line -> line.matches("Uid:\\s+\\d+\\s+0\\s.*"))
-        && !String.valueOf(configuration.settings().k3s().options().get("rootless")).equals("true")) {
+        && !String.valueOf(configuration.settings().k3s().options().get("rootless"))
+            .equals("true")) {
       throw new KubernetesException(
           "k3s needs root: run the node as root, or run k3s as a service and set mycelium.kubernetes.mode = attach");
     }

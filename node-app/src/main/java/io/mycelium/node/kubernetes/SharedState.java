@@ -69,7 +69,8 @@ public final class SharedState {
 
   void setSecret(String name, String value) {
     kept.remove(name);
-    if (!(secrets.set(OWNER, stored(name), value.getBytes(UTF_8), WRITER) instanceof Outcome.Done)) {
+    if (!(secrets.set(OWNER, stored(name), value.getBytes(UTF_8), WRITER)
+        instanceof Outcome.Done)) {
       throw new KubernetesException("the secret '%s' could not be stored yet".formatted(name));
     }
   }
