@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("dashboard")
+@Tag("bench")
 final class DashboardBenchEndToEnd {
   @Test
   void dashboard_hasARowForEachTarget(@TempDir Path temp) throws Exception {
