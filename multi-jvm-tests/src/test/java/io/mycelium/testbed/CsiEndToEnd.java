@@ -48,7 +48,7 @@ final class CsiEndToEnd {
         fleet,
         "docs/operating/csi.md",
         Map.of(
-            "--on all", "--on node=node-1 --input '%s'".formatted(input("one")),
+            "csi.serve --on all", "csi.serve --on node=node-1 --input '%s'".formatted(input("one")),
             "/var/lib/kubelet/plugins/csi.mycelium.io/csi.sock", temp + "/one",
             "/mnt/trial", temp + "/trial"));
     verbs.done(
@@ -90,6 +90,7 @@ final class CsiEndToEnd {
     assertThat(temp.resolve("staged/file")).hasContent("not yet flushed");
     done("two", "Node/NodeUnstageVolume", "{%s}".formatted(staged));
 
+    verbs.done("resident", "remove", "storage");
     verbs.done("resident", "remove", "csi");
     verbs.done("resident", "remove", "two");
     for (String node : List.of("node-1", "node-2")) {

@@ -70,7 +70,7 @@ final class LocalChanges {
         return record;
       }
       try {
-        write(record, content, task);
+        write(record, content, table.equals(storage.snapshots()), task);
       } catch (VolumeException e) {
         storage.files().delete(record.id());
         var _ = table.change(record.name(), it -> it.filter(now -> !now.id().equals(record.id())));
@@ -93,7 +93,8 @@ final class LocalChanges {
     }
   }
 
-  private void write(VolumeRecord record, Optional<VolumeRecord> content, TaskContext task)
+  private void write(
+      VolumeRecord record, Optional<VolumeRecord> content, boolean isSnapshot, TaskContext task)
       throws InterruptedException {
     storage.files().delete(record.id());
     storage.files().grow(record.id(), record.sizeBytes());
@@ -103,7 +104,10 @@ final class LocalChanges {
     VolumeRecord from = content.get();
     String message = "copying %s of %s".formatted(Sizes.text(from.sizeBytes()), from.name());
     Runnable copy =
-        () -> storage.files().copy(from, record.id(), done -> task.progress(done, message));
+        () ->
+            storage
+                .files()
+                .copy(from, record.id(), isSnapshot, done -> task.progress(done, message));
     if (record.source().kind() == Source.Kind.SNAPSHOT) {
       copy.run();
       return;

@@ -32,7 +32,9 @@ class VolumeOperationsTest {
     assertThat(run("snapshot", "{'name':'data','snapshot':'s'}")).contains("'volume':'data'");
     assertThat(run("expand", "{'name':'data','size':'16MiB'}")).contains("'size':'16 MiB'");
     assertThat(refusal("expand", "{'name':'data','size':'8MiB'}")).contains("can't shrink");
-    assertThat(refusal("create", "{'name':'x','from-volume':'data'}")).contains("room for 9 MiB");
+    assertThat(refusal("create", "{'name':'x','size':'18MiB','from-volume':'data'}"))
+        .as("the empty snapshot takes no quota")
+        .contains("room for 17 MiB");
     assertThat(run("delete", "{'name':'data'}")).isEqualTo("{'deleted':true}");
     assertThat(run("delete", "{'name':'data'}")).isEqualTo("{'deleted':false}");
 

@@ -96,12 +96,17 @@ public final class VolumeFiles {
     return of(record.id());
   }
 
-  /** Copies into a file that holds only zeroes, as far as both reach, and keeps it sparse. */
-  public void copy(VolumeRecord from, String to, DoubleConsumer progress) {
+  /**
+   * Copies into a file that holds only zeroes, as far as both reach, and keeps it sparse.
+   *
+   * @param trimmed whether the file ends after its last data, so that the rest takes no quota
+   */
+  public void copy(VolumeRecord from, String to, boolean trimmed, DoubleConsumer progress) {
     try (FileChannel source = FileChannel.open(existing(from));
         FileChannel target = FileChannel.open(of(to), WRITE)) {
       long size = Math.min(source.size(), target.size());
       ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+      long end = 0;
       for (long at = 0; at < size; at += block.limit()) {
         if (source.read(block.clear(), at) < 0) {
           throw new IOException("%s has become shorter".formatted(of(from.id())));
@@ -110,10 +115,14 @@ public final class VolumeFiles {
         boolean isZero = Arrays.equals(block.array(), 0, length, ZEROES, 0, length);
         while (!isZero && block.hasRemaining()) {
           var _ = target.write(block, at + block.position());
+          end = at + length;
         }
         if (at % (64L * Sizes.MIB) == 0) {
           progress.accept((double) at / size);
         }
+      }
+      if (trimmed) {
+        target.truncate(end);
       }
       target.force(true);
     } catch (IOException e) {

@@ -21,7 +21,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mycelium.api.NodeId;
 import io.mycelium.kit.harness.ComponentHarness;
+import io.mycelium.kit.harness.HarnessTask;
 import io.mycelium.storage.csi.Csi.NodeExpandVolumeRequest;
 import io.mycelium.storage.csi.Csi.NodeGetVolumeStatsRequest;
 import io.mycelium.storage.csi.Csi.NodeGetVolumeStatsResponse;
@@ -169,6 +171,41 @@ final class CsiNodeTest {
     assertThat(folder.resolve("writer")).doesNotExist();
     assertThat(csi.refuses(FAILED_PRECONDITION, stage("a", EXT4))).contains("holds other data");
     csi.twice(snapshot("a", "s"), deletion("a"));
+  }
+
+  @Test
+  void replicated_isMounted_andIsStagedAgainAfterItsDaemonHasDied() throws Exception {
+    // The nodes of a harness share one limit for their programs.
+    node.settings().set("daemon-memory-mib", "256");
+    node.settings().set("socket-folder", Files.createDirectory(folder.resolve("s")).toString());
+    List<HarnessTask> residents =
+        List.of(
+            node.submit("serve", ""), node.loadOn(new NodeId("2".repeat(64))).submit("serve", ""));
+    residents.forEach(resident -> resident.awaitProgress(0));
+    Csi.Volume volume = csi.create(volume("a", 32).putParameters("replicas", "2"));
+    csi.twice(stage("a", SHARED), publish("a", "pod", SHARED));
+    Files.writeString(folder.resolve("pod/file"), "text");
+    csi.twice(snapshot("a", "s"));
+
+    assertThat(volume.getAccessibleTopology(0).getSegmentsMap())
+        .containsOnlyKeys("csi.mycelium.io/present");
+    csi.refuses(FAILED_PRECONDITION, expansion("a", 64));
+    ProcessHandle daemon =
+        ProcessHandle.current()
+            .descendants()
+            .filter(it -> it.info().commandLine().orElse("").contains("mountpoint=" + folder))
+            .findFirst()
+            .orElseThrow();
+    daemon.destroyForcibly();
+    daemon.onExit().get();
+    assertThat(csi.refuses(FAILED_PRECONDITION, publish("a", "next", SHARED)))
+        .contains("lost its file");
+
+    csi.twice(unpublish("a", "pod"), unstage("a"), stage("a", SHARED));
+    assertThat(folder.resolve("a/file")).hasContent("text");
+    csi.twice(unstage("a"));
+    residents.forEach(HarnessTask::cancel);
+    residents.forEach(HarnessTask::outcome);
   }
 
   @Test
