@@ -20,7 +20,9 @@ import java.util.Map;
  * that is a client of the gateway, and that the next version of the component adopts.
  */
 final class FileExports {
-  private static final long MEMORY_BYTES = 64L << 20;
+  /** QEMU allocates over 64 stacks of 1 MiB for its requests before it reuses one. */
+  private static final long MEMORY_BYTES = 128L << 20;
+
   private static final int RECONNECT_SECONDS = 600;
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final Duration POLL = Duration.ofMillis(20);

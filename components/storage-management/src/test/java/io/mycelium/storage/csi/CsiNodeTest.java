@@ -41,7 +41,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -184,7 +186,8 @@ final class CsiNodeTest {
     residents.forEach(resident -> resident.awaitProgress(0));
     Csi.Volume volume = csi.create(volume("a", 32).putParameters("replicas", "2"));
     csi.twice(stage("a", SHARED), publish("a", "pod", SHARED));
-    Files.writeString(folder.resolve("pod/file"), "text");
+    String text = IntStream.range(0, 1_000_000).boxed().toList().toString();
+    Files.writeString(folder.resolve("pod/file"), text);
     csi.twice(snapshot("a", "s"));
 
     assertThat(volume.getAccessibleTopology(0).getSegmentsMap())
@@ -202,7 +205,8 @@ final class CsiNodeTest {
         .contains("lost its file");
 
     csi.twice(unpublish("a", "pod"), unstage("a"), stage("a", SHARED));
-    assertThat(folder.resolve("a/file")).hasContent("text");
+    assertThat(Arrays.mismatch(Files.readAllBytes(folder.resolve("a/file")), text.getBytes(UTF_8)))
+        .isEqualTo(-1);
     csi.twice(unstage("a"));
     residents.forEach(HarnessTask::cancel);
     residents.forEach(HarnessTask::outcome);
