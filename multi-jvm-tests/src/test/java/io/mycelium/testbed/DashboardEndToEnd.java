@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class DashboardEndToEnd {
   private static final Pattern LINK = Pattern.compile("http://\\S+#login=[\\w-]{43}");
   private static final String MARKUP = "<img src=x onerror=document.title='hacked'>";
+  private static final String LAST_ATTEMPT = ".attempt:has(+ .axis)";
   private static final String HOME_KEY = "\uE011";
   private static final String END_KEY = "\uE010";
   private static final String GREETER =
@@ -173,7 +174,8 @@ final class DashboardEndToEnd {
     browser.await("main", "Why it waits", "Why not there", "node-4");
     verbs.done("node", "resume", "node-1");
     browser.await(".log", "greeting 2 for \"" + MARKUP);
-    browser.await(".attempts", "Attempt 1 on node-1");
+    // A node that has just been drained may have refused an attempt, so numbers are not checked.
+    browser.await(LAST_ATTEMPT, "on node-1", "running");
     show("nodes/node-2", "h1", "drained");
     click("Resume");
     browser.await(".toast", "takes tasks again");
@@ -181,7 +183,8 @@ final class DashboardEndToEnd {
     beforeTheLoss = InstantSource.system().instant().toString();
 
     fleet.node("node-1").hold().kill();
-    browser.await(".attempt", "lost", "Attempt 2 on node-2", "running");
+    browser.await(LAST_ATTEMPT, "on node-2", "running");
+    browser.await(".attempt:has(.badge.bad)", "on node-1", "lost");
     show("fleet", "[data-node=node-1]", "lost");
     browser.await("[data-node=node-2]", "greeter");
   }
@@ -234,7 +237,7 @@ final class DashboardEndToEnd {
     look("components/greeter", "Canaries proven", "published", "web");
     look("transfers", "network-services", "trusted source", " peer");
     look("tasks", "probe-node-4", "web");
-    look("tasks/web", "Attempt 2 on node-2", "greeting");
+    look("tasks/web", "on node-2", "greeting");
     look("tasks/vm.db.1", "Why it waits");
     look("submit?component=network-services", "monitor.sample");
     look("machines", "db", "waiting");
