@@ -51,7 +51,12 @@ class JournalFileTest {
         noReopening.unlock();
       }
 
-      await().atMost(Duration.ofSeconds(20)).ignoreExceptions().untilAsserted(reader::check);
+      // The writer checks its session only after 500 ms without use, and reopening can be faster.
+      await()
+          .pollDelay(Duration.ofSeconds(1))
+          .atMost(Duration.ofSeconds(20))
+          .ignoreExceptions()
+          .untilAsserted(reader::check);
       assertThat(ledgers.enter(ledgers.open("Ledger|a"), 1L).toCompletableFuture().join().sum())
           .isEqualTo(42);
       assertThat(reader.eventsAfter(0, 9)).hasSize(2);
