@@ -62,6 +62,7 @@ public final class OpenApi {
     add("security", SecurityOperations.all(), routes);
     add("machines", ofMachines, routes);
     add("other", undescribed(routes), routes);
+    ResourceOperations.GENERIC_ANSWERS.forEach(schema -> schema.write(schemas));
     Map<String, Object> token = object("type", "http", "scheme", "bearer");
     return object(
         "openapi",

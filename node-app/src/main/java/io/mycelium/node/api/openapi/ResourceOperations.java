@@ -26,22 +26,30 @@ final class ResourceOperations {
   private static final String OF_SWARMS =
       "For swarms: the id or name of the node that answers, instead of this one";
 
+  private static final Schema ANY_RESOURCE = resource("Resource", mapOf(ANY));
+
+  /** No operation names these, but released documents have them, and others may refer to them. */
+  static final List<Schema> GENERIC_ANSWERS =
+      List.of(
+          list(ANY_RESOURCE).named("List"),
+          report("Report", OBJECT, ANY_RESOURCE),
+          Schema.feed(ANY_RESOURCE).named("Page"));
+
   private ResourceOperations() {}
 
   static List<Operation> all() {
-    Schema any = resource("Resource", mapOf(ANY));
     Schema statements =
         report("StatementReport", OBJECT.with("last-index", INTEGER), ReleaseSchemas.STATEMENT);
     List<Operation> all = new ArrayList<>();
     all.add(
         listing(get(LIST, "listResources", "All resources of a kind: " + ResourceKind.names()))
             .query("target", TEXT, OF_SWARMS)
-            .answers(list(any))
+            .answers(list(ANY_RESOURCE))
             .fails(NOT_FOUND));
     all.add(
         get(ONE, "getResource", "The details of one resource")
             .query("target", TEXT, OF_SWARMS)
-            .answers(any)
+            .answers(ANY_RESOURCE)
             .fails(NOT_FOUND));
     all.add(
         listing(

@@ -76,6 +76,13 @@ final class OpenApiTest {
   }
 
   @Test
+  void schemas_ofTheFirstRelease_keepTheirNames() {
+    assertThat(file.at("/components/schemas").fieldNames())
+        .toIterable()
+        .contains("Error List Live Page Principal Readiness Report Resource Task".split(" "));
+  }
+
+  @Test
   void route_withoutAnOperation_isListedWithoutAnId() {
     Route added = new Route("GET", "/v1/added", Access.ADMIN, 0, _ -> ApiResponse.ok(Map.of()));
 
