@@ -35,10 +35,10 @@ function timeline(attempts) {
       el('.lane', { 'aria-hidden': true }, bar('plain', 'waited', waiting, placed), bar('warn', 'prepared', placed, running),
         attempt.running && bar(tone(state), 'ran', running, end)),
       el('.right', duration(end - placed), ' ', badge(state)),
-      attempt.outcome === 'lost' && el('p.note', capital(named(attempt.reason))));
+      attempt.outcome === 'lost' && el('p.note', `Reason: ${named(attempt.reason)}`));
   }),
   el('.axis', el('span', localTime(from)),
-    el('span.legend', [['plain', 'waiting'], ['warn', 'fetching and loading'], ['busy', 'running']]
+    el('span.legend', [['plain', 'waiting'], ['warn', 'fetching and loading'], ['busy', 'running'], ['bad', 'failed or lost']]
       .map(([kind, label]) => [el('span.dot', { class: kind }), label])),
     el('span', `+${duration(span)}`)));
 }

@@ -33,13 +33,14 @@ export function transfersView() {
     .filter((swarm) => ['node', 'state'].every((fact) => !route.query[fact] || route.query[fact] === swarm[fact]));
   const silent = items.filter((node) => !node.facts.answer).map((node) => nodeName(node.name));
   const total = (swarms, fact) => bytes(sum(swarms, (swarm) => swarm[fact]));
+  const received = (title, fact) => tile(title, total(all, fact), `in ${plural(all.filter((swarm) => swarm[fact] > 0).length, 'download')}`);
   return [
     header('Transfers', 'Running downloads, and the latest ones since each node started'),
     silent.length > 0 && el('.notice.warn', `No answer from ${silent.join(', ')}.`),
     el('.tiles',
       tile('Running', active.length, `${total(active, 'bytes-per-second')}/s`),
-      tile('From peers', total(all, 'from-peers'), `in ${plural(all.length, 'download')}`),
-      tile('From sources', total(all, 'from-sources'), `in ${plural(all.length, 'download')}`),
+      received('From peers', 'from-peers'),
+      received('From sources', 'from-sources'),
       tile('Reused', total(all, 'reused-bytes'), 'already on the disk')),
     el('.filters', filter('node', items.map((node) => [node.name, nodeName(node.name)]).sort(byText(([, name]) => name))),
       filter('state', ['fetching', 'complete', 'failed'].map((state) => [state, state]))),
