@@ -82,8 +82,16 @@ public final class PolicedReleases implements Releases {
     }
   }
 
+  /**
+   * The cached rules may be older than a rollout, and a resident takes only one lease. So this also
+   * reports a version that a rollout could go to; the owner ignores it if none does.
+   */
   private void tell(ObservationSigner.Seen seen) {
-    if (policies.rules(seen.component()).rules().watches(seen.version())) {
+    UpdateRules rules = policies.rules(seen.component()).rules();
+    boolean couldBeOnTrial =
+        rules.pinOn(node).isEmpty()
+            && rules.ceiling().filter(current -> !current.equals(seen.version())).isPresent();
+    if (rules.watches(seen.version()) || couldBeOnTrial) {
       witness.accept(seen);
     }
   }

@@ -7,6 +7,7 @@ import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.release.Owners;
 import io.mycelium.actors.release.PolicyCache;
 import io.mycelium.actors.version.Trial;
+import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -57,5 +58,20 @@ class PolicedReleasesTest {
     releases.observed(HELLO, NEW, true, null, "");
 
     assertThat(told).hasSize(2);
+  }
+
+  @Test
+  void otherVersion_beforeTheNodeHasHeardOfItsRollout_isReported() {
+    Version current = Version.parse("1.0.0");
+    releases.observed(HELLO, current, true, null, "");
+    Owners.answer(
+        entities, HELLO, UpdateRules.NONE.with(UpdatePolicy.MANUAL, List.of()).at(current));
+
+    releases.observed(HELLO, NEW, true, null, "lease granted");
+    releases.observed(HELLO, NEW, false, null, "died");
+
+    assertThat(told)
+        .extracting(ObservationSigner.Seen::detail)
+        .containsExactly("lease granted", "died");
   }
 }
