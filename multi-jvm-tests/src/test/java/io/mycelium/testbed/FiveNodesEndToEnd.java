@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,7 +19,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class FiveNodesEndToEnd {
   private static final int MANY = 12;
   private static final String SERVICES = "network-services";
-  private static final String CHANGED = "0.1.1";
+  private static final String ECHO =
+      """
+      package demo;
+      import io.mycelium.api.*;
+      public final class Main implements Component {
+        public void start(ComponentContext c) {}
+        public byte[] run(TaskContext t) { return t.input(); }
+      }
+      """;
 
   @RegisterExtension
   static final FleetExtension FLEET =
@@ -67,8 +78,14 @@ final class FiveNodesEndToEnd {
 
   @Test
   void nodesThatFetchTheSameAtOnce_findEachOther_andSpareTheSource() throws IOException {
-    fleet.publisher().release(fleet.publisher().signChanged(SERVICES, CHANGED, "10m"));
-    TaskOrder use = TaskOrder.coordination("monitor.sample").withVersions(CHANGED);
+    // Nodes reuse the chunks that they have, so this content is in no other bundle.
+    WrittenComponent echo = new WrittenComponent("echo", "1.0.0", ECHO, "", "", "");
+    Path prepared = echo.prepare(fleet.projectHome(), fleet.work());
+    byte[] data = new byte[4 << 20];
+    new Random(1).nextBytes(data);
+    Files.write(prepared.resolve("content/data"), data);
+    echo.publish(fleet, prepared);
+    TaskOrder use = TaskOrder.running(echo.name(), "echo");
 
     List<String> together = new ArrayList<>();
     for (FleetNode node : fleet.nodes()) {
@@ -80,7 +97,7 @@ final class FiveNodesEndToEnd {
     long fromSources = 0;
     try (EventLog log = fleet.openLog()) {
       for (FleetNode node : fleet.nodes()) {
-        JsonNode evidence = log.evidence(node, SERVICES, CHANGED);
+        JsonNode evidence = log.evidence(node, echo.name(), echo.version());
         content = evidence.path("contentBytes").asLong();
         fromSources +=
             Json.items(evidence.path("sources")).stream()

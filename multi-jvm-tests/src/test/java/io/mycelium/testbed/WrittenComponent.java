@@ -48,7 +48,11 @@ record WrittenComponent(
 
   /** Prepares, signs and publishes it; its name is delegated to the fleet's publisher. */
   void publish(Fleet fleet) {
-    Path prepared = prepare(fleet.projectHome(), fleet.work());
+    publish(fleet, prepare(fleet.projectHome(), fleet.work()));
+  }
+
+  /** Signs and publishes its prepared folder. */
+  void publish(Fleet fleet, Path prepared) {
     Path bundle = fleet.publisher().sign(prepared, "10m", name + version + ".bundle");
     fleet
         .verbs()
