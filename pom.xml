@@ -79,8 +79,8 @@
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.17</slf4j.version>
 
-    <!-- The flags of the shipped node, so that tests run what users run. -->
     <test.fork.seconds>2700</test.fork.seconds>
+    <!-- The flags of the shipped node, so that tests run what users run. -->
     <test.jvm.flags>-Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError -XX:SoftRefLRUPolicyMSPerMB=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED</test.jvm.flags>
     <test.jvm.modules/>
     <!-- Whether the test classes of a module run in one JVM, one after the other. -->

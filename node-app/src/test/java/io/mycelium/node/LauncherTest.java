@@ -86,6 +86,17 @@ final class LauncherTest {
   }
 
   @Test
+  void suites_inOneRun_haveATimeLimitEach_unlessTheUserSetsOne() throws Exception {
+    FakeCheckout.script(temp.resolve("tools/mvn"), "echo \"maven $*\"");
+    Files.writeString(checkout.home().resolve("scripts/suites"), "a | | One\nb | | Another\n");
+
+    assertThat(checkout.done("test", "--all")).contains("-Dtest.fork.seconds=5400");
+    assertThat(checkout.done("test", "--all", "-Dtest.fork.seconds=60"))
+        .containsOnlyOnce("-Dtest.fork.seconds=")
+        .contains("-Dtest.fork.seconds=60");
+  }
+
+  @Test
   void help_inACheckout_namesTestAndPackage() throws Exception {
     assertThat(checkout.done("--help")).containsSubsequence("--help", "  test ", "  package ");
   }
