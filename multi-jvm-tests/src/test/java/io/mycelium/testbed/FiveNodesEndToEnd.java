@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
+import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -82,7 +82,7 @@ final class FiveNodesEndToEnd {
     WrittenComponent echo = new WrittenComponent("echo", "1.0.0", ECHO, "", "", "");
     Path prepared = echo.prepare(fleet.projectHome(), fleet.work());
     byte[] data = new byte[4 << 20];
-    new Random(1).nextBytes(data);
+    RandomGeneratorFactory.of("SplittableRandom").create(1).nextBytes(data);
     Files.write(prepared.resolve("content/data"), data);
     echo.publish(fleet, prepared);
     TaskOrder use = TaskOrder.running(echo.name(), "echo");
