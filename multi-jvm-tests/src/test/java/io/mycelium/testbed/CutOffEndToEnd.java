@@ -85,7 +85,9 @@ final class CutOffEndToEnd {
 
     attempt("alone", 2);
     assertThat(attempt("alone", 1).getMax()).isLessThan(cutAt + REMOVAL.toMillis());
-    assertThat(fleet.logs()).contains("no majority of the cluster has answered it for 10 s");
+    assertThat(alone.directory().resolve("node.log"))
+        .content()
+        .contains("no majority of the cluster has answered it for 10 s");
     fleet.tasks().cancel("alone");
   }
 }
