@@ -81,8 +81,13 @@ final class Attacks {
             .resolve("content/0");
     // The cache keeps its files read-only.
     StepFailedException.require(content.toFile().setWritable(true), content + " stays read-only");
-    flip(content, Files.size(content) / 2);
+    long middle = Files.size(content) / 2;
+    flip(content, middle);
     use("node-2");
+    // Later steps load the release on node-1, and a failed load would block its promotion.
+    if (Files.exists(content)) {
+      flip(content, middle);
+    }
     JsonNode evidence = evidence(victim);
     String verdict = evidence.path("verdict").asText();
     shell.say("verdict of node-2: " + verdict);
