@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class TransfersEndToEnd {
   private static final String SERVICES = "network-services";
   private static final String SEARCH = "text-search";
+  private static final String EMPTY = "empty";
   private static final String CHANGED = "0.1.1";
   private static final Duration GOSSIP_LIMIT = Duration.ofSeconds(30);
 
@@ -64,12 +65,7 @@ final class TransfersEndToEnd {
         "the liar's holdings to be heard",
         GOSSIP_LIMIT,
         () -> !holdings(victim, liar).equals(before));
-    Path content =
-        liar.directory()
-            .resolve("cache/bundles")
-            .resolve(evidence(liar, SERVICES, CHANGED).path("root").asText())
-            .resolve("content/0");
-    flip(content, Files.size(content) / 2);
+    corrupt(liar, SERVICES, CHANGED);
 
     tasks.run(use.withId("on-the-victim").on(victim));
 
@@ -85,6 +81,20 @@ final class TransfersEndToEnd {
         .as("each node knows of its own downloads only")
         .anyMatch(line -> line.matches(SERVICES + "-" + CHANGED + " +node-1 .*"))
         .anyMatch(line -> line.matches(SERVICES + "-" + CHANGED + " +node-2 .*"));
+  }
+
+  @Test
+  void load_ofABundleThatTheDiskHasCorrupted_fetchesItAgain() throws IOException {
+    FleetNode node = fleet.node("node-2");
+    fleet.publisher().publish(EMPTY, "10m");
+    fleet.verbs().done("release", "preheat", EMPTY, "0.1.0", "--copies", "3", "--wait");
+    corrupt(node, EMPTY, "0.1.0");
+
+    String task = tasks.submit(TaskOrder.running(EMPTY, "nothing").on(node));
+
+    assertThat(tasks.awaitSuccess(task).path("attempt").asLong()).isEqualTo(1);
+    assertThat(fleet.verbs().done("describe", "instance", node.name() + "/" + EMPTY))
+        .contains("is corrupt on disk");
   }
 
   private String holdings(FleetNode viewer, FleetNode node) {
@@ -115,7 +125,14 @@ final class TransfersEndToEnd {
     }
   }
 
-  private static void flip(Path file, long position) throws IOException {
+  /** Flips a bit in the first file of a node's copy. */
+  private void corrupt(FleetNode node, String component, String version) throws IOException {
+    Path file =
+        node.directory()
+            .resolve("cache/bundles")
+            .resolve(evidence(node, component, version).path("root").asText())
+            .resolve("content/0");
+    long position = Files.size(file) / 2;
     assertThat(file.toFile().setWritable(true)).isTrue();
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {

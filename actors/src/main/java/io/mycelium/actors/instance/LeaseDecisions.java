@@ -202,7 +202,8 @@ final class LeaseDecisions {
       ComponentState state, Predicate<Version> willDo, long nowEpochMs) {
     return state.bundles().stream()
         .filter(bundle -> bundle.phase() == Bundle.Phase.CACHED)
-        .filter(bundle -> willDo.test(bundle.version()) && barred(bundle, nowEpochMs).isEmpty())
+        .filter(
+            bundle -> willDo.test(bundle.version()) && barred(state, bundle, nowEpochMs).isEmpty())
         .flatMap(bundle -> releases.exactly(id.component(), bundle.version()).stream())
         .filter(release -> !release.yanked())
         .max(Comparator.comparing(Release::version));
@@ -251,13 +252,13 @@ final class LeaseDecisions {
     Release release = take.release();
     Optional<Bundle> bundle = draft.state().bundle(release.version());
     return bundle
-        .flatMap(known -> barred(known, nowEpochMs))
+        .flatMap(known -> barred(draft.state(), known, nowEpochMs))
         .or(() -> full(draft.state()))
         .map(refusal -> older(draft, request, take, nowEpochMs).orElse(refusal))
         .orElseGet(() -> load(draft, request, release));
   }
 
-  private Optional<LeaseVerdict> barred(Bundle bundle, long nowEpochMs) {
+  private Optional<LeaseVerdict> barred(ComponentState state, Bundle bundle, long nowEpochMs) {
     if (bundle.phase() == Bundle.Phase.QUARANTINED) {
       return refuseLoad(
           false,
@@ -271,10 +272,20 @@ final class LeaseDecisions {
                   id.component(),
                   bundle.version(),
                   bundle.failures(),
-                  bundle.detail(),
+                  lastFailure(state, bundle),
                   Instant.ofEpochMilli(bundle.retryAtEpochMs())));
     }
     return Optional.empty();
+  }
+
+  /** The slot that failed keeps the reason; a removal overwrites the detail of its bundle. */
+  private static String lastFailure(ComponentState state, Bundle bundle) {
+    return state.slots().stream()
+        .filter(slot -> slot.version().equals(bundle.version()))
+        .max(Comparator.comparingLong(Slot::generation))
+        .filter(slot -> slot.phase() == Slot.Phase.UNLOADED)
+        .map(Slot::detail)
+        .orElse(bundle.detail());
   }
 
   private Optional<LeaseVerdict> full(ComponentState state) {
@@ -314,7 +325,7 @@ final class LeaseDecisions {
                     slot.phase() == Slot.Phase.LOADING && slot.version().equals(release.version()));
     if (!isUnderWay
         && full(state).isEmpty()
-        && state.bundle(release.version()).flatMap(is -> barred(is, nowEpochMs)).isEmpty()) {
+        && state.bundle(release.version()).flatMap(is -> barred(state, is, nowEpochMs)).isEmpty()) {
       var _ = order(draft, release);
     }
   }

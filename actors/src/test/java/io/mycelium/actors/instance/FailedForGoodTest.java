@@ -3,6 +3,7 @@ package io.mycelium.actors.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.api.Version;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +48,17 @@ class FailedForGoodTest {
     assertThat(second.kind()).isEqualTo(LeaseReply.Kind.LOAD_FAILED);
     assertThat(second.retryable()).isFalse();
     assertThat(second.reason()).contains("the database is away");
+  }
+
+  @Test
+  void nextTask_afterTheBundleWasRemoved_isStillToldWhyItFailed() {
+    Version version = Version.parse("1.0.0");
+    instance.fails(AgentReport.Stage.LOAD, "the database is away");
+    instance.refused();
+    instance.tell(new AgentReport.Removed(version, FakeReleases.rootOf(version), 10, ""));
+
+    instance.acquire("second", 1);
+    assertThat(instance.refused().reason()).contains("failed 1 times (the database is away)");
   }
 
   @Test

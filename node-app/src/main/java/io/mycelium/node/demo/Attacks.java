@@ -84,7 +84,7 @@ final class Attacks {
     long middle = Files.size(content) / 2;
     flip(content, middle);
     use("node-2");
-    // Later steps load the release on node-1, and a failed load would block its promotion.
+    // Later steps load the release on node-1, and their events shall not show this fault.
     if (Files.exists(content)) {
       flip(content, middle);
     }

@@ -132,7 +132,8 @@ public final class RuntimeSlots implements Slots {
           cache
               .open(wanted.root())
               .orElseThrow(
-                  () -> new SlotException("bundle %s is not on disk".formatted(wanted.root())));
+                  () ->
+                      SlotException.notCached("bundle %s is not on disk".formatted(wanted.root())));
       deleteTree(unpacked);
       List<Path> code =
           extract(bundle, manifest, unpacked).stream()
@@ -157,7 +158,10 @@ public final class RuntimeSlots implements Slots {
                           left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
-      throw new SlotException(String.valueOf(e.getMessage()));
+      String why = String.valueOf(e.getMessage());
+      throw e.reason() == CacheException.Reason.ROTTEN
+          ? SlotException.notCached(why)
+          : new SlotException(why);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new SlotException("the load was interrupted");
