@@ -29,6 +29,17 @@ final class FleetLogs {
     return text.toString();
   }
 
+  /** All lines of all logs in a folder, rotated ones too. */
+  static String whole(Path folder) throws IOException {
+    StringBuilder text = new StringBuilder();
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path log : files.filter(file -> file.toString().matches(".*\\.log[.\\d]*")).toList()) {
+        text.append(new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
+      }
+    }
+    return text.toString();
+  }
+
   static String tail(Path log) {
     try {
       List<String> lines =

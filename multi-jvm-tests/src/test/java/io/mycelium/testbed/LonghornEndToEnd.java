@@ -61,6 +61,8 @@ final class LonghornEndToEnd {
 
     verbs.done("resident", "remove", "storage");
     verbs.done("wait", "instance", "node-1/" + STORAGE, "--for", "slot=unloaded");
-    assertThat(FLEET.fleet().logs()).doesNotContain(LonghornServer.TOKEN);
+    assertThat(FleetLogs.whole(FLEET.fleet().directory()))
+        .contains("Started up successfully")
+        .doesNotContain(LonghornServer.TOKEN);
   }
 }

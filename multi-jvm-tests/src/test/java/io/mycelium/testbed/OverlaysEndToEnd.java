@@ -109,7 +109,7 @@ final class OverlaysEndToEnd {
 
   @Test
   @Order(4)
-  void rotation_replacesAllKeys_andNoPrivateKeyIsInTheLog() {
+  void rotation_replacesAllKeys_andNoPrivateKeyIsInTheLog() throws IOException {
     List<String> before = run("network.status", Map.of("name", "apps")).findValuesAsText("key");
     String secret = one.done("wg", "show", "my-apps", "private-key").strip();
 
@@ -118,7 +118,11 @@ final class OverlaysEndToEnd {
         .doesNotContainAnyElementsOf(before)
         .contains(one.done("wg", "show", "my-apps", "public-key").strip());
     awaitTraffic(one, two);
-    assertThat(fleet.logs()).doesNotContain(secret.substring(4, 36));
+    one.saveLogs();
+    two.saveLogs();
+    assertThat(FleetLogs.whole(fleet.work()))
+        .contains("Started up successfully")
+        .doesNotContain(secret.substring(4, 36));
   }
 
   @Test
