@@ -39,7 +39,9 @@ final class VirtualMachinesEndToEnd {
   private static final Path MEMORY =
       Path.of("/dev/shm", "mycelium-test-" + UUID.randomUUID().toString().substring(0, 8));
   private static final Pattern COUNTER = Pattern.compile("count (\\d+) boot ([0-9a-f]{8})");
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  /** A node's start can make a link too slow, and the link's node is then left out for a minute. */
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @RegisterExtension
   static final FleetExtension FLEET =
@@ -254,7 +256,7 @@ final class VirtualMachinesEndToEnd {
     fleet.heal();
 
     JsonNode lost = awaitProtected("").at("/replicas/0");
-    nodeOf(lost).kill();
+    nodeOf(lost).hold().kill();
     await(
         "another replica",
         it -> it.path("replicas").size() == 1 && !it.at("/replicas/0").equals(lost));
