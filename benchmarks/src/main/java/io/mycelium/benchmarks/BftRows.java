@@ -39,8 +39,8 @@ final class BftRows {
     try (TemporaryFleet fleet =
         new TemporaryFleet(run.program(), 4, "mycelium.promotion.sclerotia = 5\n")) {
       publish(fleet, run.home());
-      awaitFourMembers(fleet, "bft.status");
-      awaitFourMembers(fleet, "raft.status");
+      awaitMembers(fleet, "bft.status", 4);
+      awaitMembers(fleet, "raft.status", 4);
       for (String operation : List.of(BFT, RAFT)) {
         contest.add(operation, () -> load(fleet, operation, CLIENTS).path("rate").asDouble());
         contest.add(operation + ALONE, () -> load(fleet, operation, 1).path("medianMs").asDouble());
@@ -73,16 +73,17 @@ final class BftRows {
     return rows;
   }
 
-  private static void awaitFourMembers(TemporaryFleet fleet, String status) {
+  /** Waits until the group that the operation reports on has formed. */
+  static void awaitMembers(TemporaryFleet fleet, String status, int count) {
     try {
       Awaitility.await()
           .atMost(FORMING_LIMIT)
           .pollInSameThread()
           .pollInterval(Duration.ofSeconds(1))
           .ignoreException(RunFailedException.class)
-          .until(() -> result(fleet.output("run", COMPONENT, status)).path("members").size() == 4);
+          .until(() -> result(fleet.output("run", COMPONENT, status)).path("members").size() == count);
     } catch (ConditionTimeoutException e) {
-      throw new RunFailedException("%s did not show four members".formatted(status), e);
+      throw new RunFailedException("%s did not show %d members".formatted(status, count), e);
     }
   }
 

@@ -49,6 +49,7 @@ final class RaftRows {
           "serve",
           "--on",
           "sclerotia");
+      BftRows.awaitMembers(fleet, "raft.status", 3);
       contest.add(
           OURS,
           () -> Double.parseDouble(fleet.output("run", LOAD, "put", "--on", "node-1").strip()));
