@@ -81,7 +81,8 @@ final class BftRows {
           .pollInSameThread()
           .pollInterval(Duration.ofSeconds(1))
           .ignoreException(RunFailedException.class)
-          .until(() -> result(fleet.output("run", COMPONENT, status)).path("members").size() == count);
+          .until(
+              () -> result(fleet.output("run", COMPONENT, status)).path("members").size() == count);
     } catch (ConditionTimeoutException e) {
       throw new RunFailedException("%s did not show %d members".formatted(status, count), e);
     }
