@@ -93,8 +93,13 @@ final class TransfersEndToEnd {
     String task = tasks.submit(TaskOrder.running(EMPTY, "nothing").on(node));
 
     assertThat(tasks.awaitSuccess(task).path("attempt").asLong()).isEqualTo(1);
-    assertThat(fleet.verbs().done("describe", "instance", node.name() + "/" + EMPTY))
-        .contains("is corrupt on disk");
+    assertThat(node.directory().resolve("node.log")).content().contains("is corrupt on disk");
+    try (EventLog log = fleet.openLog()) {
+      assertThat(log.ofInstance(node, EMPTY))
+          .extracting(LoggedEvent::type)
+          .contains("component.bundle-cached")
+          .doesNotContain("component.load-failed");
+    }
   }
 
   private String holdings(FleetNode viewer, FleetNode node) {

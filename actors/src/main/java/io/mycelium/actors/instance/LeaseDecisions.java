@@ -280,6 +280,9 @@ final class LeaseDecisions {
 
   /** The slot that failed keeps the reason; a removal overwrites the detail of its bundle. */
   private static String lastFailure(ComponentState state, Bundle bundle) {
+    if (state.slots().stream().anyMatch(slot -> slot.detail().equals(bundle.detail()))) {
+      return bundle.detail();
+    }
     return state.slots().stream()
         .filter(slot -> slot.version().equals(bundle.version()))
         .max(Comparator.comparingLong(Slot::generation))

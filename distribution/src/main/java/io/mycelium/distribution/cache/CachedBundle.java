@@ -94,9 +94,7 @@ public final class CachedBundle {
     }
     Path draft = target.resolveSibling(target.getFileName() + ".new");
     try {
-      if (!fresh.holds(layout.root(), content.files())) {
-        verify();
-      }
+      verifyUnlessFresh();
       FileTree.delete(draft);
       Files.createDirectories(draft);
       if (lengths.equals(layout.files())) {
@@ -149,6 +147,18 @@ public final class CachedBundle {
         }
       }
     }
+  }
+
+  /** As {@link #verify}, unless this process has just hashed the files and none has changed. */
+  public void verifyUnlessFresh() {
+    try {
+      if (fresh.holds(layout.root(), content.files())) {
+        return;
+      }
+    } catch (IOException e) {
+      // Hashing names the file that can't be read.
+    }
+    verify();
   }
 
   /** Hashes every chunk; a difference, or one that can't be read, is {@link Reason#ROTTEN}. */

@@ -89,6 +89,8 @@ final class HeldBundles implements Bundles {
       evidence = bundles.fetch(wanted, progress);
     } catch (RuntimeException e) {
       latencies.downloaded(System.nanoTime() - start, false);
+      // The fetch may have found a complete bundle corrupt.
+      refresh();
       throw e;
     }
     if (evidence.isPresent()) {

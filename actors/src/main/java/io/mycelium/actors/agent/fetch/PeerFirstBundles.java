@@ -6,6 +6,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheException;
+import io.mycelium.distribution.cache.CachedBundle;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.cache.Holding;
@@ -108,7 +109,7 @@ public final class PeerFirstBundles implements Bundles {
     if (refusal.isPresent()) {
       throw new BundleException(BundleException.Kind.UNENTITLED, refusal.get());
     }
-    if (cache.open(wanted.root()).isPresent()) {
+    if (cache.open(wanted.root()).filter(PeerFirstBundles::isIntact).isPresent()) {
       cache.cancelCleanup(wanted.root());
       return Optional.empty();
     }
@@ -137,6 +138,20 @@ public final class PeerFirstBundles implements Bundles {
               }
             });
     return Optional.of(evidence(manifest, report));
+  }
+
+  /** A corrupt copy becomes a partial download. The load that follows need not hash it again. */
+  private static boolean isIntact(CachedBundle bundle) {
+    try {
+      bundle.verifyUnlessFresh();
+      return true;
+    } catch (CacheException e) {
+      if (e.reason() != CacheException.Reason.ROTTEN) {
+        throw e;
+      }
+      LOG.warn("{}", e.getMessage());
+      return false;
+    }
   }
 
   private VerifiedManifest manifestOf(Wanted wanted) {

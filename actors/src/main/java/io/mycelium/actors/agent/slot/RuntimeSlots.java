@@ -132,8 +132,7 @@ public final class RuntimeSlots implements Slots {
           cache
               .open(wanted.root())
               .orElseThrow(
-                  () ->
-                      SlotException.notCached("bundle %s is not on disk".formatted(wanted.root())));
+                  () -> new SlotException("bundle %s is not on disk".formatted(wanted.root())));
       deleteTree(unpacked);
       List<Path> code =
           extract(bundle, manifest, unpacked).stream()
@@ -158,10 +157,7 @@ public final class RuntimeSlots implements Slots {
                           left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
-      String why = String.valueOf(e.getMessage());
-      throw e.reason() == CacheException.Reason.ROTTEN
-          ? SlotException.notCached(why)
-          : new SlotException(why);
+      throw new SlotException(String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new SlotException("the load was interrupted");

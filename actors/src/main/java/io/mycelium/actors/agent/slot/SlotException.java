@@ -50,11 +50,6 @@ public final class SlotException extends RuntimeException {
     return new SlotException(message, Stage.UNENTITLED, false, null);
   }
 
-  /** The copy on disk is gone or corrupt, so the next load fetches the bundle again. */
-  static SlotException notCached(String message) {
-    return new SlotException(message, Stage.FETCH, false, null);
-  }
-
   /** What was under way. */
   public Stage stage() {
     return stage;
@@ -67,7 +62,7 @@ public final class SlotException extends RuntimeException {
 
   /** Whether the same load may succeed soon. The tiers report a cause only as text. */
   public boolean passes() {
-    return stage == Stage.FETCH || PASSING.matcher(String.valueOf(getMessage())).find();
+    return PASSING.matcher(String.valueOf(getMessage())).find();
   }
 
   /** What is to be unloaded; null for nothing. */
