@@ -6,7 +6,7 @@
 
   <groupId>io.mycelium</groupId>
   <artifactId>mycelium</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Mycelium</name>
   <description>A fleet of small nodes that gain abilities on demand.</description>
@@ -41,6 +41,10 @@
     <!-- A fixed instant makes the jars reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <scala.binary>2.13</scala.binary>
+
+    <!-- A module with a version of its own has another project.version; see docs/internals/compatibility.md. -->
+    <program.version>0.2.0</program.version>
+    <component-api.version>0.1.0</component-api.version>
 
     <aircompressor.version>3.3</aircompressor.version>
     <archunit.version>1.5.0</archunit.version>
@@ -133,13 +137,17 @@
         <scope>import</scope>
       </dependency>
 
-      <dependency><groupId>io.mycelium</groupId><artifactId>actors</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.mycelium</groupId><artifactId>cluster-config</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.mycelium</groupId><artifactId>component-runtime</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.mycelium</groupId><artifactId>distribution</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>actors</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>cluster-config</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><version>${component-api.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>${component-api.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>component-runtime</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>consensus-api</artifactId><version>0.1.0</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram-contract</artifactId><version>0.1.0</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>distribution</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>multi-jvm-tests</artifactId><version>${component-api.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId><version>${program.version}</version></dependency>
 
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency>
@@ -238,7 +246,7 @@
         <plugin>
           <groupId>io.mycelium</groupId>
           <artifactId>component-kit</artifactId>
-          <version>${project.version}</version>
+          <version>${component-api.version}</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

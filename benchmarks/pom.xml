@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
@@ -26,7 +26,7 @@
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>
     <!-- The testbed's hosts. The program brings what else they need. -->
     <dependency>
-      <groupId>io.mycelium</groupId><artifactId>multi-jvm-tests</artifactId><version>${project.version}</version>
+      <groupId>io.mycelium</groupId><artifactId>multi-jvm-tests</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>

@@ -6,11 +6,12 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
   <artifactId>component-api</artifactId>
+  <version>0.1.0</version>
   <name>Mycelium :: component-api</name>
   <description>What a component author compiles against. JDK only.</description>
 

@@ -6,11 +6,12 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
   <artifactId>component-kit</artifactId>
+  <version>0.1.0</version>
   <packaging>maven-plugin</packaging>
   <name>Mycelium :: component-kit</name>
   <description>For component authors: a Maven plugin that lints, bundles and signs a component, and a JUnit extension that runs it.</description>

@@ -6,11 +6,12 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
   <artifactId>multi-jvm-tests</artifactId>
+  <version>0.1.0</version>
   <name>Mycelium :: multi-jvm-tests</name>
   <description>The fleet test harness: real JVMs, faults, checkers.</description>
 

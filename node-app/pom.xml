@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
@@ -74,7 +74,7 @@
     <dependency>
       <groupId>io.mycelium</groupId>
       <artifactId>empty</artifactId>
-      <version>${project.version}</version>
+      <version>0.2.0</version>
       <type>pom</type>
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -82,7 +82,7 @@
     <dependency>
       <groupId>io.mycelium</groupId>
       <artifactId>network-services</artifactId>
-      <version>${project.version}</version>
+      <version>0.2.0</version>
       <type>pom</type>
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -90,7 +90,7 @@
     <dependency>
       <groupId>io.mycelium</groupId>
       <artifactId>text-search</artifactId>
-      <version>${project.version}</version>
+      <version>0.2.0</version>
       <type>pom</type>
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

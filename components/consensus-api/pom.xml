@@ -6,11 +6,12 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>consensus-api</artifactId>
+  <version>0.1.0</version>
   <name>Mycelium :: consensus-api</name>
   <description>The service contract of advanced-consensus.</description>
 </project>

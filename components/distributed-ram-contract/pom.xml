@@ -6,11 +6,12 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>distributed-ram-contract</artifactId>
+  <version>0.1.0</version>
   <name>Mycelium :: distributed-ram-contract</name>
   <description>The service through which components replicate memory regions.</description>
 </project>

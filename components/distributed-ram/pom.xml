@@ -6,19 +6,20 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>distributed-ram</artifactId>
+  <version>0.2.0</version>
   <name>Mycelium :: distributed-ram</name>
   <description>Replicates memory regions to other nodes.</description>
 
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram-contract</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram-contract</artifactId></dependency>
 
-    <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>

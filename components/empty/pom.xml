@@ -6,11 +6,12 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>empty</artifactId>
+  <version>0.2.0</version>
   <name>Mycelium :: empty</name>
   <description>A component that does nothing, to measure what everything around it costs.</description>
 

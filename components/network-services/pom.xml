@@ -6,11 +6,12 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>network-services</artifactId>
+  <version>0.2.0</version>
   <name>Mycelium :: network-services</name>
   <description>Monitoring, configuration, overlay networks and scheduled updates.</description>
 

@@ -6,11 +6,12 @@
   <parent>
     <groupId>io.mycelium</groupId>
     <artifactId>mycelium</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>vm-manager</artifactId>
+  <version>0.2.0</version>
   <name>Mycelium :: vm-manager</name>
   <description>QemuIntegration, VmLifecycleManager and KubeVirtController.</description>
 
@@ -28,7 +29,7 @@
 
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram-contract</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram-contract</artifactId></dependency>
     <dependency>
       <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${fabric8.version}</version>
       <exclusions>
@@ -40,7 +41,7 @@
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>${fabric8.version}</version></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
 
-    <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
