@@ -3,7 +3,7 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.security.auth.module.UnixSystem;
-import io.mycelium.api.Component;
+import io.mycelium.node.operator.ProgramVersion;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,10 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("package")
 @SuppressWarnings("NullAway.Init")
 final class PackageEndToEnd {
-  private static final String TOP = "mycelium-" + Component.API_VERSION;
+  private static final String TOP = "mycelium-" + ProgramVersion.CURRENT;
   private static final Path CORE = Program.HOME.resolve("build/" + TOP + ".tar.gz");
   private static final Path COMPONENTS =
-      CORE.resolveSibling("components-" + Component.API_VERSION + ".tar.gz");
+      CORE.resolveSibling("components-" + ProgramVersion.CURRENT + ".tar.gz");
   private static final long MAX_CORE_BYTES = 100_000_000;
 
   @TempDir private Path temp;
@@ -84,7 +84,7 @@ final class PackageEndToEnd {
     assertThat(shell.refused(command("up", "--journal", address)))
         .contains("unpack cassandra-driver-");
 
-    unpack(CORE.resolveSibling("cassandra-driver-" + Component.API_VERSION + ".tar.gz"));
+    unpack(CORE.resolveSibling("cassandra-driver-" + ProgramVersion.CURRENT + ".tar.gz"));
     assertThat(shell.refused(command("up", "--journal", address))).contains("no Cassandra answers");
   }
 

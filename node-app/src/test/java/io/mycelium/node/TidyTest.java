@@ -2,7 +2,6 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.api.Component;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -136,15 +135,6 @@ class TidyTest {
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.substring(0, line.indexOf(' ')))
                 .toList());
-  }
-
-  @Test
-  void apiVersion_isThatOfTheProject() throws IOException {
-    assertThat(Files.readString(ROOT.resolve("pom.xml")))
-        .containsPattern(
-            "<artifactId>mycelium</artifactId>\\s*<version>"
-                + Component.API_VERSION
-                + "</version>");
   }
 
   @Test

@@ -44,6 +44,7 @@ import io.mycelium.node.cli.vm.VmCommand;
 import io.mycelium.node.cli.volume.VolumeCommand;
 import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.ProgramVersion;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.WardenException;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ import picocli.CommandLine.TypeConversionException;
     name = "mycelium",
     description = "Runs and manages a fleet of small nodes that load components on demand.",
     mixinStandardHelpOptions = true,
-    version = "mycelium 0.1.0")
+    versionProvider = RootCommand.Versions.class)
 public final class RootCommand implements Callable<Integer> {
   private static final List<Class<?>> VERBS =
       List.of(
@@ -173,6 +174,14 @@ public final class RootCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw new ParameterException(spec.commandLine(), "missing command");
+  }
+
+  /** The answer to {@code --version}, with the commit that the launcher names. */
+  static final class Versions implements CommandLine.IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {ProgramVersion.described(System.getenv("MYCELIUM_COMMIT"))};
+    }
   }
 
   /** Makes the commands, and gives keys to those that use them. */

@@ -2,6 +2,7 @@ package io.mycelium.node.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.node.api.http.Json;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.Map;
 /** What must be refused: changed bytes, a stranger's signature, a peer that lies. */
 final class Attacks {
   private static final String SERVICES = "network-services";
-  private static final String CHANGED_VERSION = "0.1.1";
 
   private final Shell shell;
   private final MainJob.Places places;
@@ -65,14 +65,18 @@ final class Attacks {
 
   /** Publishes a second release, lets the first node fetch it, and changes a bit on its disk. */
   Map<String, Object> lyingPeer() throws IOException {
-    Path bundle = changedRelease();
+    PreparedBundle original = PreparedBundle.read(prepared());
+    Version published = original.declaration().version();
+    String version =
+        new Version(published.major(), published.minor(), published.patch() + 1, "").toString();
+    Path bundle = changedRelease(original, version);
     shell.run("release", "publish", bundle.toString(), "--key", file("publisher.key").toString());
     String liar = MainJob.nodeId(shell, "node-1");
     String victim = MainJob.nodeId(shell, "node-2");
     String before = MainJob.holdings(shell, "node-2", "node-1");
-    use("node-1");
+    use("node-1", version);
     MainJob.awaitGossip(shell, "node-1", before);
-    JsonNode cached = evidence(liar);
+    JsonNode cached = evidence(liar, version);
     Path content =
         places
             .fleet()
@@ -83,12 +87,12 @@ final class Attacks {
     StepFailedException.require(content.toFile().setWritable(true), content + " stays read-only");
     long middle = Files.size(content) / 2;
     flip(content, middle);
-    use("node-2");
+    use("node-2", version);
     // Later steps load the release on node-1, and their events shall not show this fault.
     if (Files.exists(content)) {
       flip(content, middle);
     }
-    JsonNode evidence = evidence(victim);
+    JsonNode evidence = evidence(victim, version);
     String verdict = evidence.path("verdict").asText();
     shell.say("verdict of node-2: " + verdict);
     StepFailedException.require(
@@ -107,14 +111,14 @@ final class Attacks {
     return figures;
   }
 
-  private void use(String node) {
+  private void use(String node, String version) {
     shell.run(
         "task",
         "submit",
         "--kind",
         "network-coordination",
         "--versions",
-        CHANGED_VERSION,
+        version,
         "--operation",
         "monitor.fleet",
         "--option",
@@ -122,10 +126,10 @@ final class Attacks {
         "--wait");
   }
 
-  private JsonNode evidence(String node) {
+  private JsonNode evidence(String node, String version) {
     return shell.events("Component|" + node + "/" + SERVICES).stream()
         .filter(event -> event.path("type").asText().equals("component.bundle-cached"))
-        .filter(event -> event.path("event").path("version").asText().equals(CHANGED_VERSION))
+        .filter(event -> event.path("event").path("version").asText().equals(version))
         .reduce((earlier, later) -> later)
         .orElseThrow(() -> new StepFailedException("%s has not fetched it".formatted(node)))
         .path("event")
@@ -133,15 +137,15 @@ final class Attacks {
   }
 
   /** A release of the same component with one more file, so that it has a root of its own. */
-  private Path changedRelease() throws IOException {
+  private Path changedRelease(PreparedBundle original, String version) throws IOException {
     Path folder = Files.createDirectory(file("changed"));
-    PreparedBundle.read(prepared()).write(folder);
+    original.write(folder);
     Path declaration = folder.resolve(PreparedBundle.DECLARATION);
     ObjectNode declared = (ObjectNode) Json.readObject(Files.readAllBytes(declaration), "it");
-    declared.put("version", CHANGED_VERSION);
+    declared.put("version", version);
     Files.writeString(declaration, Json.write(declared));
     Files.writeString(
-        folder.resolve(PreparedBundle.CONTENT).resolve("CHANGES"), "0.1.1 changes nothing.\n");
+        folder.resolve(PreparedBundle.CONTENT).resolve("CHANGES"), version + " changes nothing.\n");
     Path bundle = file("changed.bundle");
     shell.run(
         "bundle",

@@ -1,6 +1,6 @@
 package io.mycelium.node.demo;
 
-import io.mycelium.api.Component;
+import io.mycelium.node.operator.ProgramVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,6 +28,6 @@ final class PreparedComponents {
       return "Build the project first: mvn -DskipTests package";
     }
     return "Unpack the components:%n  tar -xzf components-%s.tar.gz --strip-components=1 -C '%s'"
-        .formatted(Component.API_VERSION, home);
+        .formatted(ProgramVersion.CURRENT, home);
   }
 }

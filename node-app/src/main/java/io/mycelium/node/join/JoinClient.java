@@ -1,6 +1,5 @@
 package io.mycelium.node.join;
 
-import io.mycelium.api.Component;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
@@ -13,6 +12,7 @@ import io.mycelium.node.identity.Machine;
 import io.mycelium.node.identity.PinnedPost;
 import io.mycelium.node.identity.RevokedNodes;
 import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.ProgramVersion;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.settings.NodeAddress;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -216,7 +216,7 @@ public final class JoinClient {
   private JoinMessages.Request request(Applicant self, boolean commit) {
     NodeAddress address = self.address();
     return new JoinMessages.Request(
-        Component.API_VERSION.toString(),
+        ProgramVersion.CURRENT.toString(),
         clock.millis(),
         token.secret(),
         name,

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mycelium.api.Component;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.http.Access;
 import io.mycelium.node.api.http.ApiError;
@@ -14,6 +13,7 @@ import io.mycelium.node.api.http.ApiResponse;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.ProgramVersion;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.DeathNotice;
 import io.mycelium.persistence.JournalUnavailableException;
@@ -146,7 +146,7 @@ public final class JoinRoutes {
     Admission desk = admission.get();
     JsonNode body = body(request);
     // First, because another version may send other fields.
-    JoinRules.requireVersion(body.path("version").asText(), Component.API_VERSION.toString());
+    JoinRules.requireVersion(body.path("version").asText(), ProgramVersion.CURRENT.toString());
     JoinMessages.Request asked = read(body, JoinMessages.Request.class);
     return asked.commit() ? desk.admit(asked) : desk.check(asked);
   }

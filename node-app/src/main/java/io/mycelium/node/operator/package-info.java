@@ -1,6 +1,6 @@
 /**
- * Failures and progress as an operator reads them: the exceptions whose message is shown without a
- * stack trace.
+ * What an operator reads: the program's version, progress, and the exceptions whose message is
+ * shown without a stack trace.
  */
 @NullMarked
 package io.mycelium.node.operator;

@@ -3,11 +3,11 @@ package io.mycelium.node.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
-import io.mycelium.api.Component;
 import io.mycelium.cluster.ClusterProfile;
 import io.mycelium.cluster.NeighbouringVersions;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.node.identity.Machine;
+import io.mycelium.node.operator.ProgramVersion;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +37,7 @@ public record MemberSettings(
     Map<String, Object> own =
         Map.of(
             NeighbouringVersions.KEY,
-            Component.API_VERSION.toString(),
+            ProgramVersion.CURRENT.toString(),
             "mycelium.journal.connection-file",
             journalConnection.toString(),
             "pekko.persistence.journal.plugin",

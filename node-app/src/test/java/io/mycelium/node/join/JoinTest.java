@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
-import io.mycelium.api.Component;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.node.api.Principal;
@@ -22,6 +21,7 @@ import io.mycelium.node.identity.JoinedDirectory;
 import io.mycelium.node.identity.Machine;
 import io.mycelium.node.journal.CassandraSetup;
 import io.mycelium.node.journal.FleetStore;
+import io.mycelium.node.operator.ProgramVersion;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.settings.OperatorFile;
 import io.mycelium.persistence.cassandra.CassandraAddress;
@@ -239,7 +239,7 @@ final class JoinTest {
     assertThat(refusal(root -> join(root, token, "", founder)))
         .contains("can't reach the fleet's Cassandra");
     assertThatThrownBy(() -> post(JoinMessages.JOIN, "{\"version\":\"7.0.0\",\"new\":1}"))
-        .hasMessageContaining("runs version '7.0.0' and the fleet " + Component.API_VERSION);
+        .hasMessageContaining("runs version '7.0.0' and the fleet " + ProgramVersion.CURRENT);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.mycelium.node.cli.release;
 
-import io.mycelium.api.Component;
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -15,6 +14,7 @@ import io.mycelium.node.cli.keys.Statements;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.operator.ProgramVersion;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import java.io.IOException;
@@ -115,7 +115,7 @@ final class InstallBundledCommand implements Callable<Integer> {
       throw new RefusedException(
           ("%s has no components; unpack them with: tar -xzf components-%s.tar.gz"
                   + " --strip-components=1 -C '%s'")
-              .formatted(components, Component.API_VERSION, home));
+              .formatted(components, ProgramVersion.CURRENT, home));
     }
     return bundles;
   }
