@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the commands of the audit page with the packaged program, and compares their output. */
 @Tag("fleet")
 final class AuditEndToEnd {
+  private static final String PAGE_VERSION = "0.2.0";
   private static final Path HOME =
       Path.of(System.getProperty("mycelium.home", "..")).toAbsolutePath().normalize();
 
@@ -48,14 +49,15 @@ final class AuditEndToEnd {
     List<String> wrong = new ArrayList<>();
     String output = "";
     for (Block block : Tutorial.read(HOME.resolve("docs/operating/audit.md")).blocks()) {
+      String text = block.text().replace(PAGE_VERSION, Bundled.version("network-services"));
       if (block.language().equals("text")) {
         // The width of a column depends on its longest cell.
-        List<String> missing = Tutorial.missing(squeezed(block.text()), squeezed(output));
+        List<String> missing = Tutorial.missing(squeezed(text), squeezed(output));
         if (!missing.isEmpty()) {
           wrong.add("line %d: %s is not in%n%s".formatted(block.line(), missing, output));
         }
       } else {
-        Shell.Ended ended = shell.run(withVariables(block.text()));
+        Shell.Ended ended = shell.run(withVariables(text));
         output = ended.output();
         assertThat(ended.code() != 0)
             .as("line %d: %s", block.line(), output)

@@ -1,9 +1,12 @@
 package io.mycelium.testbed;
 
+import io.mycelium.node.operator.ProgramVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -14,7 +17,8 @@ import java.util.stream.Stream;
  */
 record AuthorRepository(Path folder) {
   private static final String GROUP = "mycelium";
-  private static final String VERSION = "0.1.0";
+  private static final Pattern OWN_VERSION =
+      Pattern.compile("</parent>\\s*<artifactId>[^<]+</artifactId>\\s*<version>([^<]+)");
   private static final List<String> MODULES =
       List.of("component-api", "distribution", "component-runtime", "component-kit");
 
@@ -27,11 +31,15 @@ record AuthorRepository(Path folder) {
     link(own, folder, "io");
     link(own.resolve("io"), folder.resolve("io"), GROUP);
     AuthorRepository repository = new AuthorRepository(folder);
-    repository.add("mycelium", "pom", project.resolve("pom.xml"));
+    String program = ProgramVersion.CURRENT.toString();
+    repository.add("mycelium", program, "pom", project.resolve("pom.xml"));
     for (String module : MODULES) {
       Path home = project.resolve(module);
-      repository.add(module, "pom", home.resolve("pom.xml"));
-      repository.add(module, "jar", home.resolve("target/%s-%s.jar".formatted(module, VERSION)));
+      Matcher own = OWN_VERSION.matcher(Files.readString(home.resolve("pom.xml")));
+      String version = own.find() ? own.group(1) : program;
+      repository.add(module, version, "pom", home.resolve("pom.xml"));
+      repository.add(
+          module, version, "jar", home.resolve("target/%s-%s.jar".formatted(module, version)));
     }
     return repository;
   }
@@ -48,9 +56,9 @@ record AuthorRepository(Path folder) {
     }
   }
 
-  private void add(String artifact, String type, Path file) throws IOException {
-    Path target = folder.resolve("io").resolve(GROUP).resolve(artifact).resolve(VERSION);
+  private void add(String artifact, String version, String type, Path file) throws IOException {
+    Path target = folder.resolve("io").resolve(GROUP).resolve(artifact).resolve(version);
     Files.createDirectories(target);
-    Files.copy(file, target.resolve("%s-%s.%s".formatted(artifact, VERSION, type)));
+    Files.copy(file, target.resolve("%s-%s.%s".formatted(artifact, version, type)));
   }
 }

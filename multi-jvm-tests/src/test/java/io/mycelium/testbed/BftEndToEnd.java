@@ -64,15 +64,16 @@ final class BftEndToEnd {
 
   private void liarIsConvictedAndDemoted() throws IOException {
     FleetNode liar = fleet.node("node-3");
-    verbs.done("release", "pin", COMPONENT, "0.1.0");
-    publishLiar("0.1.1");
-    verbs.done("release", "pin", COMPONENT, "0.1.1", "--on", liar.name());
+    String lying = Bundled.newer(COMPONENT, 1);
+    verbs.done("release", "pin", COMPONENT, Bundled.version(COMPONENT));
+    publishLiar(lying);
+    verbs.done("release", "pin", COMPONENT, lying, "--on", liar.name());
     fleet.heal();
     Waiting.awaitTrue(
         "the liar",
         Waiting.LIMIT,
         () ->
-            verbs.done("describe", "resident", "consensus").contains("0.1.1")
+            verbs.done("describe", "resident", "consensus").contains(lying)
                 && run("node-1", "bft.status").path("answering").asInt() == 4
                 && run("node-1", "bft.submit", "value=provoke").has("index")
                 && run("node-1", "trust.scores").toString().contains("equivocation"));

@@ -2,6 +2,7 @@ package io.mycelium.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.node.operator.ProgramVersion;
 import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
  */
 final class ClusterPage {
   private static final Pattern SCP = Pattern.compile("(?m)^scp ([\\w-]+):(\\S+) \\.\n");
-  private static final String INSTALLATION = "mycelium-0.1.0";
+  private static final String INSTALLATION = "mycelium-" + ProgramVersion.CURRENT;
 
   private final HostFleet fleet;
 

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("metrics")
 final class OpenApiEndToEnd {
   private static final String NETWORK = "network-services";
+  private static final String VERSION = Bundled.version(NETWORK);
+  private static final String NEWER = Bundled.newer(NETWORK, 1);
 
   /** They need signed bodies, a second machine, a role to change, or the policy engine. */
   private static final String NOT_CALLED =
@@ -88,19 +90,19 @@ final class OpenApiEndToEnd {
 
   private void releases(String node) {
     send("setUpdatePolicy", Map.of("policy", "manual"), NETWORK);
-    fleet.publisher().release(fleet.publisher().signChanged(NETWORK, "0.1.1", "10m"));
+    fleet.publisher().release(fleet.publisher().signChanged(NETWORK, NEWER, "10m"));
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> !call("listUpdates").path("items").isEmpty());
     call("getUpdate", call("listUpdates").at("/items/0/name").asText());
-    send("pinVersion", Map.of("version", "0.1.0", "node", node), NETWORK);
+    send("pinVersion", Map.of("version", VERSION, "node", node), NETWORK);
     send("unpinVersion", Map.of("node", node), NETWORK);
-    send("preheatRelease", Map.of("version", "0.1.0"), NETWORK);
-    send("startRollout", Map.of("to", "0.1.1", "plan", true), NETWORK);
-    send("startRollout", Map.of("to", "0.1.1"), NETWORK);
+    send("preheatRelease", Map.of("version", VERSION), NETWORK);
+    send("startRollout", Map.of("to", NEWER, "plan", true), NETWORK);
+    send("startRollout", Map.of("to", NEWER), NETWORK);
     call("getRollout", NETWORK);
     call("abortRollout", NETWORK);
-    call("copyBundle", NETWORK, "0.1.0");
+    call("copyBundle", NETWORK, VERSION);
     send("uploadPart", "bytes", "up", "0");
     call("discardUpload", "up");
   }
@@ -131,7 +133,7 @@ final class OpenApiEndToEnd {
   }
 
   private void others(String node) {
-    Stream.of("pinBundle", "unpinBundle").forEach(id -> call(id, NETWORK + "-0.1.0"));
+    Stream.of("pinBundle", "unpinBundle").forEach(id -> call(id, NETWORK + "-" + VERSION));
     Stream.of("createToken", "revokeToken").forEach(id -> call(id, "ci"));
     Stream.of("measureHeap", "clearSecurityPolicy").forEach(this::call);
     call("removeSecret", NETWORK, "key");

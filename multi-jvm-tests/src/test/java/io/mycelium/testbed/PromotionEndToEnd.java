@@ -59,14 +59,15 @@ final class PromotionEndToEnd {
     List<FleetNode> successors = nodes(PromotionEndToEnd::isWitness);
     assertThat(successors).hasSize(3).doesNotContainAnyElementsOf(originals);
     FleetNode last = successors.getFirst();
-    publish("0.1.1");
-    runs("0.1.1", last);
+    publish(Bundled.newer(SERVICES, 1));
+    runs(Bundled.newer(SERVICES, 1), last);
 
     assertThat(verbs.done("audit", "why", "node", last.name()))
         .containsSubsequence(
             "(incarnation 1) lost.",
             last.name() + " was ready, and the fleet began to promote it in place of node-",
-            "preloaded network-services@0.1.0; there is no release of advanced-consensus",
+            "preloaded network-services@%s; there is no release of advanced-consensus"
+                .formatted(Bundled.version(SERVICES)),
             last.name() + " became a dynamic sclerotium under term",
             "2 of 3 witnesses signed the handover");
     assertThat(kinds(Json.parse(verbs.done("audit", "at", "now", "nodes", "-o", "json"))))
@@ -80,7 +81,7 @@ final class PromotionEndToEnd {
       await(lost + " to be lost", () -> role(lost).path("reason").asText().contains("lost"));
     }
     assertThat(verbs.refused("node", "demote", last.name())).contains("a majority is 2");
-    publish("0.1.2");
+    publish(Bundled.newer(SERVICES, 2));
     String data = fleet.directory().toString();
     assertThat(last.api().get("/v1/witnesses").body().at("/facts/waits-for").asText())
         .contains("1 of 3 witnesses");
@@ -88,15 +89,15 @@ final class PromotionEndToEnd {
             verbs.refused("keys", "appoint-witnesses", successors.getLast().name(), "--data", data))
         .contains("is not running");
     verbs.done("keys", "appoint-witnesses", "--data", data);
-    runs("0.1.2", last);
+    runs(Bundled.newer(SERVICES, 2), last);
 
     // These have slept through three grants and the appointment.
     fleet.heal();
     await("the dedicated sclerotia", () -> nodes(PromotionEndToEnd::isWitness).equals(originals));
     assertThat(nodes(role -> role.path("kind").asText().equals("dedicated-sclerotium")))
         .isEqualTo(originals);
-    publish("0.1.3");
-    runs("0.1.3", originals.getFirst());
+    publish(Bundled.newer(SERVICES, 3));
+    runs(Bundled.newer(SERVICES, 3), originals.getFirst());
   }
 
   @Test

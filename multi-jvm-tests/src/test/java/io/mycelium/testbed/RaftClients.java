@@ -5,6 +5,7 @@ import static io.mycelium.testbed.Linearizability.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.api.Component;
 import io.mycelium.testbed.Linearizability.Call;
 import io.mycelium.testbed.Linearizability.Effect;
 import java.io.IOException;
@@ -104,7 +105,9 @@ final class RaftClients implements AutoCloseable {
                 .prepared("advanced-consensus")
                 .resolve("content/lib/consensus-api-0.1.0.jar"),
             lib.resolve("contract.jar"));
-    Path api = Fleet.home().resolve("component-api/target/component-api-0.1.0.jar");
+    Path api =
+        Fleet.home()
+            .resolve("component-api/target/component-api-" + Component.API_VERSION + ".jar");
     String classes = folder.resolve("classes").toString();
     Path source = Files.writeString(folder.resolve("Main.java"), SOURCE);
     tool("javac", "-cp", api + ":" + contract, "-d", classes, source.toString());

@@ -3,6 +3,7 @@ package io.mycelium.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.operator.ProgramVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RemoteEndToEnd {
   private static final String SERVICES = "network-services";
+  private static final String BUNDLE = SERVICES + "-" + Bundled.version(SERVICES);
 
   @RegisterExtension
   static final FleetExtension FLEET =
@@ -93,7 +95,7 @@ final class RemoteEndToEnd {
     run(0, "release", "publish", bundle, "--key", key);
     assertThat(run(0, "release", "publish", bundle, "--key", key)).containsPattern("machines: +1");
     run(0, "release", "export", work.resolve("export"));
-    assertThat(work.resolve("export/network-services-0.1.0.bundle")).hasSameBinaryContentAs(bundle);
+    assertThat(work.resolve("export/" + BUNDLE + ".bundle")).hasSameBinaryContentAs(bundle);
 
     try (Stream<Path> files = Files.list(source)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -112,10 +114,11 @@ final class RemoteEndToEnd {
     assertThat(run(1, "cache", "list")).contains("--node", "node-1, node-2");
     assertThat(run(1, "cache", "list", "--node", "node-9")).contains("no node 'node-9'");
     assertThat(run(0, "cache", "list", "--node", "node-1")).doesNotContain(SERVICES);
-    assertThat(run(0, "cache", "pin", SERVICES + "-0.1.0", "--node", "node-2")).contains("true");
+    assertThat(run(0, "cache", "pin", BUNDLE, "--node", "node-2")).contains("true");
     assertThat(run(0, "memory", "list", "--node", "node-2")).containsPattern("node: +node-2");
-    assertThat(run(0, "get", "swarms")).containsPattern(SERVICES + "-0.1.0 +node-2");
-    assertThat(run(0, "describe", "node", "node-2")).containsPattern("version: +\\d+\\.\\d+");
+    assertThat(run(0, "get", "swarms")).containsPattern(BUNDLE + " +node-2");
+    assertThat(run(0, "describe", "node", "node-2"))
+        .containsPattern("version: +" + ProgramVersion.CURRENT);
     assertThat(run(0, "status")).contains("healthy", "context");
     assertThat(run(0, "audit", "verify")).contains("intact");
   }

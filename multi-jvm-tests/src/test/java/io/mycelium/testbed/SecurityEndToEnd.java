@@ -179,7 +179,7 @@ final class SecurityEndToEnd {
         "release",
         "yank",
         ENGINE,
-        "0.1.0",
+        Bundled.version(ENGINE),
         "--reason",
         "test",
         "--key",

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ThreeHostsEndToEnd {
   private static final String SERVICES = "network-services";
   private static final String MOVING = "moving";
+  private static final String NEWER = Bundled.newer(SERVICES, 1);
   private static final TaskOrder SAMPLE = TaskOrder.running(SERVICES, "monitor.sample");
 
   @RegisterExtension
@@ -67,7 +68,8 @@ final class ThreeHostsEndToEnd {
   /** Runs a task on the node, and returns the sources that sent it chunks. */
   private List<String> sourcesOf(HostNode node, EventLog log) {
     tasks.run(SAMPLE.withId("chunks-" + node.name()).on(node));
-    return Json.items(log.evidence(node, SERVICES, "0.1.0").path("sources")).stream()
+    return Json.items(log.evidence(node, SERVICES, Bundled.version(SERVICES)).path("sources"))
+        .stream()
         .filter(source -> source.path("transferredBytes").asLong() > 0)
         .map(source -> source.path("source").asText())
         .toList();
@@ -102,7 +104,7 @@ final class ThreeHostsEndToEnd {
     powerOffAllAndStartInReverse();
 
     // The release and the token were made while the founder was off.
-    tasks.run(SAMPLE.withId("afterwards").withVersions("0.2.0").on(founder));
+    tasks.run(SAMPLE.withId("afterwards").withVersions(NEWER).on(founder));
     assertThat(founder.api().get("/v1/tokens").body().toString()).contains("bob");
     try (EventLog log = fleet.openLog()) {
       assertThat(done.path("attempt").asLong())
@@ -134,9 +136,9 @@ final class ThreeHostsEndToEnd {
   }
 
   private void publishAndCreateTokensWithout(HostNode founder) {
-    fleet.publisher().release(fleet.publisher().signChanged(SERVICES, "0.2.0", "10m"));
+    fleet.publisher().release(fleet.publisher().signChanged(SERVICES, NEWER, "10m"));
     for (HostNode node : fleet.others(founder)) {
-      tasks.run(SAMPLE.withId("new-" + node.name()).withVersions("0.2.0").on(node));
+      tasks.run(SAMPLE.withId("new-" + node.name()).withVersions(NEWER).on(node));
     }
     String token = fleet.verbs().done("token", "create", "bob", "--role", "viewer").strip();
     assertThat(fleet.verbs().withToken(token).done("get", "tasks")).contains(MOVING);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Three real nodes: what they refuse, and what they survive. */
 @Tag("fleet")
 final class ThreeNodesEndToEnd {
+  private static final String NEWER = Bundled.newer("network-services", 1);
   private static final Duration ADOPTION_LIMIT = Duration.ofSeconds(45);
   private static final Duration FROZEN_LIMIT = Duration.ofSeconds(60);
   private static final int SAMPLE_EVERY_MS = 500;
@@ -73,11 +74,11 @@ final class ThreeNodesEndToEnd {
 
   @Test
   void revokedRelease_endsOnEveryNode_andItsTasksGoOnWithTheOlderOne() {
-    fleet.publisher().release(fleet.publisher().signChanged("network-services", "0.2.0", "10m"));
+    fleet.publisher().release(fleet.publisher().signChanged("network-services", NEWER, "10m"));
     for (FleetNode node : fleet.nodes()) {
       // Now each has heard of the newer release.
       tasks.run(
-          TaskOrder.running("network-services", "monitor.sample").withVersions("0.2.0").on(node));
+          TaskOrder.running("network-services", "monitor.sample").withVersions(NEWER).on(node));
     }
     List<String> running =
         fleet.nodes().stream().map(node -> tasks.submit(watch(ENDLESS).on(node))).toList();
@@ -89,7 +90,7 @@ final class ThreeNodesEndToEnd {
               "release",
               "revoke",
               "network-services",
-              "0.2.0",
+              NEWER,
               "--key",
               fleet.publisher().key().toString(),
               "--reason",
@@ -112,7 +113,7 @@ final class ThreeNodesEndToEnd {
             .contains("component.release-yanked", "component.bundle-quarantined");
       }
     }
-    assertThat(fleet.verbs().done("describe", "release", "network-services@0.2.0"))
+    assertThat(fleet.verbs().done("describe", "release", "network-services@" + NEWER))
         .contains("revoked", "it tells others what it sees");
     running.forEach(tasks::cancel);
   }

@@ -25,7 +25,7 @@ final class TransfersEndToEnd {
   private static final String SERVICES = "network-services";
   private static final String SEARCH = "text-search";
   private static final String EMPTY = "empty";
-  private static final String CHANGED = "0.1.1";
+  private static final String CHANGED = Bundled.newer(SERVICES, 1);
   private static final Duration GOSSIP_LIMIT = Duration.ofSeconds(30);
 
   /** The type of a record with an alert (RFC 8446, 5.1). */
@@ -87,8 +87,10 @@ final class TransfersEndToEnd {
   void load_ofABundleThatTheDiskHasCorrupted_fetchesItAgain() throws IOException {
     FleetNode node = fleet.node("node-2");
     fleet.publisher().publish(EMPTY, "10m");
-    fleet.verbs().done("release", "preheat", EMPTY, "0.1.0", "--copies", "3", "--wait");
-    corrupt(node, EMPTY, "0.1.0");
+    fleet
+        .verbs()
+        .done("release", "preheat", EMPTY, Bundled.version(EMPTY), "--copies", "3", "--wait");
+    corrupt(node, EMPTY, Bundled.version(EMPTY));
 
     String task = tasks.submit(TaskOrder.running(EMPTY, "nothing").on(node));
 
@@ -172,7 +174,7 @@ final class TransfersEndToEnd {
 
     JsonNode done = tasks.awaitSuccess(task);
     assertThat(done.path("attempt").asLong()).isGreaterThan(1);
-    JsonNode evidence = evidence(node, SEARCH, "0.1.0");
+    JsonNode evidence = evidence(node, SEARCH, Bundled.version(SEARCH));
     long content = evidence.path("contentBytes").asLong();
     long fetched =
         Json.items(evidence.path("sources")).stream()

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class TwoNodesEndToEnd {
   private static final Duration ADOPTION_LIMIT = Duration.ofSeconds(45);
   private static final int ENDLESS = 400;
-  private static final String NEWER = "0.2.0";
+  private static final String NEWER = Bundled.newer("network-services", 1);
 
   @RegisterExtension
   static final FleetExtension FLEET =

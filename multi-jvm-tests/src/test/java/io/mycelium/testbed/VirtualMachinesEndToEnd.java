@@ -71,7 +71,7 @@ final class VirtualMachinesEndToEnd {
                   .body()
                   .at("/facts/latest")
                   .asText()
-                  .equals("0.1.0"));
+                  .equals(Bundled.version("vm-manager")));
     }
   }
 
@@ -299,7 +299,9 @@ final class VirtualMachinesEndToEnd {
     done("vm start --on node-3 " + spec("kept", "", ""));
     MatchResult counter = counters("kept").getLast();
     List<ProcessHandle> before = guests();
-    fleet.publisher().release(fleet.publisher().signChanged("vm-manager", "0.1.1", "1h"));
+    fleet
+        .publisher()
+        .release(fleet.publisher().signChanged("vm-manager", Bundled.newer("vm-manager", 1), "1h"));
     Waiting.awaitTrue(
         "a task of the new version",
         LIMIT,
@@ -314,7 +316,7 @@ final class VirtualMachinesEndToEnd {
                         "--on",
                         "node-3",
                         "--versions",
-                        "0.1.1")
+                        Bundled.newer("vm-manager", 1))
                     .code()
                 == 0);
 

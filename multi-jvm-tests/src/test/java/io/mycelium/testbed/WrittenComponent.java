@@ -2,6 +2,7 @@ package io.mycelium.testbed;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.api.Component;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringWriter;
@@ -65,7 +66,8 @@ record WrittenComponent(
     Path folder = work.resolve("%s-%s".formatted(name, version));
     try {
       Path lib = Files.createDirectories(folder.resolve("prepared/content/lib"));
-      Path api = home.resolve("component-api/target/component-api-0.1.0.jar");
+      Path api =
+          home.resolve("component-api/target/component-api-" + Component.API_VERSION + ".jar");
       Path acme = lib.resolve("acme.jar");
       if (!contract.isEmpty()) {
         jar(

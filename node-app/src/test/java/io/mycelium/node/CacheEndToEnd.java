@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class CacheEndToEnd {
   private static final int EXTRA_BYTES = 4_000;
   private static final String COMPONENT = "empty";
+  private static final String VERSION = Program.versionOf(COMPONENT);
 
   @TempDir private Path temp;
 
@@ -54,7 +55,7 @@ final class CacheEndToEnd {
   /** The same component under another name, and larger. */
   private Path other() throws IOException {
     Path folder = Files.createDirectories(temp.resolve("other"));
-    Path jar = Path.of("content/lib/empty-0.1.0.jar");
+    Path jar = Path.of("content/lib/empty-" + VERSION + ".jar");
     Files.createDirectories(folder.resolve("content/lib"));
     Files.copy(prepared().resolve(jar), folder.resolve(jar));
     byte[] extra = new byte[EXTRA_BYTES];
@@ -95,15 +96,15 @@ final class CacheEndToEnd {
   void cache_thatIsFull_evictsWhatItSaid_andTheLogTellsIt() throws Exception {
     use(COMPONENT);
     assertThat(program.done("describe", "instances", COMPONENT)).contains("/" + COMPONENT);
-    assertThat(program.done("cache", "list")).contains("empty-0.1.0").doesNotContain("other");
+    assertThat(program.done("cache", "list")).contains("empty-" + VERSION).doesNotContain("other");
     Awaitility.await()
         .atMost(Program.LIMIT)
         .until(() -> planned().path("verdict").asText().equals("goes"));
-    assertThat(planned().path("bundle").asText()).isEqualTo("empty-0.1.0");
+    assertThat(planned().path("bundle").asText()).isEqualTo("empty-" + VERSION);
 
     use("other");
 
-    assertThat(program.done("cache", "list")).contains("other-0.1.0").doesNotContain("empty");
+    assertThat(program.done("cache", "list")).contains("other-" + VERSION).doesNotContain("empty");
     Awaitility.await()
         .atMost(Program.LIMIT)
         .untilAsserted(

@@ -80,7 +80,7 @@ final class ComponentsEndToEnd {
   }
 
   private VerifiedManifest signed(String component) throws Exception {
-    Path file = temp.resolve(component + "-0.1.0.bundle");
+    Path file = temp.resolve(component + "-" + Program.versionOf(component) + ".bundle");
     String shown =
         mycelium(
             "bundle",
@@ -133,7 +133,7 @@ final class ComponentsEndToEnd {
     assertThat(prepared.declaration().retention()).isEqualTo(Duration.ofMinutes(15));
     assertThat(manifest.entries().stream().map(Entry::path))
         .containsExactlyElementsOf(prepared.files().keySet())
-        .contains("lib/" + component + "-0.1.0.jar", "pins.json")
+        .contains("lib/" + component + "-" + manifest.version() + ".jar", "pins.json")
         .noneMatch(path -> path.contains("component-api") || path.contains("jspecify"));
   }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("fleet")
 final class GuardedReleaseEndToEnd {
   private static final String COMPONENT = "empty";
-  private static final String VERSION = "0.1.0";
+  private static final String VERSION = Program.versionOf(COMPONENT);
 
   @TempDir private Path temp;
 

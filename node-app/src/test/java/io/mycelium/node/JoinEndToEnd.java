@@ -186,7 +186,7 @@ final class JoinEndToEnd {
   private void publish(String component) throws Exception {
     Path empty = Program.HOME.resolve("components/empty/target/bundle");
     Path folder = temp.resolve(component);
-    Path jar = Path.of("content/lib/empty-0.1.0.jar");
+    Path jar = Path.of("content/lib/empty-" + Program.versionOf("empty") + ".jar");
     Files.createDirectories(folder.resolve("content/lib"));
     Files.copy(empty.resolve(jar), folder.resolve(jar));
     Files.writeString(folder.resolve("content/name.txt"), component);

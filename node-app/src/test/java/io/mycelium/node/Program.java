@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.warden.WardenState;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +46,16 @@ final class Program {
   Program(Path temp, String fleet) {
     this.temp = temp;
     this.data = temp.resolve(fleet);
+  }
+
+  /** The version of a first-party component as this build has prepared it. */
+  static String versionOf(String component) {
+    try {
+      Path folder = HOME.resolve("components/" + component + "/target/bundle");
+      return PreparedBundle.read(folder).declaration().version().toString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   Path data() {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("fleet")
 final class ReleasesEndToEnd {
   private static final String COMPONENT = "empty";
-  private static final String VERSION = "0.1.0";
+  private static final String VERSION = Program.versionOf(COMPONENT);
 
   @TempDir private Path temp;
 

@@ -26,6 +26,9 @@ class VersionsTest {
           docker/compose.yaml,             MYCELIUM_IMAGE:-mycelium:
           docker/helm/mycelium/Chart.yaml, \\nversion:\\s
           docker/helm/mycelium/Chart.yaml, appVersion:\\s
+          docs/operating/cluster.md,       (?:mycelium|components|driver)-
+          docs/operating/deploy.md,        (?:mycelium|components|driver)[-:]
+          docs/operating/install.md,       (?:mycelium|components|driver)-
           """)
   void programVersion_isThatOf(String file, String before) throws IOException {
     assertNames(file, before, ProgramVersion.CURRENT.toString());
@@ -45,6 +48,15 @@ class VersionsTest {
     assertNames(file, before, Component.API_VERSION.toString());
   }
 
+  /** {@code LibrariesEndToEnd} builds this POM against the artifacts that this build installs. */
+  @Test
+  void authorsPom_keepsNamingTheFirstApi() throws IOException {
+    assertNames(
+        "multi-jvm-tests/src/test/projects/pom.xml",
+        "<artifactId>component-(?:api|kit)</artifactId>\\s*<version>",
+        "0.1.0");
+  }
+
   @Test
   void version_namesProgramCommitAndApi() {
     String line = "mycelium " + ProgramVersion.CURRENT + " (commit %s, component API %s)";
@@ -62,7 +74,11 @@ class VersionsTest {
 
   private static void assertNames(String file, String before, String version) throws IOException {
     String text = Files.readString(Rooms.ROOT.resolve(file));
-    assertThat(Pattern.compile(before + "([\\w.-]+)").matcher(text).results().map(m -> m.group(1)))
+    assertThat(
+            Pattern.compile(before + "(\\d+\\.\\d+\\.\\d+)")
+                .matcher(text)
+                .results()
+                .map(m -> m.group(1)))
         .as("the version after '%s' in %s", before, file)
         .containsOnly(version);
   }
