@@ -2,6 +2,7 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.node.operator.ProgramVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,6 +106,15 @@ final class KeysEndToEnd {
         .atMost(Program.LIMIT)
         .untilAsserted(
             () -> assertThat(fleet.refused("doctor")).contains("was revoked (its disk is gone)"));
+    Awaitility.await()
+        .atMost(Program.LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(fleet.done("describe", "node", "node-2"))
+                    .as("the version of a node that is no member is that of its last start")
+                    .containsPattern("state: +lost")
+                    .containsPattern("version: +" + ProgramVersion.CURRENT)
+                    .containsPattern("removed: +true"));
     runs(fleet);
 
     // A new node takes its place, and another's; those beside it go on as they are.

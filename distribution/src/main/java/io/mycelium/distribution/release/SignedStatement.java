@@ -4,6 +4,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cose.CoseSign;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.distribution.trust.VerificationException;
 import java.util.Arrays;
 
 /**
@@ -41,6 +42,16 @@ public record SignedStatement(byte[] cose) {
       message = message.signedBy(key);
     }
     return new SignedStatement(message.toBytes());
+  }
+
+  /**
+   * What it claims to say; no signature is checked.
+   *
+   * @throws VerificationException if it is malformed
+   */
+  public ReleaseStatement claim() {
+    CoseSign message = CoseSign.parse(cose, StatementCodec.CONTENT_TYPE, StatementCodec.MAX_BYTES);
+    return StatementCodec.decode(message.payload()).statement();
   }
 
   /** The number of bytes. */

@@ -20,6 +20,7 @@ import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.Readiness;
+import io.mycelium.node.api.VersionGate;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.NamedNodeRoutes;
@@ -75,7 +76,7 @@ final class LiveNode implements AutoCloseable {
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
     RoleWiring.start(context, signer, setup.names());
     this.proof = new ProofWiring(context, setup, journal);
-    LiveFleet.Parts parts = features.api(journal, setup.expulsion(), this::readiness, proof);
+    LiveFleet.Parts parts = features.api(journal, setup, this::readiness, proof);
     FleetApi api =
         LiveFleet.api(parts, agent, proof.audit(), proof.proof(), features.ports().secrets());
     SecurityWiring security = features.security();
@@ -160,7 +161,7 @@ final class LiveNode implements AutoCloseable {
             Math.min(jvm.maxMemory(), features.memoryLimitBytes()),
             settings.cache().maxBytes());
     NodeReply.Started started =
-        start.incarnation(UUID.randomUUID().toString(), settings.zone(), capacity);
+        start.incarnation(VersionGate.startName(UUID.randomUUID()), settings.zone(), capacity);
     observations.begin(started.incarnation());
     FleetReply.Joined joined = start.join(started);
     String address = http.address().toString();

@@ -13,7 +13,6 @@ import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.MemoryOrders;
 import io.mycelium.node.api.actors.TaskBoard;
-import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.node.metrics.Exposition;
 import io.mycelium.node.metrics.JournalProbe;
@@ -93,10 +92,7 @@ final class NodeFeatures implements AutoCloseable {
 
   /** What the HTTP API reads and commands. */
   LiveFleet.Parts api(
-      JournalReader journal,
-      Expulsion expulsion,
-      Supplier<Readiness> readiness,
-      ProofWiring proof) {
+      JournalReader journal, NodeSetup setup, Supplier<Readiness> readiness, ProofWiring proof) {
     NodeMetrics node = new NodeMetrics(context.system(), context.spores(), context.registry());
     JournalProbe probe = new JournalProbe(journal);
     context.repeatBlocking("checking the journal", JournalProbe.INTERVAL, probe);
@@ -117,7 +113,8 @@ final class NodeFeatures implements AutoCloseable {
         () -> metrics(node, proof, probe),
         downloads.swarms(),
         releases::witnesses,
-        expulsion::obeyOfOthers,
+        setup.expulsion()::obeyOfOthers,
+        setup.names(),
         agent.line()::settings,
         cache.api(),
         new MemoryOrders(context.node(), runtime::memory, runtime::measureHeap),

@@ -29,6 +29,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.download.Swarms;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.node.api.FleetQueries;
 import io.mycelium.node.api.ListFilter;
@@ -225,6 +226,8 @@ final class ActorFleetQueries implements FleetQueries {
     Map<NodeId, NodeState> states = states(lines);
     SporeFleetViews.Reach reach = sources.reach().get();
     var cards = sources.spores().current().cards();
+    List<NodeId> removed =
+        sources.registry().verified().revokedNodes().stream().map(RevokedNode::node).toList();
     return lines.stream()
         .map(
             line ->
@@ -237,8 +240,11 @@ final class ActorFleetQueries implements FleetQueries {
                         source),
                     sources.opinions().of(line.node())))
         .map(
-            node ->
-                NodeFactsView.withVersion(node, sources.reach().version(new NodeId(node.name()))))
+            node -> {
+              NodeId id = new NodeId(node.name());
+              return NodeFactsView.withVersion(
+                  node, sources.reach().version(id), states.get(id), removed.contains(id));
+            })
         .toList();
   }
 

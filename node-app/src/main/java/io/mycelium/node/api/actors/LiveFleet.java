@@ -15,10 +15,13 @@ import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.FleetAudit;
 import io.mycelium.node.api.FleetProof;
 import io.mycelium.node.api.MemoryControl;
+import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.Report;
+import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.api.SecretControl;
+import io.mycelium.node.api.VersionGate;
 import io.mycelium.persistence.JournalReader;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.InstantSource;
@@ -51,6 +54,7 @@ public final class LiveFleet {
    * @param swarms its downloads
    * @param witnesses who vouches for the release log
    * @param revoked takes other nodes out of the fleet whose keys the root has revoked. Blocks
+   * @param names the names of nodes
    * @param settings which keys are set for a component on this node, and where
    * @param cache the disk cache of this node
    * @param memory what components hold in its memory
@@ -72,6 +76,7 @@ public final class LiveFleet {
       Swarms swarms,
       Supplier<Report> witnesses,
       Consumer<List<RevokedNode>> revoked,
+      Supplier<NodeNames> names,
       Function<ComponentId, Map<String, String>> settings,
       CacheControl cache,
       MemoryControl memory,
@@ -106,12 +111,13 @@ public final class LiveFleet {
                 parts.witnesses(),
                 parts.settings(),
                 InstantSource.system()));
+    VersionGate gate = new VersionGate(() -> readings.list(ResourceKind.NODES), parts.names());
     return new FleetApi(
         readings,
         new ActorFleetCommands(
             asking,
             parts.registry(),
-            new StatementOrders(asking, parts.registry(), agent, parts.revoked()),
+            new StatementOrders(asking, parts.registry(), agent, parts.revoked(), gate),
             new RolloutOrders(asking, readings::instancesOf, readings::dependentsOf),
             new PreheatOrders(asking, parts.registry(), parts.spores(), reach, parts.access()),
             residents,

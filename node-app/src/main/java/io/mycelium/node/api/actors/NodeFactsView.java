@@ -8,6 +8,7 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.distribution.reputation.SourceStanding;
 import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.VersionGate;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -81,10 +82,20 @@ final class NodeFactsView {
     return new Resource(node.name(), facts);
   }
 
-  /** The same with the version of its program, which only a member has. */
-  static Resource withVersion(Resource node, Optional<String> version) {
+  /**
+   * The same with the version of its program, and whether it was removed.
+   *
+   * @param running the version of a member; another node has that of its last start, if recorded
+   */
+  static Resource withVersion(
+      Resource node, Optional<String> running, @Nullable NodeState state, boolean removed) {
     Map<String, Object> facts = new LinkedHashMap<>(node.facts());
-    version.ifPresent(known -> facts.put("version", known));
+    running
+        .or(() -> state == null ? Optional.empty() : VersionGate.versionOf(state.start()))
+        .ifPresent(known -> facts.put("version", known));
+    if (removed) {
+      facts.put("removed", true);
+    }
     return new Resource(node.name(), facts);
   }
 

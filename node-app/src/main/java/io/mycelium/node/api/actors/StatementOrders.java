@@ -16,6 +16,7 @@ import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.UnavailableException;
+import io.mycelium.node.api.VersionGate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ final class StatementOrders {
   private final ComponentRegistry registry;
   private final ActorRef<NodeAgent.Command> agent;
   private final Consumer<List<RevokedNode>> revoked;
+  private final VersionGate gate;
   private final ReleaseOrders releases;
 
   /**
@@ -41,15 +43,21 @@ final class StatementOrders {
       EntityClient asking,
       ComponentRegistry registry,
       ActorRef<NodeAgent.Command> agent,
-      Consumer<List<RevokedNode>> revoked) {
+      Consumer<List<RevokedNode>> revoked,
+      VersionGate gate) {
     this.asking = asking;
     this.registry = registry;
     this.agent = agent;
     this.revoked = revoked;
+    this.gate = gate;
     this.releases = new ReleaseOrders(asking);
   }
 
   Outcome append(byte[] statement, Cause cause) {
+    Optional<Outcome.Refused> tooNew = gate.refusal(statement);
+    if (tooNew.isPresent()) {
+      return tooNew.get();
+    }
     ReleaseLogReply reply;
     try {
       expelFirst(statement);

@@ -36,7 +36,7 @@ final class FleetSchemas {
                   "instances",
                   anyOf(List.of(INTEGER, TEXT)).described("Their number, or ? if it is unknown"))
               .with("cpu-idle honesty", NUMBER)
-              .with("drained", BOOLEAN)
+              .with("drained removed", BOOLEAN)
               .with("created quarantined-until", TIME)
               .with("components capabilities", TEXTS)
               .with("missing-capabilities", listOf(OBJECT.with("capability remedy", TEXT))));

@@ -70,7 +70,7 @@ public final class BundleTransfer {
     status.accept("waiting for the release log");
     JsonNode answer;
     try {
-      answer = node.post("/v1/releases", "application/octet-stream", signed.cose());
+      answer = FleetReleases.send(node, signed);
     } catch (UndecidedException e) {
       throw new UndecidedException(
           e.getMessage() + "; the release may or may not be published: publish it again", e);

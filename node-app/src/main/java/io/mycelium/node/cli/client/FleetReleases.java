@@ -17,6 +17,8 @@ import io.mycelium.distribution.source.SourceException;
 import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.node.api.NodeNames;
+import io.mycelium.node.api.VersionGate;
 import io.mycelium.node.cli.output.ProgressBar;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.operator.RefusedException;
@@ -81,6 +83,17 @@ public final class FleetReleases {
     } catch (IOException e) {
       throw new UndecidedException("the node did not answer with statements: " + e, e);
     }
+  }
+
+  /** Sends a statement. The gate is asked here too: an older node would pass it on unread. */
+  public static JsonNode send(ApiClient client, SignedStatement signed) {
+    new VersionGate(() -> Names.resources(client.get("/v1/nodes")), () -> NodeNames.NONE)
+        .refusal(signed.cose())
+        .ifPresent(
+            refused -> {
+              throw new RefusedException(refused.message());
+            });
+    return client.post("/v1/releases", "application/octet-stream", signed.cose());
   }
 
   private static byte[] bytes(JsonNode statement) throws IOException {
@@ -299,7 +312,7 @@ public final class FleetReleases {
   private Optional<String> refusal(LogEntry entry) {
     status.accept("adding statement %d".formatted(entry.index()));
     try {
-      client.post("/v1/releases", "application/octet-stream", entry.signed().cose());
+      send(client, entry.signed());
       return Optional.empty();
     } catch (RefusedException e) {
       // Without an answer it is not the statement that is to blame.

@@ -1,12 +1,15 @@
 package io.mycelium.node.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.cli.output.Table;
 import io.mycelium.node.operator.RefusedException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
@@ -78,5 +81,18 @@ public final class Names {
   /** A fact of a resource as text. */
   public static String fact(JsonNode resource, String key) {
     return resource.path("facts").path(key).asText();
+  }
+
+  /** The items of a list, with the facts as text. */
+  public static List<Resource> resources(JsonNode list) {
+    return list.path("items")
+        .valueStream()
+        .map(
+            item -> {
+              Map<String, Object> facts = new LinkedHashMap<>();
+              item.path("facts").forEachEntry((key, value) -> facts.put(key, value.asText()));
+              return new Resource(item.path("name").asText(), facts);
+            })
+        .toList();
   }
 }

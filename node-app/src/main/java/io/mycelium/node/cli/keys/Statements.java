@@ -56,7 +56,7 @@ public final class Statements {
   }
 
   public static JsonNode send(FleetOptions fleet, SignedStatement signed) {
-    return fleet.client().post("/v1/releases", "application/octet-stream", signed.cose());
+    return FleetReleases.send(fleet.client(), signed);
   }
 
   /** The release log as a node has it, judged again here: it says who has to sign. */

@@ -13,7 +13,9 @@ import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.Outcome;
+import io.mycelium.node.api.VersionGate;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.server.JournalServer;
@@ -90,7 +92,8 @@ final class StatementOrdersTest {
             new EntityClient(new Hosted(), journal),
             new ComponentRegistry(log),
             kit.<NodeAgent.Command>createTestProbe().ref(),
-            nodes -> nodes.stream().map(RevokedNode::node).forEach(expelled::add));
+            nodes -> nodes.stream().map(RevokedNode::node).forEach(expelled::add),
+            new VersionGate(List::of, () -> NodeNames.NONE));
     return orders.append(
         SignedStatement.sign(
                 new ReleaseStatement.RevokeNode(STOLEN, "its disk was stolen"), root.id(), signer)
