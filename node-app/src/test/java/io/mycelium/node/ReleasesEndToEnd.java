@@ -3,6 +3,8 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.node.api.http.Json;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -71,6 +73,47 @@ final class ReleasesEndToEnd {
     fleet.done("release", "publish", bundle, "--key", key);
   }
 
+  /** Runs through the launcher, which tells {@code status} where the bundled components are. */
+  private JsonNode status() throws Exception {
+    Path output = temp.resolve("status.json");
+    assertThat(fleet.start(output, "status", "-o", "json").waitFor()).isZero();
+    return Json.MAPPER.readTree(output.toFile());
+  }
+
+  private void assertNewerBundledIsNotedAndPublished() throws Exception {
+    PreparedBundle bundled =
+        PreparedBundle.read(Program.HOME.resolve("components/word-count-wasm/bundle"));
+    String release = "word-count-wasm@" + bundled.declaration().version();
+    Path older = temp.resolve("older");
+    new PreparedBundle(bundled.declaration().withVersion(Version.parse("0.9.0")), bundled.files())
+        .write(older.resolve("components/word-count-wasm/bundle"));
+    fleet.done("release", "install-bundled", "--home", older.toString());
+
+    JsonNode noted = status();
+    assertThat(noted.at("/facts/newer-bundled").asText()).isEqualTo(release);
+    assertThat(noted.at("/notes/0").asText())
+        .endsWith("'mycelium release install-bundled word-count-wasm --data " + fleet.data() + "'");
+
+    String home = "--home=" + Program.HOME;
+    assertThat(fleet.done("release", "install-bundled", "word-count-wasm", home))
+        .containsPattern(release + " +published")
+        .doesNotContain("text-search");
+    assertThat(status().path("notes")).isEmpty();
+    assertThat(fleet.done("release", "install-bundled", "--home", older.toString()))
+        .containsPattern("0.9.0 +already published +the fleet has the newer");
+    String root = fleet.data().resolve("root.key").toString();
+    fleet.done("release", "yank", "word-count-wasm", "0.9.0", "--reason=old", "--key", root);
+    assertThat(fleet.done("release", "install-bundled", "--home", older.toString()))
+        .contains("it was withdrawn");
+
+    String publisher = temp.resolve("publisher.pub").toString();
+    fleet.done("release", "delegate", "text-search", publisher, "--threshold", "2");
+    assertThat(fleet.refused("release", "install-bundled", home))
+        .contains("text-search needs 2 signers, so nothing was published");
+    assertThat(fleet.refused("release", "install-bundled", "nope", home))
+        .contains("'nope' is not bundled");
+  }
+
   private List<String> states(JsonNode copies) {
     List<String> states = new ArrayList<>();
     copies.forEach(copy -> states.add(copy.at("/facts/state").asText()));
@@ -104,6 +147,7 @@ final class ReleasesEndToEnd {
 
     Path carried = temp.resolve("carried");
     assertThat(fleet.done("release", "export", carried.toString())).containsPattern("bundles: +1");
+    assertNewerBundledIsNotedAndPublished();
     fleet.done("down");
 
     cutOff.done("restore", temp.resolve("before.backup").toString());

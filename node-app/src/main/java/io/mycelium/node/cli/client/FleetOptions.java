@@ -191,6 +191,21 @@ public final class FleetOptions implements NameSource {
     return directory().map(FleetDirectory::rootKey).orElse(null);
   }
 
+  /** The private root key, if the directory has it and is of the fleet that is meant. */
+  public Optional<Path> rootKeyHere() {
+    return FleetDirectory.open(data())
+        .filter(here -> storedRoot().filter(here.rootPublicKey()::equals).isPresent())
+        .map(FleetDirectory::rootKey)
+        .filter(Files::exists);
+  }
+
+  /** The options that name the same fleet in a suggested command, each after a space. */
+  public String asOptions() {
+    return (contextName == null ? "" : " --context " + contextName)
+        + (url == null ? "" : " --url " + url)
+        + (data == null ? "" : " --data " + data());
+  }
+
   /** The warden that looks after the nodes of the directory. */
   public WardenClient warden() {
     return WardenClient.find(data())

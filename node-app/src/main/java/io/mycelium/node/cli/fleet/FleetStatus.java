@@ -2,11 +2,15 @@ package io.mycelium.node.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.node.api.NodeNames;
 import io.mycelium.node.api.Report;
 import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.VersionGate;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.Table;
+import io.mycelium.node.operator.ProgramVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,6 +30,7 @@ final class FleetStatus {
       new TreeMap<>(
           Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
   private final List<String> problems = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
 
   void fact(String key, String value) {
     facts.put(key, value);
@@ -33,6 +38,10 @@ final class FleetStatus {
 
   void problem(String problem) {
     problems.add(problem);
+  }
+
+  void note(String note) {
+    notes.add(note);
   }
 
   /** A node as the warden knows it; {@code problem} is empty if it takes requests. */
@@ -100,11 +109,40 @@ final class FleetStatus {
     }
   }
 
+  /** Notes the nodes that are older than this program. */
+  void versions(List<Resource> listed) {
+    VersionGate.older(ProgramVersion.CURRENT, listed, NodeNames.NONE)
+        .map(
+            older -> "this program has version %s, but %s".formatted(ProgramVersion.CURRENT, older))
+        .ifPresent(this::note);
+  }
+
+  /** Notes the bundled components that are updates; {@code options} end the suggested command. */
+  void newerBundled(List<Declaration> newer, String options) {
+    fact(
+        "newer-bundled",
+        newer.stream()
+            .map(each -> each.component() + "@" + each.version())
+            .collect(Collectors.joining(", ")));
+    note(
+        "this installation has newer bundled components; publish them with 'mycelium release install-bundled %s%s'"
+            .formatted(
+                newer.stream()
+                    .map(each -> each.component().value())
+                    .collect(Collectors.joining(" ")),
+                options));
+  }
+
+  /** What an operator may want to do, though the fleet is healthy without it. */
+  List<String> notes() {
+    return List.copyOf(notes);
+  }
+
   List<String> problems() {
     return List.copyOf(problems);
   }
 
-  /** The summary as facts, the nodes as items, and the problems. */
+  /** The summary as facts, the nodes as items, the problems and the notes. */
   ObjectNode json() {
     long up =
         nodes.values().stream()
@@ -118,6 +156,7 @@ final class FleetStatus {
         nodes.entrySet().stream().map(row -> new Resource(row.getKey(), row.getValue())).toList();
     ObjectNode json = Json.MAPPER.valueToTree(new Report(all, items));
     problems.forEach(json.putArray("problems")::add);
+    notes.forEach(json.putArray("notes")::add);
     return json;
   }
 

@@ -1,8 +1,13 @@
 package io.mycelium.node.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.node.cli.client.ApiClient;
+import io.mycelium.node.cli.client.BundledComponents;
 import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.cli.output.TerminalText;
@@ -10,7 +15,9 @@ import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.warden.WardenState;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -58,7 +65,9 @@ public final class StatusCommand implements Callable<Integer> {
         .filter(node -> node.isReady() && node.isRunning())
         .forEach(node -> readiness.put(node.name(), ask(fleet.clientOf(node), "/health/ready")));
     Map<String, CompletableFuture<JsonNode>> answers = new LinkedHashMap<>();
+    Optional<CompletableFuture<JsonNode>> components = Optional.empty();
     if (fleet.isRemote() || !readiness.isEmpty()) {
+      components = Optional.of(ask(fleet.client(), "/v1/components"));
       for (String path : List.of("nodes", "instances", "tasks", "witnesses")) {
         answers.put(path, ask(fleet.client(), "/v1/" + path));
       }
@@ -69,6 +78,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
     local.forEach(node -> localNode(node, readiness.get(node.name())));
     answers.forEach(this::take);
+    components.filter(asked -> failure(asked).isEmpty()).ifPresent(asked -> bundled(asked.join()));
     print();
     return status.problems().isEmpty() ? ExitCodes.DONE : ExitCodes.FAILED;
   }
@@ -116,10 +126,30 @@ public final class StatusCommand implements Callable<Integer> {
     }
     JsonNode answer = question.join();
     switch (path) {
-      case "nodes" -> status.nodes(answer.path("items"));
+      case "nodes" -> {
+        status.nodes(answer.path("items"));
+        status.versions(Names.resources(answer));
+      }
       case "instances" -> status.instances(answer.path("items"));
       case "tasks" -> status.tasks(answer.path("items"));
       default -> status.releaseLog(answer);
+    }
+  }
+
+  private void bundled(JsonNode components) {
+    Path home = Path.of(System.getenv().getOrDefault("MYCELIUM_HOME", "."));
+    try {
+      List<Declaration> newer =
+          BundledComponents.in(home).stream()
+              .map(PreparedBundle::declaration)
+              .filter(each -> BundledComponents.isUpdate(each, components.path("items")))
+              .toList();
+      if (!newer.isEmpty()) {
+        String key = fleet.rootKeyHere().isPresent() ? "" : " --key ROOT_KEY";
+        status.newerBundled(newer, fleet.asOptions() + key);
+      }
+    } catch (IOException | VerificationException e) {
+      status.note("the bundled components in %s can't be read: %s".formatted(home, e.getMessage()));
     }
   }
 
@@ -152,6 +182,10 @@ public final class StatusCommand implements Callable<Integer> {
     if (!json.path("items").isEmpty()) {
       out.println("\n" + output.list(json.path("items"), COLUMNS));
     }
+    if (!status.notes().isEmpty()) {
+      out.println("\nNotes:");
+    }
+    status.notes().forEach(note -> out.println("  " + TerminalText.line(note)));
     List<String> problems = status.problems();
     if (!problems.isEmpty()) {
       out.println("\nProblems:");

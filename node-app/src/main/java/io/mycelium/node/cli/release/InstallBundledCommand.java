@@ -2,6 +2,7 @@ package io.mycelium.node.cli.release;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
@@ -9,11 +10,11 @@ import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.http.Json;
+import io.mycelium.node.cli.client.BundledComponents;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.keys.Statements;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
-import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.operator.ProgramVersion;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
@@ -22,18 +23,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
@@ -45,9 +46,6 @@ import picocli.CommandLine.Spec;
             + " fleet already has are skipped.",
     mixinStandardHelpOptions = true)
 final class InstallBundledCommand implements Callable<Integer> {
-  /** They are for benchmarks and authors. */
-  private static final Set<String> LEFT_OUT = Set.of("empty", "template");
-
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
@@ -72,12 +70,17 @@ final class InstallBundledCommand implements Callable<Integer> {
       defaultValue = "${env:MYCELIUM_HOME:-.}")
   private Path home = Path.of("");
 
+  @Parameters(paramLabel = "COMPONENT", description = "Only these components (default: all).")
+  private List<String> only = new ArrayList<>();
+
   @Override
   public Integer call() {
     try {
       List<PreparedBundle> bundles = prepared();
       ReleaseLog log = Statements.log(fleet);
-      List<PreparedBundle> missing = bundles.stream().filter(each -> !isIn(log, each)).toList();
+      List<PreparedBundle> missing =
+          bundles.stream().filter(each -> published(log, each).isEmpty()).toList();
+      missing.forEach(each -> requireOneSigner(log, each));
       if (!missing.isEmpty()) {
         SigningKey root = release.keys().read(rootKey());
         SigningKey publisher = SigningKey.generate(new SecureRandom());
@@ -85,11 +88,11 @@ final class InstallBundledCommand implements Callable<Integer> {
           install(bundle, root, publisher);
         }
       }
-      List<Resource> items =
-          bundles.stream().map(each -> shown(each, missing.contains(each))).toList();
+      List<Resource> items = bundles.stream().map(each -> shown(log, each)).toList();
       spec.commandLine()
           .getOut()
-          .println(output.list(Json.MAPPER.valueToTree(items), List.of("release", "state")));
+          .println(
+              output.list(Json.MAPPER.valueToTree(items), List.of("release", "state", "note")));
       return ExitCodes.DONE;
     } catch (IOException e) {
       throw new RefusedException(
@@ -99,40 +102,44 @@ final class InstallBundledCommand implements Callable<Integer> {
   }
 
   private List<PreparedBundle> prepared() throws IOException {
-    List<PreparedBundle> bundles = new ArrayList<>();
-    Path components = home.resolve("components");
-    try (Stream<Path> folders =
-        Files.isDirectory(components) ? Files.list(components) : Stream.empty()) {
-      for (Path folder : folders.sorted().toList()) {
-        for (Path bundle : List.of(folder.resolve("target/bundle"), folder.resolve("bundle"))) {
-          if (Files.isDirectory(bundle) && !LEFT_OUT.contains(folder.getFileName().toString())) {
-            bundles.add(PreparedBundle.read(bundle));
-          }
-        }
-      }
-    }
+    List<PreparedBundle> bundles = BundledComponents.in(home);
     if (bundles.isEmpty()) {
       throw new RefusedException(
           ("%s has no components; unpack them with: tar -xzf components-%s.tar.gz"
                   + " --strip-components=1 -C '%s'")
-              .formatted(components, ProgramVersion.CURRENT, home));
+              .formatted(home.resolve("components"), ProgramVersion.CURRENT, home));
     }
-    return bundles;
+    List<String> names = bundles.stream().map(InstallBundledCommand::nameOf).toList();
+    for (String name : only) {
+      if (!names.contains(name)) {
+        throw new RefusedException(
+            "'%s' is not bundled; there are: %s".formatted(name, String.join(", ", names)));
+      }
+    }
+    return bundles.stream().filter(each -> only.isEmpty() || only.contains(nameOf(each))).toList();
   }
 
-  private static boolean isIn(ReleaseLog log, PreparedBundle bundle) {
-    return log.releases(bundle.declaration().component()).stream()
-        .anyMatch(
-            each -> each.verified().manifest().version().equals(bundle.declaration().version()));
+  private static String nameOf(PreparedBundle bundle) {
+    return bundle.declaration().component().value();
+  }
+
+  private static Optional<Release> published(ReleaseLog log, PreparedBundle bundle) {
+    return log.release(bundle.declaration().component(), bundle.declaration().version());
+  }
+
+  /** Before anything is sent, so that no name is delegated to a key that can't publish it. */
+  private static void requireOneSigner(ReleaseLog log, PreparedBundle bundle) {
+    int signers = log.trust().thresholdFor(bundle.declaration().component());
+    if (signers > 1) {
+      throw new RefusedException(
+          "a release of %s needs %d signers, so nothing was published: sign it with 'bundle create' and 'bundle sign', or name only the other components"
+              .formatted(nameOf(bundle), signers));
+    }
   }
 
   private Path rootKey() {
     return Optional.ofNullable(rootKey)
-        .or(
-            () ->
-                FleetDirectory.open(fleet.data())
-                    .map(FleetDirectory::rootKey)
-                    .filter(Files::exists))
+        .or(fleet::rootKeyHere)
         .orElseThrow(
             () -> new RefusedException("the fleet's root key is not here: name it with --key"));
   }
@@ -156,9 +163,25 @@ final class InstallBundledCommand implements Callable<Integer> {
     }
   }
 
-  private static Resource shown(PreparedBundle bundle, boolean installed) {
-    String name = bundle.declaration().component() + "@" + bundle.declaration().version();
+  /** What became of a component, given the log before the command. */
+  private static Resource shown(ReleaseLog before, PreparedBundle bundle) {
+    String name = nameOf(bundle) + "@" + bundle.declaration().version();
+    String state = published(before, bundle).isEmpty() ? "published" : "already published";
     return new Resource(
-        name, Map.of("release", name, "state", installed ? "published" : "already published"));
+        name, Map.of("release", name, "state", state, "note", note(before, bundle)));
+  }
+
+  /** Why tasks will not get the bundled version, as far as the release log tells. */
+  private static String note(ReleaseLog log, PreparedBundle bundle) {
+    if (published(log, bundle).flatMap(Release::withdrawn).isPresent()) {
+      return "it was withdrawn, and is never used again";
+    }
+    return log.releases(bundle.declaration().component()).stream()
+        .filter(Release::isUsable)
+        .map(each -> each.verified().manifest().version())
+        .max(Comparator.naturalOrder())
+        .filter(newest -> newest.compareTo(bundle.declaration().version()) > 0)
+        .map(newest -> "the fleet has the newer " + newest)
+        .orElse("");
   }
 }
