@@ -35,8 +35,8 @@ record AuthorRepository(Path folder) {
     repository.add("mycelium", program, "pom", project.resolve("pom.xml"));
     for (String module : MODULES) {
       Path home = project.resolve(module);
-      Matcher own = OWN_VERSION.matcher(Files.readString(home.resolve("pom.xml")));
-      String version = own.find() ? own.group(1) : program;
+      Matcher declared = OWN_VERSION.matcher(Files.readString(home.resolve("pom.xml")));
+      String version = declared.find() ? declared.group(1) : program;
       repository.add(module, version, "pom", home.resolve("pom.xml"));
       repository.add(
           module, version, "jar", home.resolve("target/%s-%s.jar".formatted(module, version)));
