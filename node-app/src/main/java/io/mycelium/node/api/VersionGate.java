@@ -36,7 +36,7 @@ public final class VersionGate {
    * A gate for one fleet.
    *
    * @param nodes as {@code get nodes} lists them. Blocks
-   * @param names of the nodes that have no fact {@code name}
+   * @param names of the nodes that the list does not name
    */
   public VersionGate(Supplier<List<Resource>> nodes, Supplier<NodeNames> names) {
     this(nodes, names, APIS);
