@@ -2,6 +2,7 @@ package io.mycelium.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
@@ -19,21 +20,31 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 
 /**
- * Lists the commands, settings, routes and JSON fields of the program on the class path, one a
- * line. {@code compatibility/make-samples} compiles this class alone against a release.
+ * Lists the commands, settings, routes, metrics and JSON fields of the program on the class path,
+ * one a line. {@code compatibility/make-samples} compiles this class alone against a release.
  */
 final class Surface {
   /** Marks a request whose answer is listed with its values. */
   static final String WITH_VALUES = "= ";
 
+  /** Follows a request, before the names of the fields whose values are listed. */
+  private static final String WITH_VALUES_OF = " => ";
+
   /** Precedes each field of an answer in the stored text. */
   static final String INDENT = "  ";
 
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
+
+  /** When a task was submitted, and whether a checkpoint is due, differ from run to run. */
+  private static final Pattern OF_THE_MOMENT =
+      Pattern.compile("\\.facts\\.submitted = .*|\\.unproven\\.(entity|index|number): .*");
 
   private final Path folder;
   private final Path fleet;
@@ -44,24 +55,35 @@ final class Surface {
     this.fleet = folder.resolve("fleet");
   }
 
-  /** Writes the lists. Arguments: the output folder, the folder of the fleet, the requests. */
+  /** Takes {@code lists FOLDER OUTPUT_FOLDER} or {@code answers FOLDER OUTPUT_FILE REQUESTS}. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    Path out = Path.of(arguments[0]);
     Surface surface = new Surface(Path.of(arguments[1]));
+    if (arguments[0].equals("lists")) {
+      surface.writeLists(Path.of(arguments[2]));
+    } else {
+      surface.writeAnswers(Path.of(arguments[2]), Path.of(arguments[3]));
+    }
+  }
+
+  private void writeLists(Path out) throws IOException, InterruptedException {
     Set<String> commands = commands();
     Files.write(out.resolve("bench.txt"), commands.stream().filter(Surface::isBench).toList());
     commands.removeIf(Surface::isBench);
     Files.write(out.resolve("commands.txt"), commands);
     Files.write(out.resolve("settings.txt"), settings());
-    Files.write(out.resolve("routes.txt"), surface.routes());
+    Files.write(out.resolve("routes.txt"), routes());
+    Files.write(out.resolve("metrics.txt"), metrics());
+  }
+
+  private void writeAnswers(Path out, Path requests) throws IOException, InterruptedException {
     List<String> answers = new ArrayList<>();
-    for (String request : Files.readAllLines(Path.of(arguments[2]))) {
+    for (String request : Files.readAllLines(requests)) {
       if (!request.isEmpty() && !request.startsWith("#")) {
         answers.add(request);
-        surface.fields(request).forEach(field -> answers.add(INDENT + field));
+        fields(request).forEach(field -> answers.add(INDENT + field));
       }
     }
-    Files.write(out.resolve("answers.txt"), answers);
+    Files.write(out, answers);
   }
 
   private static boolean isBench(String command) {
@@ -149,43 +171,84 @@ final class Surface {
     return node.has("$ref") ? api.at(node.get("$ref").asText().substring(1)) : node;
   }
 
-  /** Makes a request as {@code compatibility/requests.txt} has them, and lists its answer. */
+  /** The name and type of each served metric, and the names of its labels. */
+  Set<String> metrics() throws IOException, InterruptedException {
+    Set<String> lines = new TreeSet<>();
+    for (String line : http("GET /metrics").body().lines().toList()) {
+      if (line.startsWith("# TYPE ")) {
+        lines.add(line.substring("# TYPE ".length()));
+      } else if (!line.startsWith("#")) {
+        String name = line.replaceFirst("[{ ].*", "");
+        LABEL.matcher(line).results().forEach(it -> lines.add(name + " label " + it.group(1)));
+      }
+    }
+    return lines;
+  }
+
+  /** Makes a request as {@code compatibility/parts/fleet.requests} has them; lists its answer. */
   Set<String> fields(String request) throws IOException, InterruptedException {
-    boolean values = request.startsWith(WITH_VALUES);
+    boolean allValues = request.startsWith(WITH_VALUES);
+    String[] parts =
+        request.substring(allValues ? WITH_VALUES.length() : 0).split(WITH_VALUES_OF, 2);
     String call =
-        request
-            .substring(values ? WITH_VALUES.length() : 0)
-            .replace("NODE", node().path("node").asText());
+        parts[0].contains("NODE")
+            ? parts[0].replace("NODE", node().path("node").asText())
+            : parts[0];
     Set<String> lines = new TreeSet<>();
     List<JsonNode> answers;
     if (call.matches("(GET|POST) .*")) {
-      var response =
-          http(call, JSON.readTree(fleet.resolve("client.json").toFile()).path("token").asText());
+      var response = http(call);
       lines.add("status " + response.statusCode());
       answers = List.of(JSON.readTree(response.body()));
     } else {
       answers = command(call);
     }
-    answers.forEach(answer -> addField("", answer, values, lines));
+    for (JsonNode answer : answers) {
+      if (allValues) {
+        addValues("", answer, (_, value) -> !isSentence(value.asText()), lines);
+      } else {
+        addTypes("", answer, lines);
+      }
+      if (parts.length > 1) {
+        String named = ".*\\.(%s)".formatted(parts[1].replace(',', '|'));
+        addValues("", withParsedResult(answer), (path, _) -> path.matches(named), lines);
+      }
+    }
+    lines.removeIf(OF_THE_MOMENT.asMatchPredicate());
     return lines;
   }
 
-  private static void addField(String path, JsonNode node, boolean values, Set<String> lines) {
+  private static JsonNode withParsedResult(JsonNode answer) throws IOException {
+    if (answer.path("facts") instanceof ObjectNode facts
+        && facts.path("result").asText().startsWith("{")) {
+      facts.set("result", JSON.readTree(facts.path("result").asText()));
+    }
+    return answer;
+  }
+
+  private static void addTypes(String path, JsonNode node, Set<String> lines) {
     if (node.isObject()) {
-      node.properties()
-          .forEach(field -> addField(path + "." + field.getKey(), field.getValue(), values, lines));
+      node.properties().forEach(it -> addTypes(path + "." + it.getKey(), it.getValue(), lines));
     } else if (node.isArray()) {
       lines.add(path + "[]");
-      for (JsonNode item : node) {
-        addField(
-            path + "[" + (values ? item.path("name").asText() : "") + "]", item, values, lines);
-      }
-    } else if (values && !isSentence(node.asText())) {
-      lines.add(path + " = " + node);
-    }
-    if (node.isValueNode() && !values) {
+      node.forEach(item -> addTypes(path + "[]", item, lines));
+    } else {
       lines.add(path + ": " + node.getNodeType().name().toLowerCase(Locale.ROOT));
     }
+  }
+
+  private static void addValues(
+      String path, JsonNode node, BiPredicate<String, JsonNode> wanted, Set<String> lines) {
+    if (node.isObject()) {
+      node.properties()
+          .forEach(it -> addValues(path + "." + it.getKey(), it.getValue(), wanted, lines));
+      return;
+    }
+    if (wanted.test(path, node)) {
+      lines.add(node.isArray() ? path + "[]" : path + " = " + node);
+    }
+    node.forEach(
+        item -> addValues(path + "[" + item.path("name").asText() + "]", item, wanted, lines));
   }
 
   /** Sentences may be reworded. */
@@ -218,6 +281,11 @@ final class Surface {
         .readAll();
   }
 
+  /** Sends {@code METHOD PATH [BODY]} to the first node, with the operator's token. */
+  HttpResponse<String> http(String call) throws IOException, InterruptedException {
+    return http(call, JSON.readTree(fleet.resolve("client.json").toFile()).path("token").asText());
+  }
+
   /** Sends {@code METHOD PATH [BODY]} to the first node. */
   HttpResponse<String> http(String call, String token) throws IOException, InterruptedException {
     String[] parts = call.split(" ", 3);
@@ -232,6 +300,10 @@ final class Surface {
   }
 
   private JsonNode node() throws IOException {
-    return JSON.readTree(fleet.resolve("warden.json").toFile()).at("/nodes/0/ready");
+    JsonNode ready = JSON.readTree(fleet.resolve("warden.json").toFile()).at("/nodes/0/ready");
+    if (!ready.has("httpPort")) {
+      throw new IOException("the node of %s is not ready".formatted(fleet));
+    }
+    return ready;
   }
 }
