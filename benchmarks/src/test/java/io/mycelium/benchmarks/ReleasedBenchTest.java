@@ -7,18 +7,28 @@ import io.mycelium.node.cli.RootCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Every released bench and flag still exists. */
 final class ReleasedBenchTest {
-  @Test
-  void benches_ofTheRelease_stillExist() throws IOException {
+  static List<Path> lists() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("../compatibility"))) {
+      return files.filter(file -> file.endsWith("bench.txt")).toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("lists")
+  void benches_ofARelease_stillExist(Path list) throws IOException {
     CommandLine program = RootCommand.commandLine();
     new BenchCommands().commands(RootCommand::commandLine).forEach(program::addSubcommand);
 
-    assertThat(Files.readAllLines(Path.of("../compatibility/0.1.0/bench.txt")))
+    assertThat(Files.readAllLines(list))
         .isNotEmpty()
         .allMatch(line -> exists(program.getCommandSpec(), line));
   }

@@ -40,7 +40,7 @@ final class ProofEndToEnd {
 
   @Test
   void log_ofARelease_isProvenFromItsFirstStartOn() throws Exception {
-    ReleasedFleetEndToEnd.unzip(
+    Samples.unzip(
         Program.HOME.resolve("compatibility/0.1.0/fleet.zip"), fleet.data());
     assertThat(fleet.done("audit", "verify"))
         .contains("intact", "last good checkpoint: none", "can't show a cut tail");

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -25,15 +27,10 @@ final class ReleasedSamplesTest {
               + "|file:/(?!//mycelium-sample/)[\\w./-]+"
               + "|://[\\w-]+@(?!127\\.)[\\w.-]+");
 
-  /** The folder of each release. */
-  static List<Path> releases() throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("../compatibility"))) {
-      return files.filter(Files::isDirectory).sorted().toList();
-    }
-  }
+  private static final Pattern BLOB = Pattern.compile("\\b0x(\\p{XDigit}+)");
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource(Samples.ALL)
   void commands_ofARelease_stillExist(Path release) throws IOException {
     assertThat(Files.readAllLines(release.resolve("commands.txt")))
         .isNotEmpty()
@@ -41,7 +38,7 @@ final class ReleasedSamplesTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource(Samples.ALL)
   void settings_ofARelease_stillExist(Path release) throws IOException {
     assertThat(Files.readAllLines(release.resolve("settings.txt")))
         .isNotEmpty()
@@ -49,7 +46,13 @@ final class ReleasedSamplesTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource(Samples.AFTER_THE_FIRST)
+  void export_ofARelease_verifiesAndAnswersAsBefore(Path release) throws Exception {
+    Samples.assertAnswers(release.resolve("export-answers.txt"), new Surface(release), "");
+  }
+
+  @ParameterizedTest
+  @MethodSource(Samples.ALL)
   void samples_ofARelease_nameNoPathOrHostOfAMachine(Path release) throws IOException {
     List<String> found = new ArrayList<>();
     try (Stream<Path> files = Files.walk(release)) {
@@ -61,14 +64,20 @@ final class ReleasedSamplesTest {
   }
 
   private static void search(String name, byte[] content, List<String> found) throws IOException {
-    PATH_OR_HOST
-        .matcher(new String(content, ISO_8859_1))
-        .results()
-        .forEach(path -> found.add(name + ": " + path.group()));
+    String text = new String(content, ISO_8859_1);
+    PATH_OR_HOST.matcher(text).results().forEach(path -> found.add(name + ": " + path.group()));
+    if (name.endsWith(".cql")) {
+      for (MatchResult blob : BLOB.matcher(text).results().toList()) {
+        search(name + "!blob", HexFormat.of().parseHex(blob.group(1)), found);
+      }
+    }
     // What is no archive has no entries.
     try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(content))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        search(name + "!" + entry.getName(), zip.readAllBytes(), found);
+        // A path in a class is a constant of the program, such as /usr/sbin.
+        if (!entry.getName().endsWith(".class")) {
+          search(name + "!" + entry.getName(), zip.readAllBytes(), found);
+        }
       }
     }
   }

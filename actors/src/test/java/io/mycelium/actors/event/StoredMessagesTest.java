@@ -9,7 +9,6 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,11 +18,13 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Reads the messages that releases have sent, as a node does during a rolling upgrade. Each line of
- * a file in {@code wire} is a message's name and its bytes in base64.
+ * a file in {@code wire}, and of a release's {@code messages.txt}, is a message's name and its
+ * bytes in base64.
  */
 class StoredMessagesTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
@@ -39,21 +40,20 @@ class StoredMessagesTest {
     ACTORS.shutdownTestKit();
   }
 
-  private static List<String> lines() throws IOException {
-    List<String> lines = new ArrayList<>();
-    try (Stream<Path> files = Files.list(Path.of("src/test/resources/wire"))) {
-      for (Path file : files.toList()) {
-        lines.addAll(Files.readAllLines(file));
-      }
+  static List<Path> files() throws IOException {
+    try (Stream<Path> early = Files.list(Path.of("src/test/resources/wire"));
+        Stream<Path> released = Files.walk(Path.of("../compatibility"))) {
+      return Stream.concat(early, released.filter(file -> file.endsWith("messages.txt"))).toList();
     }
-    assertThat(lines).hasSizeGreaterThan(100);
-    return lines;
   }
 
   /** What this build sends back must have all that the release needs, with the same values. */
-  @Test
-  void messages_ofReleases_areReadWhole_alsoWithFieldsOfALaterOne() throws IOException {
-    for (String line : lines()) {
+  @ParameterizedTest
+  @MethodSource("files")
+  void messages_ofReleases_areReadWhole_alsoWithFieldsOfALaterOne(Path file) throws IOException {
+    List<String> lines = Files.readAllLines(file);
+    assertThat(lines).hasSizeGreaterThan(100);
+    for (String line : lines) {
       String name = line.substring(0, line.indexOf(' '));
       byte[] bytes = Base64.getDecoder().decode(line.substring(name.length() + 1));
       JsonNode stored = CBOR.readTree(bytes);

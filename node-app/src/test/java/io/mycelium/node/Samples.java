@@ -1,0 +1,99 @@
+package io.mycelium.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+
+/** Reads the folders in {@code compatibility/}, one for each release. */
+final class Samples {
+  /** The method source of all folders. */
+  static final String ALL = "io.mycelium.node.Samples#all";
+
+  /** The method source of the folders that have every kind of sample. */
+  static final String AFTER_THE_FIRST = "io.mycelium.node.Samples#afterTheFirst";
+
+  /** This release had no services, no exports and only one machine. */
+  static final String FIRST = "0.1.0";
+
+  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(60);
+
+  private Samples() {}
+
+  static List<Path> all() throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("../compatibility"))) {
+      return files.filter(file -> file.getFileName().toString().matches("\\d.*")).sorted().toList();
+    }
+  }
+
+  static List<Path> afterTheFirst() throws IOException {
+    return all().stream().filter(release -> !release.endsWith(FIRST)).toList();
+  }
+
+  /** Repeats the recorded requests that begin with the prefix, and compares the answers. */
+  static void assertAnswers(Path recorded, Surface surface, String prefix)
+      throws IOException, InterruptedException {
+    Map<String, List<String>> answers = new LinkedHashMap<>();
+    List<String> last = new ArrayList<>();
+    for (String line : Files.readAllLines(recorded)) {
+      if (line.startsWith(Surface.INDENT)) {
+        last.add(line.substring(Surface.INDENT.length()));
+      } else {
+        last = new ArrayList<>();
+        answers.put(line, last);
+      }
+    }
+    answers.keySet().removeIf(request -> !request.startsWith(prefix));
+    assertThat(answers).isNotEmpty();
+    for (var answer : answers.entrySet()) {
+      String request = answer.getKey();
+      if (request.matches("(= )?(GET|get|describe|memory|status|node readiness)\\b.*")) {
+        eventually(() -> assertAnswer(surface, request, answer.getValue()));
+      } else {
+        assertAnswer(surface, request, answer.getValue());
+      }
+    }
+  }
+
+  private static void assertAnswer(Surface surface, String request, List<String> recorded)
+      throws IOException, InterruptedException {
+    assertThat(surface.fields(request)).as(request).containsAll(recorded);
+  }
+
+  /** For a view that a node updates in the background. */
+  static void eventually(ThrowingRunnable assertion) {
+    Awaitility.await().pollDelay(Duration.ZERO).atMost(CATCH_UP_LIMIT).untilAsserted(assertion);
+  }
+
+  static void unzip(Path archive, Path folder) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path file = folder.resolve(entry.getName());
+        if (entry.isDirectory()) {
+          Files.createDirectories(file);
+        } else {
+          Files.createDirectories(file.resolveSibling(""));
+          writePrivate(file, zip.readAllBytes());
+        }
+      }
+    }
+  }
+
+  /** The program refuses a key that others can read. */
+  static void writePrivate(Path file, byte[] content) throws IOException {
+    Files.setPosixFilePermissions(
+        Files.write(file, content), PosixFilePermissions.fromString("rw-------"));
+  }
+}
