@@ -1,0 +1,223 @@
+package io.mycelium.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.http.Json;
+import io.mycelium.node.operator.ProgramVersion;
+import io.mycelium.persistence.cassandra.CassandraServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three machines of the last release are upgraded under load, with the commands of {@code
+ * docs/operating/upgrade.md}.
+ */
+@Tag("upgrade")
+final class UpgradeEndToEnd {
+  private static final String RELEASE_COMMIT = "90934f81";
+  private static final String RELEASE_VERSION = "0.1.0";
+
+  /** A resident is updated on one node after the other. */
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  private final Path temp;
+  private final Machine founder;
+  private final List<Machine> machines;
+
+  /** A fleet directory, and the program that is installed beside it. */
+  private final class Machine {
+    final String node;
+    final String address;
+    final Program directory;
+    final Surface surface;
+    Path installed = Program.HOME;
+
+    Machine(String node, String address) {
+      this.node = node;
+      this.address = address;
+      this.directory = new Program(temp, node + "/fleet");
+      this.surface = new Surface(temp.resolve(node));
+    }
+
+    String done(String line) throws IOException, InterruptedException {
+      List<String> command = new ArrayList<>(List.of(installed.resolve("mycelium").toString()));
+      command.addAll(List.of(line.split(" +", -1)));
+      command.addAll(List.of("--data", directory.data().toString()));
+      return execute(command);
+    }
+  }
+
+  UpgradeEndToEnd(@TempDir Path temp) {
+    this.temp = temp;
+    this.founder = new Machine("node-1", "127.0.0.2");
+    // The founder is second, so that each command line meets nodes of the other version.
+    this.machines =
+        List.of(new Machine("node-2", "127.0.0.3"), founder, new Machine("node-3", "127.0.0.4"));
+  }
+
+  @AfterEach
+  void stop() throws IOException, InterruptedException {
+    for (Machine machine : machines) {
+      machine.directory.run("down");
+    }
+    founder.directory.assertNoOrphan();
+  }
+
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void fleet_ofTheLastRelease_isUpgradedUnderLoadAndLosesNoTask() throws Exception {
+    startRelease();
+    founder.done("backup " + temp.resolve("before.backup"));
+    founder.done("task submit --id endless --component network-services --operation monitor.watch");
+    String token = founder.done("token create load --role operator -o json");
+
+    SteadyLoad load =
+        new SteadyLoad(
+            machines.stream().map(machine -> machine.surface).toList(),
+            Json.MAPPER.readTree(token).at("/facts/token").asText());
+    try (load) {
+      for (Machine machine : machines) {
+        assertThat(fact("node " + machine.node, "version")).isEqualTo(RELEASE_VERSION);
+        upgrade(machine, load);
+        assertThat(fact("node " + machine.node, "version"))
+            .isEqualTo(ProgramVersion.CURRENT.toString());
+        assertRaftKey();
+      }
+    }
+
+    eventually(
+        () -> assertThat(names("get tasks --state succeeded")).containsAll(load.acknowledged()));
+    eventually(() -> assertThat(fact("task endless", "state")).isEqualTo("running"));
+    assertThat(Integer.parseInt(fact("task endless", "attempt"))).isGreaterThan(1);
+    founder.done("task cancel endless");
+    updateComponents();
+    founder.done("audit checkpoints --sign");
+    assertThat(founder.done("audit verify")).contains("intact");
+  }
+
+  private void startRelease() throws IOException, InterruptedException {
+    String script = Program.HOME.resolve("compatibility/build-release").toString();
+    Path release = Path.of(execute(List.of(script, RELEASE_COMMIT)).strip());
+    machines.forEach(machine -> machine.installed = release);
+
+    String journal = CassandraServer.shared().newAddress();
+    Files.createDirectories(founder.directory.data());
+    founder.done("journal init " + journal);
+    founder.done("up --journal %s --advertise %s --detach".formatted(journal, founder.address));
+    Path token =
+        Files.writeString(temp.resolve("token"), founder.done("join-token create --uses 2"));
+    for (Machine machine : machines) {
+      if (!machine.equals(founder)) {
+        Files.createDirectories(machine.directory.data());
+        machine.done(
+            "join https://%s:7480 --token-file %s --name %s --advertise %s --detach"
+                .formatted(founder.address, token, machine.node, machine.address));
+      }
+    }
+    founder.done("release install-bundled");
+    awaitConsensus(RELEASE_VERSION);
+    founder.done("run advanced-consensus raft.put key=colour value=green");
+  }
+
+  /** Runs the page's lines. The founder has the operator's token. */
+  private void upgrade(Machine machine, SteadyLoad load) throws IOException, InterruptedException {
+    String page = Files.readString(Program.HOME.resolve("docs/operating/upgrade.md"));
+    int start = page.indexOf("mycelium node drain node-2");
+    for (String line : page.substring(start, page.indexOf("```", start)).lines().toList()) {
+      String command = line.replaceAll("^mycelium | *#.*", "").replace("node-2", machine.node);
+      if (line.startsWith("# install")) {
+        int before = load.acknowledged().size();
+        eventually(() -> assertThat(load.acknowledged()).hasSizeGreaterThan(before + 5));
+        machine.installed = Program.HOME;
+      } else if (line.contains("# healthy")) {
+        eventually(() -> founder.done(command));
+      } else {
+        (line.contains("# on the machine") ? machine : founder).done(command);
+      }
+    }
+  }
+
+  private void updateComponents() throws IOException, InterruptedException {
+    assertThat(founder.done("status")).contains("install-bundled");
+    String published = founder.done("release install-bundled");
+    for (String name : List.of("advanced-consensus", "network-services", "security-services")) {
+      assertThat(published).containsPattern(name + "@" + Program.versionOf(name) + " +published");
+    }
+    for (Machine machine : machines) {
+      founder.done(
+          "run network-services monitor.sample --versions %s --on %s"
+              .formatted(Program.versionOf("network-services"), machine.node));
+    }
+    founder.done(
+        "run security-services audit.search --versions " + Program.versionOf("security-services"));
+    awaitConsensus(Program.versionOf("advanced-consensus"));
+    assertRaftKey();
+  }
+
+  private void awaitConsensus(String version) throws IOException, InterruptedException {
+    // The first call adds the resident.
+    founder.done("run advanced-consensus raft.status");
+    eventually(
+        () -> {
+          JsonNode resident = founder.surface.command("describe resident consensus").getFirst();
+          assertThat(resident.at("/facts/state").asText()).as("%s", resident).isEqualTo("running");
+          assertThat(resident.at("/facts/tasks").findValuesAsText("version"))
+              .containsExactly(version, version, version);
+        });
+    eventually(
+        () ->
+            assertThat(founder.done("run advanced-consensus raft.status"))
+                .contains("\"quorum\":true"));
+  }
+
+  private void assertRaftKey() {
+    eventually(
+        () ->
+            assertThat(founder.done("run advanced-consensus raft.get key=colour"))
+                .contains("\"value\":\"green\""));
+  }
+
+  private String fact(String resource, String name) throws IOException {
+    return founder.surface.command("describe " + resource).getFirst().at("/facts/" + name).asText();
+  }
+
+  private List<String> names(String line) throws IOException {
+    JsonNode items = founder.surface.command(line).getFirst();
+    return items.valueStream().map(item -> item.path("name").asText()).toList();
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    await()
+        .atMost(LIMIT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(assertion);
+  }
+
+  /** Returns the standard output of a command that must succeed. */
+  private String execute(List<String> command) throws IOException, InterruptedException {
+    Path output = Files.createTempFile(temp, "output", ".txt");
+    Path errors = Files.createTempFile(temp, "errors", ".txt");
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(errors.toFile());
+    builder.environment().put("MYCELIUM_SKIP_BUILD", "1");
+    int code = builder.start().waitFor();
+    assertThat(code)
+        .as("%s:%n%s%s", command, Files.readString(output), Files.readString(errors))
+        .isZero();
+    return Files.readString(output);
+  }
+}
