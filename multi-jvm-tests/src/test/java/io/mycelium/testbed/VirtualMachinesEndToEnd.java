@@ -320,7 +320,8 @@ final class VirtualMachinesEndToEnd {
                     .code()
                 == 0);
 
-    await("the adoption", it -> it.path("detail").asText().startsWith("adopted by version 0.1.1"));
+    String adopted = "adopted by version " + Bundled.newer("vm-manager", 1);
+    await("the adoption", it -> it.path("detail").asText().startsWith(adopted));
     assertThat(guests()).hasSize(1).isEqualTo(before);
 
     done("node drain node-3 --move");

@@ -92,7 +92,7 @@ final class ReleasesEndToEnd {
     JsonNode noted = status();
     assertThat(noted.at("/facts/newer-bundled").asText()).isEqualTo(release);
     assertThat(noted.at("/notes/0").asText())
-        .endsWith("'mycelium release install-bundled word-count-wasm --data " + fleet.data() + "'");
+        .contains("'mycelium release install-bundled word-count-wasm --data " + fleet.data() + "'");
 
     String home = "--home=" + Program.HOME;
     assertThat(fleet.done("release", "install-bundled", "word-count-wasm", home))

@@ -134,7 +134,8 @@ public final class VersionGate {
         ? Optional.empty()
         : Optional.of(
             String.join(", ", older)
-                + "; upgrade each, or remove it for good with 'mycelium node remove NODE'");
+                + "; start each with %s or later. If one is gone for good, run 'mycelium node remove NODE'"
+                    .formatted(since));
   }
 
   private static Optional<Version> version(Resource node) {

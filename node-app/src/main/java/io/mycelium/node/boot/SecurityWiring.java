@@ -151,8 +151,8 @@ final class SecurityWiring {
       lease.ensure();
     } catch (IOException e) {
       throw new UnavailableException(
-          "%s can't be loaded: %s; 'mycelium release install-bundled' publishes it"
-              .formatted(PolicyControl.ENGINE, e.getMessage()),
+          "%s can't be loaded: %s; 'mycelium release install-bundled %s' publishes it"
+              .formatted(PolicyControl.ENGINE, e.getMessage(), PolicyControl.ENGINE),
           e);
     }
   }

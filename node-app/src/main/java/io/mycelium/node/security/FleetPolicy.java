@@ -190,8 +190,8 @@ public final class FleetPolicy implements PolicyControl, PolicyGate {
       return new Outcome.Refused(
           Outcome.Reason.UNAVAILABLE,
           ("nothing was changed, because %s can't check the rules: %s;"
-                  + " 'mycelium release install-bundled' publishes it")
-              .formatted(ENGINE, e.getMessage()));
+                  + " 'mycelium release install-bundled %s' publishes it")
+              .formatted(ENGINE, e.getMessage(), ENGINE));
     }
     return write(
         rules, who, version -> store.apply(who.name()).put(KEY, rules.getBytes(UTF_8), version));

@@ -51,8 +51,8 @@ final class VersionGateTest {
             new Outcome.Refused(
                 Outcome.Reason.CONFLICT,
                 "a snapshot needs version 0.2.0 on every node, but d (lost) has 0.1.5, node-2 (up)"
-                    + " has 0.1.0, node-3 (lost) counts as 0.1.0; upgrade each, or remove it for"
-                    + " good with 'mycelium node remove NODE'"));
+                    + " has 0.1.0, node-3 (lost) counts as 0.1.0; start each with 0.2.0 or"
+                    + " later. If one is gone for good, run 'mycelium node remove NODE'"));
   }
 
   @Test

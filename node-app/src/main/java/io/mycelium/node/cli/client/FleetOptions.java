@@ -203,7 +203,12 @@ public final class FleetOptions implements NameSource {
   public String asOptions() {
     return (contextName == null ? "" : " --context " + contextName)
         + (url == null ? "" : " --url " + url)
-        + (data == null ? "" : " --data " + data());
+        + (data == null ? "" : " --data " + word(data().toString()));
+  }
+
+  /** The text as one word of a shell. */
+  private static String word(String text) {
+    return text.matches("[\\w/.-]+") ? text : "\"" + text.replaceAll("[\"$`\\\\]", "\\\\$0") + "\"";
   }
 
   /** The warden that looks after the nodes of the directory. */

@@ -109,9 +109,11 @@ final class FleetStatus {
     }
   }
 
-  /** Notes the nodes that are older than this program. */
+  /** Notes the nodes that are known to be older than this program. */
   void versions(List<Resource> listed) {
-    VersionGate.older(ProgramVersion.CURRENT, listed, NodeNames.NONE)
+    // A node without a version may be a current one whose entity has not answered.
+    List<Resource> known = listed.stream().filter(is -> !is.text("version").isEmpty()).toList();
+    VersionGate.older(ProgramVersion.CURRENT, known, NodeNames.NONE)
         .map(
             older -> "this program has version %s, but %s".formatted(ProgramVersion.CURRENT, older))
         .ifPresent(this::note);
@@ -125,7 +127,7 @@ final class FleetStatus {
             .map(each -> each.component() + "@" + each.version())
             .collect(Collectors.joining(", ")));
     note(
-        "this installation has newer bundled components; publish them with 'mycelium release install-bundled %s%s'"
+        "this installation has newer bundled components; publish them with 'mycelium release install-bundled %s%s', which needs the current root key (--key)"
             .formatted(
                 newer.stream()
                     .map(each -> each.component().value())

@@ -14,9 +14,11 @@ import io.mycelium.node.cli.output.TerminalText;
 import io.mycelium.node.operator.Durations;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.WardenState;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -148,8 +150,10 @@ public final class StatusCommand implements Callable<Integer> {
         String key = fleet.rootKeyHere().isPresent() ? "" : " --key ROOT_KEY";
         status.newerBundled(newer, fleet.asOptions() + key);
       }
-    } catch (IOException | VerificationException e) {
-      status.note("the bundled components in %s can't be read: %s".formatted(home, e.getMessage()));
+    } catch (IOException | UncheckedIOException | VerificationException | WardenException e) {
+      status.note(
+          "the bundled components in %s can't be compared with the fleet's: %s"
+              .formatted(home, e.getMessage()));
     }
   }
 

@@ -85,7 +85,9 @@ record MachineTasks(ApiClient client, Display display, PrintWriter err) {
     } catch (RefusedException e) {
       throw String.valueOf(e.getMessage()).contains("has no release")
           ? new RefusedException(
-              e.getMessage() + "; publish it with 'mycelium release install-bundled'", e)
+              e.getMessage()
+                  + "; publish it with 'mycelium release install-bundled vm-manager distributed-ram'",
+              e)
           : e;
     }
   }

@@ -100,7 +100,9 @@ final class VolumeTasks {
     } catch (RefusedException e) {
       throw String.valueOf(e.getMessage()).contains("has no release")
           ? new RefusedException(
-              e.getMessage() + "; publish it with 'mycelium release install-bundled'", e)
+              e.getMessage()
+                  + "; publish it with 'mycelium release install-bundled %s'".formatted(COMPONENT),
+              e)
           : e;
     }
   }

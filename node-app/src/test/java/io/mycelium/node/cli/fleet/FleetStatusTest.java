@@ -16,7 +16,8 @@ final class FleetStatusTest {
             """
             {"items": [
               {"name": "a", "facts": {"name": "node-1", "state": "up", "version": "0.1.0"}},
-              {"name": "b", "facts": {"state": "lost", "removed": true}}]}
+              {"name": "b", "facts": {"state": "lost", "removed": true}},
+              {"name": "c", "facts": {"state": "up"}}]}
             """);
     FleetStatus status = new FleetStatus();
     status.nodes(nodes.path("items"));
@@ -24,6 +25,7 @@ final class FleetStatusTest {
 
     assertThat(status.json().at("/facts/health").asText()).isEqualTo("healthy");
     assertThat(status.json().at("/notes/0").asText())
-        .contains("but node-1 (up) has 0.1.0; upgrade");
+        .contains("but node-1 (up) has 0.1.0; start each with")
+        .doesNotContain("counts as");
   }
 }
