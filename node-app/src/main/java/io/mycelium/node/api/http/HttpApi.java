@@ -13,6 +13,7 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.server.handler.StatisticsHandler;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
@@ -68,7 +69,7 @@ public final class HttpApi implements AutoCloseable {
       listen(secure(server, http, tls), tls.bind(), tls.port());
     }
     server.setErrorHandler(new JsonErrors(MAX_HEADER_BYTES));
-    server.setHandler(new Gatekeeper(settings, tokens, routes, refusals));
+    server.setHandler(new StatisticsHandler(new Gatekeeper(settings, tokens, routes, refusals)));
     HttpApi api = new HttpApi(server, connector, settings);
     api.open();
     return api;
@@ -136,6 +137,10 @@ public final class HttpApi implements AutoCloseable {
 
   @Override
   public void close() {
+    // Jetty would also wait for connections that are only kept open.
+    if (server.getDescendant(StatisticsHandler.class).getRequestsActive() == 0) {
+      server.setStopTimeout(0);
+    }
     try {
       server.stop();
     } catch (TimeoutException e) {
