@@ -13,10 +13,6 @@ public final class InProcessCommands implements ToolProvider {
 
   @Override
   public int run(PrintWriter out, PrintWriter err, String... arguments) {
-    return RootCommand.commandLineOf(arguments[0])
-        .orElseGet(RootCommand::commandLine)
-        .setOut(out)
-        .setErr(err)
-        .execute(arguments);
+    return RootCommand.commandLineFor(arguments).setOut(out).setErr(err).execute(arguments);
   }
 }

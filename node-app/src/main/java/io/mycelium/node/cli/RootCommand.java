@@ -140,11 +140,26 @@ public final class RootCommand implements Callable<Integer> {
    * verbs do. Nothing for a word that is no verb, and for the verb that describes the others.
    */
   public static Optional<CommandLine> commandLineOf(String verb) {
+    return commandLineOf(PrivateKeys.ofProcess(), verb);
+  }
+
+  /** As much of the command line as these arguments need. */
+  public static CommandLine commandLineFor(String... arguments) {
+    return commandLineFor(PrivateKeys.ofProcess(), arguments);
+  }
+
+  /** The same with other sources of passphrases. */
+  static CommandLine commandLineFor(PrivateKeys keys, String... arguments) {
+    return commandLineOf(keys, arguments.length == 0 ? "" : arguments[0])
+        .orElseGet(() -> commandLine(keys));
+  }
+
+  private static Optional<CommandLine> commandLineOf(PrivateKeys keys, String verb) {
     return VERBS.stream()
         .filter(type -> !type.equals(AutoComplete.GenerateCompletion.class))
         .filter(type -> type.getAnnotation(Command.class).name().equals(verb))
         .findFirst()
-        .map(type -> commandLine(PrivateKeys.ofProcess(), List.of(type)));
+        .map(type -> commandLine(keys, List.of(type)));
   }
 
   private static Duration duration(String text) {

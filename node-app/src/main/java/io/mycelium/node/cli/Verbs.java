@@ -53,8 +53,8 @@ public final class Verbs {
     StringWriter output = new StringWriter();
     StringWriter errors = new StringWriter();
     int code =
-        program
-            .get()
+        RootCommand.commandLineOf(verb.getFirst())
+            .orElseGet(program)
             .setOut(new PrintWriter(output, true))
             .setErr(new PrintWriter(errors, true))
             .execute(arguments.toArray(String[]::new));

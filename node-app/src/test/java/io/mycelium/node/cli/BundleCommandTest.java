@@ -59,7 +59,7 @@ class BundleCommandTest {
         new PrivateKeys(
             environment::get,
             question -> answers.isEmpty() ? null : answers.remove().toCharArray());
-    CommandLine line = RootCommand.commandLine(keys);
+    CommandLine line = RootCommand.commandLineFor(keys, String.valueOf(arguments[0]));
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(List.of(arguments).stream().map(String::valueOf).toArray(String[]::new));

@@ -73,7 +73,8 @@ final class CommandLineTest {
   }
 
   private int run(String... arguments) {
-    CommandLine line = RootCommand.commandLine(new PrivateKeys(environment::get, question -> null));
+    CommandLine line =
+        RootCommand.commandLineFor(new PrivateKeys(environment::get, question -> null), arguments);
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(arguments);

@@ -29,7 +29,9 @@ final class KeysCommandTest {
   private int run(Object... arguments) {
     out = new StringWriter();
     err = new StringWriter();
-    CommandLine line = RootCommand.commandLine(new PrivateKeys(environment::get, question -> null));
+    CommandLine line =
+        RootCommand.commandLineFor(
+            new PrivateKeys(environment::get, question -> null), String.valueOf(arguments[0]));
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(List.of(arguments).stream().map(String::valueOf).toArray(String[]::new));

@@ -120,10 +120,10 @@ final class ReleaseCopiesTest {
     try (HttpApi api =
         HttpApi.start(
             HttpSettings.loopback(0), new Tokens(in.tokens()::all), Routes.over(asked.api()))) {
-      CommandLine line = RootCommand.commandLine();
+      List<String> all = arguments.toList();
+      CommandLine line = RootCommand.commandLineFor(all.getFirst());
       line.setOut(new PrintWriter(out, true));
       line.setErr(new PrintWriter(err, true));
-      List<String> all = arguments.toList();
       Stream<String> where =
           all.getFirst().equals("keys")
               ? Stream.of()

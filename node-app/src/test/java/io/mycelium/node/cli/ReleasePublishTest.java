@@ -180,7 +180,7 @@ final class ReleasePublishTest {
   }
 
   private int run(String... arguments) {
-    CommandLine line = RootCommand.commandLine();
+    CommandLine line = RootCommand.commandLineFor(arguments);
     line.setOut(new PrintWriter(new StringWriter(), true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(arguments);

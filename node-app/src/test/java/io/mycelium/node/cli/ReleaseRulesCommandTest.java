@@ -53,7 +53,8 @@ final class ReleaseRulesCommandTest {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(
         List.of("--data", temp.resolve("fleet").toString(), "--url", api.address().toString()));
-    CommandLine line = RootCommand.commandLine(new PrivateKeys(name -> null, question -> null));
+    CommandLine line =
+        RootCommand.commandLineFor(new PrivateKeys(name -> null, question -> null), arguments);
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(all.toArray(String[]::new));

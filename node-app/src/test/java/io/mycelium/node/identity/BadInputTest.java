@@ -33,7 +33,7 @@ final class BadInputTest {
   private String assertRefused(Path data, String... arguments) throws IOException {
     Map<Path, String> before = contents();
     StringWriter err = new StringWriter();
-    CommandLine line = RootCommand.commandLine();
+    CommandLine line = RootCommand.commandLineFor(arguments);
     line.setErr(new PrintWriter(err, true));
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--data", data.toString()));

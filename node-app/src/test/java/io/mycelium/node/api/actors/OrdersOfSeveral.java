@@ -95,7 +95,7 @@ abstract class OrdersOfSeveral {
   int run(Object... arguments) {
     out = new StringWriter();
     err = new StringWriter();
-    CommandLine line = RootCommand.commandLine();
+    CommandLine line = RootCommand.commandLineFor(String.valueOf(arguments[0]));
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(List.of(arguments).stream().map(String::valueOf).toArray(String[]::new));

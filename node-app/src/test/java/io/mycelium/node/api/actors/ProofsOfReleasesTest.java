@@ -99,7 +99,7 @@ final class ProofsOfReleasesTest {
   private int run(Object... arguments) {
     out = new StringWriter();
     err = new StringWriter();
-    CommandLine line = RootCommand.commandLine();
+    CommandLine line = RootCommand.commandLineFor(String.valueOf(arguments[0]));
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(List.of(arguments).stream().map(String::valueOf).toArray(String[]::new));

@@ -224,7 +224,7 @@ final class ReleaseWitnessCommandTest {
   }
 
   private int run(Object... arguments) {
-    CommandLine line = RootCommand.commandLine();
+    CommandLine line = RootCommand.commandLineFor(String.valueOf(arguments[0]));
     line.setOut(new PrintWriter(new StringWriter(), true));
     line.setErr(new PrintWriter(err, true));
     return line.execute(List.of(arguments).stream().map(String::valueOf).toArray(String[]::new));
