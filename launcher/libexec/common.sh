@@ -24,6 +24,12 @@ is_up_to_date() {
   [[ -e "$1" && -z "$(find "$2" -cnewer "$1" -print -quit)" ]]
 }
 
+# has_changed STAMP TEST...: whether a source in the current folder that passes this test of find
+# is newer than the stamp.
+has_changed() {
+  [[ ! -e "$1" || -n "$(find . \( -name target -o -name .git -o -path ./build \) -prune -o \( "${@:2}" \) -newer "$1" -print -quit)" ]]
+}
+
 # is_in_use FOLDER: whether the command line of a process names a file in the folder.
 is_in_use() {
   if [[ -e /proc/self/cmdline ]]; then

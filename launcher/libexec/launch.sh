@@ -122,6 +122,7 @@ in_background() (
     descriptor="${descriptor##*/}"
     if ((descriptor > 2)); then eval "exec $descriptor>&-"; fi
   done
+  if chrt --idle 0 true; then set -- chrt --idle 0 "$@"; fi
   if command -v setsid >/dev/null; then set -- setsid "$@"; fi
   nohup nice -n 19 "$@" &
 ) </dev/null >/dev/null 2>&1
@@ -159,13 +160,19 @@ launch() {
   if [[ -n "$trust_store" ]]; then java+=(-Djavax.net.ssl.trustStore="$trust_store"); fi
   if [[ -n "$cache" ]]; then
     case "${1:-}" in
-      up | join | demo) make_cache "$mode" "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
+      up | join) make_cache "$mode" "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
+      # The demo measures, and needs the whole machine until it ends.
+      demo) [[ "$mode" == background ]] || make_cache wait "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
       bench) make_cache wait "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
     esac
     # The cache holds code, so another user's file is not used.
     if [[ -O "$cache/startup.aot" ]] && is_up_to_date "$cache/startup.aot" "$lib"; then
       java+=(-XX:AOTCache="$cache/startup.aot" -XX:AOTMode=auto)
     fi
+  fi
+  # The five JVMs of the demo end too soon to repay the C2 compiler for any but the hottest code.
+  if [[ "${1:-}" == demo ]]; then
+    java+=(-XX:Tier4{InvocationThreshold=100000,MinInvocationThreshold=12000,CompileThreshold=300000,BackEdgeThreshold=800000})
   fi
   if [[ -d "$cassandra_driver" ]]; then add_jars "$cassandra_driver"; fi
   if [[ -n "$more_jars" ]]; then add_jars "$more_jars"; fi

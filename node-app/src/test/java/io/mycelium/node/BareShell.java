@@ -17,7 +17,7 @@ final class BareShell {
   private static final String TOOLS =
       """
       awk bash cat chmod cksum cp cut dirname find flock grep gzip head ln ls mkdir mktemp mv nice
-      nohup paste readlink rm sed setsid sleep tail tar tee touch tr wc
+      nohup paste readlink rm sed setsid sleep sort tail tar tee touch tr wc
       """;
 
   private final Path temp;
@@ -30,6 +30,7 @@ final class BareShell {
       Files.createSymbolicLink(tools.resolve(tool), find(tool));
     }
     environment.put("PATH", tools.toString());
+    environment.put("TMPDIR", temp.toString());
     environment.put("HOME", Files.createDirectory(temp.resolve("home")).toString());
   }
 

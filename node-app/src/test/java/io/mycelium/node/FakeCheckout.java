@@ -92,7 +92,11 @@ final class FakeCheckout {
 
   /** Starts a process that runs until its input is closed. */
   Process stay() throws IOException {
-    return shell.start(command("stay"));
+    return start("stay");
+  }
+
+  Process start(String... arguments) throws IOException {
+    return shell.start(command(arguments));
   }
 
   /** The first group of a pattern in the arguments that the JVM got. */

@@ -32,14 +32,20 @@ final class LauncherCacheTest {
   }
 
   @Test
-  void up_byDefault_makesOneCacheInTheBackground_atLowPriorityAndWithoutSecrets() throws Exception {
+  void up_byDefault_makesOneCacheLaterInTheBackground_atLowPriorityAndWithoutSecrets()
+      throws Exception {
     checkout.environment().remove(MODE);
     checkout.environment().put("MYCELIUM_TOKEN", "secret");
     Path hold = Files.createFile(temp.resolve("hold"));
+    Path begun = delay();
     // The pipeline ends only when no process has the pipe, which is also on descriptor 7.
     FakeCheckout.script(temp.resolve("piped"), "\"$1/mycelium\" up 2>&1 7>&1 | cat");
     try {
       assertThat(checkout.through(temp.resolve("piped"))).doesNotContain(FLAG, "making");
+      await().atMost(LIMIT).until(() -> Files.exists(begun));
+      checkout.done("join");
+      assertThat(trainings()).isEmpty();
+      Files.delete(begun);
       await().atMost(LIMIT).until(() -> !trainings().isEmpty());
       assertThat(checkout.done("demo")).doesNotContain(FLAG);
     } finally {
@@ -49,6 +55,34 @@ final class LauncherCacheTest {
     await().atMost(LIMIT).until(() -> checkout.done("doctor").contains(FLAG));
     assertThat(trainings()).containsExactly("nice=19 token=");
     assertThat(caches()).singleElement().matches(it -> it.startsWith(temp.resolve("home/.cache")));
+  }
+
+  @Test
+  void demo_byDefault_makesNoCache() throws Exception {
+    checkout.environment().remove(MODE);
+
+    assertThat(checkout.done("demo")).contains("this is 25");
+    assertThat(temp.resolve("home")).isEmptyDirectory();
+  }
+
+  @Test
+  void caches_inDifferentFolders_areMadeOneAfterTheOther() throws Exception {
+    Path hold = Files.createFile(temp.resolve("hold"));
+    Process first = checkout.start("up");
+    Process second;
+    try {
+      await().atMost(LIMIT).until(() -> !trainings().isEmpty());
+      checkout.environment().put("XDG_CACHE_HOME", temp.resolve("xdg").toString());
+      second = checkout.start("up");
+      assertThat(second.inputReader().readLine()).startsWith("waiting for another process");
+      assertThat(trainings()).hasSize(1);
+    } finally {
+      Files.delete(hold);
+    }
+
+    assertThat(first.waitFor()).isZero();
+    assertThat(second.waitFor()).isZero();
+    assertThat(trainings()).hasSize(2);
   }
 
   @Test
@@ -130,6 +164,21 @@ final class LauncherCacheTest {
       running.getOutputStream().close();
       running.waitFor();
     }
+  }
+
+  /** Has the delay of a training run create the returned file, and last until it is deleted. */
+  private Path delay() throws IOException {
+    Path begun = temp.resolve("delayed");
+    Files.delete(temp.resolve("tools/sleep"));
+    FakeCheckout.script(
+        temp.resolve("tools/sleep"),
+        """
+        [ "$1" = 120 ] || exec '%1$s' "$1"
+        touch '%2$s'
+        while [ -e '%2$s' ]; do '%1$s' 0.05; done
+        """
+            .formatted(BareShell.find("sleep"), begun));
+    return begun;
   }
 
   private List<String> trainings() throws IOException {
