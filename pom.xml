@@ -42,7 +42,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <scala.binary>2.13</scala.binary>
 
-    <!-- A module with a version of its own has another project.version; see docs/internals/compatibility.md. -->
+    <!-- A module with a version of its own has another project.version; see docs/operating/upgrade.md. -->
     <program.version>0.2.0</program.version>
     <component-api.version>0.1.0</component-api.version>
 
@@ -86,6 +86,9 @@
     <test.fork.seconds>2700</test.fork.seconds>
     <!-- The flags of the shipped node, so that tests run what users run. -->
     <test.jvm.flags>-Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError -XX:SoftRefLRUPolicyMSPerMB=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED</test.jvm.flags>
+    <!-- The C2 compiler would take half of a short run's processor time. With 20 times its usual thresholds it still
+         compiles hashing and other hot code, which C1 alone runs far slower. Maven's JVM has the same flags. -->
+    <test.jvm.compiler>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000</test.jvm.compiler>
     <test.jvm.modules/>
     <!-- Whether the test classes of a module run in one JVM, one after the other. -->
     <test.jvm.shared>true</test.jvm.shared>
@@ -148,6 +151,40 @@
       <dependency><groupId>io.mycelium</groupId><artifactId>multi-jvm-tests</artifactId><version>${component-api.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId><version>${program.version}</version></dependency>
+
+      <!-- Tests use only the prepared bundles of components. A dependency has those built first. -->
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>advanced-consensus</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>distributed-ram</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>empty</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>network-services</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>security-services</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>storage-management</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>text-search</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mycelium</groupId><artifactId>vm-manager</artifactId><version>0.2.0</version><type>pom</type><scope>test</scope>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
 
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency>
@@ -260,25 +297,6 @@
           <configuration>
             <failOnWarning>true</failOnWarning>
             <parameters>true</parameters>
-            <compilerArgs>
-              <arg>-Xlint:all,-processing,-classfile,-requires-automatic</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated.*/.* -Xep:ArrayRecordComponent:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -320,7 +338,7 @@
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>
-            <argLine>${test.jvm.flags} ${test.jvm.modules}</argLine>
+            <argLine>${test.jvm.flags} ${test.jvm.compiler} ${test.jvm.modules}</argLine>
             <systemPropertyVariables>
               <!-- The default of 3 s is too short for an expected message on a busy machine. -->
               <pekko.actor.testkit.typed.single-expect-default>30s</pekko.actor.testkit.typed.single-expect-default>
@@ -360,7 +378,7 @@
               <goals><goal>cmp</goal></goals>
               <configuration>
                 <oldVersion>
-                  <file><path>${project.basedir}/../compatibility/0.1.0/api/${project.artifactId}.jar</path></file>
+                  <file><path>${maven.multiModuleProjectDirectory}/compatibility/0.1.0-90934f81/api/${project.artifactId}.jar</path></file>
                 </oldVersion>
                 <newVersion>
                   <file><path>${project.build.directory}/${project.build.finalName}.jar</path></file>
@@ -421,17 +439,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals><goal>check</goal></goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -442,23 +449,49 @@
       <activation><property><name>test</name></property></activation>
       <properties><test.tags>any() | none()</test.tags></properties>
     </profile>
-    <!-- -Dlint.skip compiles without Error Prone and NullAway, which take most of a build's time. -->
+    <!-- For ./mycelium lint. It has classes of its own, since Maven does not compile again for other options. -->
     <profile>
-      <id>without-lint</id>
-      <activation><property><name>lint.skip</name></property></activation>
+      <id>lint</id>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs>
+                <arg>-Xlint:all,-processing,-classfile,-requires-automatic</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated.*/.* -Xep:ArrayRecordComponent:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-sources</phase>
+                <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
   </profiles>

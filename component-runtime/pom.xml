@@ -17,9 +17,6 @@
   <properties>
     <!-- As a node runs: the API is a module of the boot layer, everything else a class path. -->
     <test.jvm.modules>--module-path "${project.basedir}/../component-api/target/classes" --add-modules io.mycelium.api</test.jvm.modules>
-    <!-- What one class leaves in the JVM on purpose (threads that ignore interrupts, carriers) must not
-         reach the proofs of another. -->
-    <test.jvm.shared>false</test.jvm.shared>
   </properties>
 
   <dependencies>
@@ -43,4 +40,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Tests of the suites leave things in their JVM on purpose, such as threads that ignore interrupts.
+         Those must not reach the unload proofs of another class. -->
+    <profile>
+      <id>suites</id>
+      <activation><property><name>test.tags</name><value>!none()</value></property></activation>
+      <properties><test.jvm.shared>false</test.jvm.shared></properties>
+    </profile>
+  </profiles>
 </project>

@@ -38,6 +38,8 @@
             <id>software</id>
             <goals><goal>test-jar</goal></goals>
             <configuration>
+              <!-- Maven resolves this jar also in a build without tests. -->
+              <skip>false</skip>
               <includes><include>io/mycelium/distribution/software/*</include></includes>
             </configuration>
           </execution>

@@ -70,31 +70,14 @@
       <scope>test</scope>
     </dependency>
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><scope>provided</scope></dependency>
-    <!-- Nothing of these is used here but what their builds prepare: they must come first. -->
-    <dependency>
-      <groupId>io.mycelium</groupId>
-      <artifactId>empty</artifactId>
-      <version>0.2.0</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.mycelium</groupId>
-      <artifactId>network-services</artifactId>
-      <version>0.2.0</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.mycelium</groupId>
-      <artifactId>text-search</artifactId>
-      <version>0.2.0</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>advanced-consensus</artifactId><type>pom</type></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram</artifactId><type>pom</type></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>empty</artifactId><type>pom</type></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>network-services</artifactId><type>pom</type></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>security-services</artifactId><type>pom</type></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>storage-management</artifactId><type>pom</type></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>text-search</artifactId><type>pom</type></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>vm-manager</artifactId><type>pom</type></dependency>
   </dependencies>
 
   <build>

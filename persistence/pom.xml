@@ -54,6 +54,8 @@
             <id>fixtures</id>
             <goals><goal>test-jar</goal></goals>
             <configuration>
+              <!-- Maven resolves this jar also in a build without tests. -->
+              <skip>false</skip>
               <includes><include>io/mycelium/persistence/cassandra/CassandraServer*</include></includes>
             </configuration>
           </execution>

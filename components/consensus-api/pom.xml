@@ -14,4 +14,10 @@
   <version>0.1.0</version>
   <name>Mycelium :: consensus-api</name>
   <description>The service contract of advanced-consensus.</description>
+
+  <build>
+    <plugins>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

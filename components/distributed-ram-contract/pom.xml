@@ -14,4 +14,10 @@
   <version>0.1.0</version>
   <name>Mycelium :: distributed-ram-contract</name>
   <description>The service through which components replicate memory regions.</description>
+
+  <build>
+    <plugins>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

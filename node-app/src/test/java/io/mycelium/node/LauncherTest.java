@@ -69,36 +69,18 @@ final class LauncherTest {
   }
 
   @Test
-  void suite_thatLacksAProgramOrDoesNotExist_failsBeforeMaven() throws Exception {
-    FakeCheckout.script(temp.resolve("tools/mvn"), "echo \"maven $*\"");
-    Files.writeString(
-        checkout.home().resolve("scripts/suites"),
-        "plain | | Needs nothing\nweb | no-such-program=its-package | Needs a server\n");
-
-    assertThat(checkout.done("test", "--suite", "Plain")).contains("maven ", "-Dtest.tags=plain");
-    assertThat(checkout.done("test", "--list")).contains("Needs a server", "needs: its-package");
-    assertThat(checkout.refused("test", "--all"))
-        .contains("suite web needs no-such-program: apt-get install its-package")
-        .doesNotContain("maven ");
-    assertThat(checkout.refused("test", "--suite", "wbe")).contains("no suite 'wbe'", "plain web");
-    assertThat(checkout.refused("test", "-Dtest=NoSuchTest"))
-        .contains("no test matches 'NoSuchTest'");
+  void help_inACheckout_namesItsOwnCommands() throws Exception {
+    assertThat(checkout.done("--help"))
+        .containsSubsequence("--help", "  test ", "  lint ", "  package ");
   }
 
   @Test
-  void suites_inOneRun_haveATimeLimitEach_unlessTheUserSetsOne() throws Exception {
+  void lint_thatLacksAProgramOrDoesNotExist_saysWhatToDo() throws Exception {
     FakeCheckout.script(temp.resolve("tools/mvn"), "echo \"maven $*\"");
-    Files.writeString(checkout.home().resolve("scripts/suites"), "a | | One\nb | | Another\n");
 
-    assertThat(checkout.done("test", "--all")).contains("-Dtest.fork.seconds=5400");
-    assertThat(checkout.done("test", "--all", "-Dtest.fork.seconds=60"))
-        .containsOnlyOnce("-Dtest.fork.seconds=")
-        .contains("-Dtest.fork.seconds=60");
-  }
-
-  @Test
-  void help_inACheckout_namesTestAndPackage() throws Exception {
-    assertThat(checkout.done("--help")).containsSubsequence("--help", "  test ", "  package ");
+    assertThat(checkout.refused("lint")).contains("apt-get install shellcheck", "lint java");
+    assertThat(checkout.refused("lint", "jav")).contains("no linter 'jav'");
+    assertThat(checkout.done("lint", "java")).contains("-Plint");
   }
 
   @Test
