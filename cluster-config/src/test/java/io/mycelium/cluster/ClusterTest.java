@@ -26,6 +26,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Actor systems that join over real sockets with real certificates. */
@@ -79,6 +80,7 @@ class ClusterTest {
   }
 
   @Test
+  @Tag("slow")
   void death_whenProven_removesTheMemberLongBeforeSilenceWould() {
     ActorSystem<Void> first = start(fleet.newNode());
     NodeIdentity dying = fleet.newNode();
@@ -99,6 +101,7 @@ class ClusterTest {
   }
 
   @Test
+  @Tag("slow")
   void node_thatIsNotAdmittedAnyMore_isCutOffAndStaysAway() {
     NodeIdentity stolen = fleet.newNode();
     ActorSystem<Void> first = start(fleet.newNode());

@@ -23,10 +23,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a leak says of its holder, with real dumps of this JVM and a real child that walks them. */
+@Tag("slow")
 class LeakPathTest {
   private static final Duration SOON = Duration.ofMillis(500);
   private static final AtomicLong GENERATION = new AtomicLong(1000);

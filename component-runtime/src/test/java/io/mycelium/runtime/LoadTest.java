@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Timer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -250,6 +251,7 @@ class LoadTest {
   }
 
   @Test
+  @Tag("slow")
   void start_thatHangs_isInterruptedAndSaysWhere() throws Exception {
     Path jar =
         fixture.jars.component(

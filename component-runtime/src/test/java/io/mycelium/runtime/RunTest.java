@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -200,6 +201,7 @@ class RunTest {
   }
 
   @Test
+  @Tag("slow")
   void run_racingWithTheUnload_isRefusedOrCancelledAndNeverLeftBehind() throws Exception {
     Path jar = fixture.jars.component("raced", MANY);
     for (int round = 0; round < 40; round++) {

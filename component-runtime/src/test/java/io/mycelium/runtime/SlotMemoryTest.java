@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What slots of this JVM are counted with, beside what they are known to hold. */
+@Tag("slow")
 class SlotMemoryTest {
   private static final long MIB = 1 << 20;
   private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -28,7 +28,8 @@ class ApiAdditionsTest {
     assertThat(added).contains("io/mycelium/api/Component stop()V");
     boolean released = false;
     try (Stream<Path> releases = Files.list(Rooms.ROOT.resolve("compatibility"))) {
-      for (Path release : releases.filter(each -> Files.exists(each.resolve("api"))).toList()) {
+      for (Path release :
+          releases.filter(each -> Files.isDirectory(each.resolve("api"))).toList()) {
         try (FileSystem jar = FileSystems.newFileSystem(release.resolve("api/component-api.jar"))) {
           Version version = versionOf(jar);
           assertThat(Component.API_VERSION).isGreaterThanOrEqualTo(version);

@@ -40,12 +40,14 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The components of this build, from the folder that the build prepared to a loaded slot. */
+@Tag("slow")
 final class ComponentsEndToEnd {
   private static final Path HOME =
       Path.of(System.getProperty("mycelium.home")).toAbsolutePath().normalize();

@@ -40,8 +40,7 @@ final class ProofEndToEnd {
 
   @Test
   void log_ofARelease_isProvenFromItsFirstStartOn() throws Exception {
-    Samples.unzip(
-        Program.HOME.resolve("compatibility/0.1.0/fleet.zip"), fleet.data());
+    Samples.unzip(Program.HOME.resolve("compatibility/0.1.0/fleet.zip"), fleet.data());
     assertThat(fleet.done("audit", "verify"))
         .contains("intact", "last good checkpoint: none", "can't show a cut tail");
     checkExportWithoutEndorsement();

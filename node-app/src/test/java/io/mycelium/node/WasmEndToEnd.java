@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clang has made of a C source, from its folder to a task on a real node and out of it. */
+@Tag("slow")
 final class WasmEndToEnd {
   private static final String COMPONENT = "word-count-wasm";
 

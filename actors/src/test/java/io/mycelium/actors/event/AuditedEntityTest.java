@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,9 +108,19 @@ class AuditedEntityTest {
 
   @Test
   void event_thatCannotBeFolded_isNeverStored() {
-    add(1);
-    assertThatThrownBy(() -> add(-1)).isNotNull();
-    assertThat(tally.restart().state().sequenceNr()).isEqualTo(1);
+    // The kit would wait its whole timeout for an entity that has failed.
+    Behavior<Tally.Command> entity = Tally.create("failing", InstantSource.system());
+    var answers = ACTORS.<Tally.Total>createTestProbe();
+    var failing = ACTORS.spawn(entity);
+    failing.tell(new Tally.Command.Add(1, CAUSE, answers.ref()));
+    answers.expectMessage(new Tally.Total(1));
+    failing.tell(new Tally.Command.Add(-1, CAUSE, answers.ref()));
+    answers.expectTerminated(failing);
+
+    answers.expectNoMessage();
+    assertThat(tally.persistenceTestKit().persistedInStorage("failing")).hasSize(1);
+    ACTORS.spawn(entity).tell(new Tally.Command.Add(1, CAUSE, answers.ref()));
+    answers.expectMessage(new Tally.Total(2));
   }
 
   @Test

@@ -42,8 +42,10 @@ class StoredMessagesTest {
 
   static List<Path> files() throws IOException {
     try (Stream<Path> early = Files.list(Path.of("src/test/resources/wire"));
-        Stream<Path> released = Files.walk(Path.of("../compatibility"))) {
-      return Stream.concat(early, released.filter(file -> file.endsWith("messages.txt"))).toList();
+        Stream<Path> released = Files.list(Path.of("../compatibility"))) {
+      // The first release had no stable names for its messages.
+      Stream<Path> later = released.filter(it -> it.toString().matches(".*/\\d(?!\\.1\\.0$).*"));
+      return Stream.concat(early, later.map(folder -> folder.resolve("messages.txt"))).toList();
     }
   }
 

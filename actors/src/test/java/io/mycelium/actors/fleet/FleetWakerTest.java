@@ -15,6 +15,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class FleetWakerTest {
@@ -60,6 +61,7 @@ final class FleetWakerTest {
   }
 
   @Test
+  @Tag("slow")
   void removal_isToldAgainAndAgainForAWhile() {
     Awaitility.await().until(() -> !removals.isEmpty());
     removals.getFirst().accept(new Membership.ClusterMember(NODE, 7));

@@ -27,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Over the real owner of the store, with the journal of the test kit. */
@@ -112,6 +113,7 @@ final class FleetKeyValueStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void watch_presentAndLaterEntries_areHeardUntilClosed() throws InterruptedException {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     store.put("w/a", new byte[] {1}, 0);

@@ -22,9 +22,11 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two systems that gossip over real sockets. */
+@Tag("slow")
 final class SporeGossipTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final PublishPace FAST =

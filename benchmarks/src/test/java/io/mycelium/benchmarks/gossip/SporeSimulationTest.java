@@ -3,9 +3,11 @@ package io.mycelium.benchmarks.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Spores are held to their gates in virtual time, so that no result depends on this machine. */
+@Tag("slow")
 final class SporeSimulationTest {
   private static final long SEED = 1;
   private static final Duration LIMIT = Duration.ofSeconds(3);

@@ -9,11 +9,13 @@ import io.mycelium.benchmarks.simulation.SwarmScenario.Trouble;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The scheduler is held to its gates in virtual time, so that no result depends on this machine.
  */
+@Tag("slow")
 class SwarmSimulationTest {
   private static final int NODES = 32;
   private static final long SEED = 1;

@@ -14,6 +14,7 @@ import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(
     value = Isolation.class,
     names = {"LAYER", "PROCESS"})
+@Tag("slow")
 class HarnessInEachTierTest {
   private final Isolation isolation;
 

@@ -12,6 +12,7 @@ import io.mycelium.kit.harness.sample.GreetingSample;
 import io.mycelium.runtime.LoadException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(
     value = Isolation.class,
     names = {"LAYER", "PROCESS"})
+@Tag("slow")
 class HarnessServicesTest {
   private final Isolation isolation;
   private final List<String> asked = new CopyOnWriteArrayList<>();

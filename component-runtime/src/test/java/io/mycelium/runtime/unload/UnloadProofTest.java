@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** How often collections are forced, on a clock that the test moves. */
+@Tag("slow")
 class UnloadProofTest {
   private static final Duration INTERVAL = RuntimeLimits.DEFAULTS.collectionInterval();
   private static final Duration DEADLINE = Duration.ofMinutes(10);

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * What a module does wrong at its start and while it runs, beside a neighbour that is called all
  * the time. A module is not told to stop.
  */
+@Tag("slow")
 class WasmMisconductMatrixTest {
   /** A count in a local variable that the function has for itself. */
   private static final int[] ONE_NUMBER = {1, 1, 0x7f};

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes the table of {@code docs/reference/reputation.md}, and holds the document to it. */
+@Tag("slow")
 class ReputationSimulationTest {
   private static final long SEED = 20_261_218;
   private static final Path DOCUMENT = Path.of("../docs/reference/reputation.md");

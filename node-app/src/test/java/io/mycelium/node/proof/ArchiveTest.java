@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,7 @@ final class ArchiveTest {
   }
 
   @Test
+  @Tag("slow")
   void archive_ofMoreLeavesThanOneRecordHolds_keepsTheTree() throws IOException {
     log.runMany(ArchiveLog.MAX_LEAVES / 2 + 50);
     log.begin("last");

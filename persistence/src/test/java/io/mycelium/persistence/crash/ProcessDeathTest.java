@@ -8,9 +8,11 @@ import io.mycelium.persistence.h2.Ledgers;
 import io.mycelium.persistence.h2.server.JournalServer;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ProcessDeathTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int ENOUGH = 300;

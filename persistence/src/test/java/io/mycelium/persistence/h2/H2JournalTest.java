@@ -25,6 +25,7 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -162,6 +163,7 @@ class H2JournalTest {
   }
 
   @Test
+  @Tag("slow")
   void append_whileAStrangerHasThePort_isFreeAgainWhenTheJournalIs() throws IOException {
     JournalEndpoint own = JournalEndpoint.read(server.connectionFile());
     try (ServerSocket stranger = new ServerSocket(0, 9, InetAddress.ofLiteral("127.0.0.1"));

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs of a component in a process of its own: they outlive that process, not the node. */
+@Tag("slow")
 class ProcessProgramsTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final String RUNS =
