@@ -153,7 +153,7 @@ final class TestScriptTest {
     write(".gitignore", "build\ntarget\n");
     FakeCheckout.script(
         temp.resolve("commit"),
-        "cd \"$1\" && git init -q -b main && git add -A"
+        "cd \"$1\" && git -c init.defaultBranch=main init -q && git add -A"
             + " && git -c user.name=a -c user.email=a@example.org commit -qm a && scripts/commit");
     return checkout.through(temp.resolve("commit")).strip();
   }
