@@ -87,6 +87,13 @@
             <expand>Makes a volume larger.</expand>
             <delete>Deletes a volume that is not in use.</delete>
             <delete-snapshot>Deletes a snapshot.</delete-snapshot>
+            <move>Moves a copy of a volume, or a snapshot, to another node.</move>
+            <replicate>Changes the number of a volume's copies.</replicate>
+            <verify>Compares the copies of a volume.</verify>
+            <recover>Makes a node's copy or a snapshot the content of a volume.</recover>
+            <export>Tells which node serves the content of a snapshot.</export>
+            <import>Begins a snapshot, whose content is then sent to this node.</import>
+            <drain>Names the last copies on a node, and moves them away.</drain>
             <release>Ends the claim of a volume's user that is gone.</release>
             <address>Tells where NBD clients on this node find a volume.</address>
             <serve>Serves volumes over NBD and replicates them; runs as a resident.</serve>
@@ -101,6 +108,13 @@
             <delete>name:text</delete>
             <delete-snapshot>name:text</delete-snapshot>
             <csi.serve>socket?:text</csi.serve>
+            <move>name:text to:text from?:text snapshot?:boolean</move>
+            <replicate>name:text replicas:number</replicate>
+            <verify>name:text</verify>
+            <recover>name:text from?:text from-snapshot?:text</recover>
+            <export>name:text</export>
+            <import>name:text size:number</import>
+            <drain>node:text step:text</drain>
             <release>name:text</release>
             <address>name:text</address>
             <serve/>

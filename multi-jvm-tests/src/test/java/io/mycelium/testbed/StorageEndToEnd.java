@@ -232,7 +232,9 @@ final class StorageEndToEnd {
     assertThat(Arrays.mismatch(content(client, "log"), expected)).isEqualTo(-1);
     assertThat(files()).hasSize(2);
     for (Path file : files()) {
-      assertThat(Arrays.mismatch(Files.readAllBytes(file), expected)).isEqualTo(-1);
+      assertThat(Arrays.mismatch(Files.readAllBytes(file), expected))
+          .as("the first byte of the label")
+          .isEqualTo(expected.length);
     }
     done("volume delete log");
   }

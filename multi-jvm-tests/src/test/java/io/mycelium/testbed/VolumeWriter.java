@@ -9,7 +9,10 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A {@code qemu-io} that writes numbered blocks over one NBD connection, which it restores. */
+/**
+ * A {@code qemu-io} that writes and flushes numbered blocks over one NBD connection, which it
+ * restores.
+ */
 final class VolumeWriter implements AutoCloseable {
   static final int BLOCK_BYTES = 4096;
 
@@ -22,7 +25,7 @@ final class VolumeWriter implements AutoCloseable {
         "driver=nbd,server.type=unix,server.path=%s,export=%s,reconnect-delay=%d"
             .formatted(socket, export, reconnectSeconds);
     process =
-        Programs.builder(List.of("qemu-io", "--image-opts", options))
+        Programs.builder(List.of("qemu-io", "-t", "writethrough", "--image-opts", options))
             .redirectErrorStream(true)
             .start();
     commands = process.outputWriter(UTF_8);

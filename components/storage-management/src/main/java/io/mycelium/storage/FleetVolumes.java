@@ -4,6 +4,8 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
 import io.mycelium.storage.replication.ReplicationManager;
 import io.mycelium.storage.volume.Claim;
+import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.History;
 import io.mycelium.storage.volume.Names;
 import io.mycelium.storage.volume.NodeVolumes;
 import io.mycelium.storage.volume.Records;
@@ -14,6 +16,7 @@ import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.Volume;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
+import io.mycelium.storage.volume.VolumeFiles;
 import io.mycelium.storage.volume.VolumeRecord;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -45,6 +48,7 @@ final class FleetVolumes implements NodeVolumes {
     Optional<VolumeRecord> existing = storage.volumes().load(Names.checked(request.name()));
     existing.ifPresent(it -> requireSame(it, request));
     if (existing.filter(VolumeRecord::ready).isPresent()) {
+      requireSameSource(existing.get(), "volume");
       return view(existing.get());
     }
     Optional<VolumeRecord> content = content(request);
@@ -54,20 +58,17 @@ final class FleetVolumes implements NodeVolumes {
                 ? content.map(VolumeRecord::sizeBytes).orElse(0L)
                 : request.sizeBytes());
     NodeId home =
-        existing
-            .or(() -> content)
+        content
             .map(it -> it.copies().primary())
             .or(request::node)
+            .or(() -> existing.map(it -> it.copies().primary()).filter(storage::isUp))
             .orElseGet(() -> replication.firstNode(request.name(), size));
     if (!home.equals(storage.self())) {
       var _ = forwarding.call(home, "create", input(request, size, home));
       return view(storage.volume(request.name()));
     }
-    List<NodeId> others =
-        existing.isPresent()
-            ? existing.get().copies().nodes().stream().skip(1).toList()
-            : replication.otherNodes(request.name(), size, request.replicas());
-    VolumeRecord draft = local.draft(request.name(), size, request.source(), others);
+    List<NodeId> others = replication.otherNodes(request.name(), size, request.replicas());
+    VolumeRecord draft = local.draft(request.name(), size, request.source(), others, content);
     VolumeRecord created = local.create(storage.volumes(), draft, content, task);
     requireSame(created, request);
     return view(replication.awaitCopies(created.requireReady(), task));
@@ -92,15 +93,27 @@ final class FleetVolumes implements NodeVolumes {
   private static void requireSame(VolumeRecord volume, Request request) {
     boolean same =
         (request.sizeBytes() == 0 || volume.sizeBytes() == Sizes.rounded(request.sizeBytes()))
-            && volume.copies().nodes().size() == request.replicas()
+            && volume.copies().staying().size() == request.replicas()
             && volume.source().equals(request.source())
-            && (volume.isReplicated()
-                || request.node().stream().allMatch(volume.copies().primary()::equals));
+            && (!volume.ready()
+                || request.node().stream().allMatch(volume.copies().nodes()::contains));
     if (!same) {
       throw new VolumeException(
           Reason.CONFLICT,
           "volume %s exists with another size, number of replicas, node or source; see 'mycelium volume list', or choose another name"
               .formatted(volume.name()));
+    }
+  }
+
+  /** A repeated command must not answer with a copy of an earlier source of the same name. */
+  private void requireSameSource(VolumeRecord copy, String kind) {
+    Source source = copy.source();
+    Records table = source.kind() == Source.Kind.SNAPSHOT ? storage.snapshots() : storage.volumes();
+    if (table.load(source.name()).filter(it -> it.created().isAfter(copy.created())).isPresent()) {
+      throw new VolumeException(
+          Reason.CONFLICT,
+          "%s %s exists, made from an earlier %s that was deleted; choose another name, or delete it"
+              .formatted(kind, copy.name(), source.name()));
     }
   }
 
@@ -111,7 +124,7 @@ final class FleetVolumes implements NodeVolumes {
         switch (request.source().kind()) {
           case EMPTY -> Optional.empty();
           case VOLUME -> Optional.of(storage.volume(name));
-          case SNAPSHOT -> Optional.of(snapshotNamed(name));
+          case SNAPSHOT -> Optional.of(storage.snapshot(name));
         };
     if (content.isEmpty()) {
       return content;
@@ -132,18 +145,6 @@ final class FleetVolumes implements NodeVolumes {
     return content;
   }
 
-  private VolumeRecord snapshotNamed(String name) {
-    return storage
-        .snapshots()
-        .load(name)
-        .orElseThrow(
-            () ->
-                new VolumeException(
-                    Reason.NOT_FOUND,
-                    "there is no snapshot '%s'; see 'mycelium volume list --snapshots'"
-                        .formatted(name)));
-  }
-
   @Override
   public Optional<Volume> find(String name) {
     return storage.volumes().load(name).map(this::view);
@@ -151,7 +152,7 @@ final class FleetVolumes implements NodeVolumes {
 
   @Override
   public List<Volume> list() {
-    return storage.volumes().loadAll().stream().map(this::view).toList();
+    return storage.volumes().loadAll().stream().map(replication.health("")::of).toList();
   }
 
   @Override
@@ -166,11 +167,16 @@ final class FleetVolumes implements NodeVolumes {
           forwarding.call(volume.copies().primary(), "expand", Map.of("name", name, "size", size));
       return view(storage.volume(name));
     }
-    var _ = storage.files().existing(volume);
+    var _ = storage.files().usable(volume);
+    var _ = grown(volume, size);
     storage.files().requireRoom(size - volume.sizeBytes());
     replication.requireRoom(volume, size - volume.sizeBytes());
+    // Without a label, a file that is smaller than its volume would count as damaged.
+    if (storage.files().stored(volume.id()).isEmpty()) {
+      storage.files().grow(volume, size);
+    }
     VolumeRecord expanded = storage.volumes().update(volume, it -> grown(it, size));
-    storage.files().grow(volume.id(), size);
+    storage.files().grow(expanded, size);
     return view(expanded);
   }
 
@@ -197,21 +203,27 @@ final class FleetVolumes implements NodeVolumes {
     if (snapshot == null || (!snapshot.ready() && snapshot.source().equals(source))) {
       VolumeRecord from = storage.volume(volume).requireReady();
       if (isHere(from)) {
-        VolumeRecord draft = local.draft(name, from.sizeBytes(), source, List.of());
+        VolumeRecord draft =
+            local.draft(name, from.sizeBytes(), source, List.of(), Optional.of(from));
         snapshot = local.create(storage.snapshots(), draft, Optional.of(from), task);
       } else {
         var _ =
             forwarding.call(
                 from.copies().primary(), "snapshot", Map.of("name", volume, "snapshot", name));
-        snapshot = snapshotNamed(name);
+        snapshot = storage.snapshot(name);
       }
     }
     if (!snapshot.source().equals(source)) {
       throw new VolumeException(
           Reason.CONFLICT,
-          "snapshot %s exists, of volume %s; choose another name"
-              .formatted(name, snapshot.source().name()));
+          "snapshot %s exists, %s; choose another name"
+              .formatted(
+                  name,
+                  snapshot.source().equals(Source.EMPTY)
+                      ? "from an import"
+                      : "of volume " + snapshot.source().name()));
     }
+    requireSameSource(snapshot, "snapshot");
     return snapshot.requireReady().snapshot();
   }
 
@@ -235,7 +247,7 @@ final class FleetVolumes implements NodeVolumes {
       return false;
     }
     requireUnused(record);
-    record.copies().nodes().forEach(node -> storage.trash().add(node, record.id()));
+    record.copies().nodes().forEach(node -> storage.trash(node).add(record.id()));
     var _ =
         table.change(
             name,
@@ -291,9 +303,16 @@ final class FleetVolumes implements NodeVolumes {
           Reason.WRONG_NODE,
           "volume %s is on node %s; use it there".formatted(name, volume.copies().primary()));
     }
-    Path file = storage.files().existing(volume);
-    storage.files().grow(volume.id(), claim(volume, user).sizeBytes());
-    return file;
+    VolumeFiles files = storage.files();
+    replication.exclusively(
+        volume,
+        () -> {
+          var _ = files.usable(volume);
+          VolumeRecord claimed = claim(volume, user);
+          files.grow(claimed, claimed.sizeBytes());
+          files.removeLabel(claimed);
+        });
+    return files.of(volume.id());
   }
 
   private VolumeRecord claim(VolumeRecord volume, String user) {
@@ -302,7 +321,26 @@ final class FleetVolumes implements NodeVolumes {
         .volumes()
         .update(
             volume,
-            it -> it.with(isAbandoned(it.claim()) ? next : it.claim().replacedBy(next, it.name())));
+            it -> {
+              Copies copies = it.copies();
+              if (it.isReplicated()
+                  ? copies.staying().size() == 1 || !volume.isReplicated()
+                  : volume.isReplicated() || !isHere(it)) {
+                throw VolumeException.unavailable(
+                    "volume %s is moving; try again".formatted(it.name()));
+              }
+              return it.with(
+                      isAbandoned(it.claim()) ? next : it.claim().replacedBy(next, it.name()))
+                  .with(it.isReplicated() ? copies : withoutLabel(copies));
+            });
+  }
+
+  /** Ends the epoch, and accepts a file without a label. The last generation is remembered. */
+  private static Copies withoutLabel(Copies copies) {
+    long generation = Math.max(copies.history().floor(), copies.history().last().start());
+    return copies
+        .servedBy(copies.primary())
+        .with(new History(0, List.of(new History.Branch(0, generation))));
   }
 
   @Override
@@ -317,9 +355,24 @@ final class FleetVolumes implements NodeVolumes {
         && (isOurs || !volume.claim().node().equals(storage.self().value()))) {
       replication.closeFile(volume, task.task());
     }
+    if (isOurs && volume.isAttachedDirectly() && isHere(volume)) {
+      label(volume);
+    }
     if (isOurs) {
       release(name, user);
     }
+  }
+
+  /** Labels a file again after its direct use. A damaged one stays as it is. */
+  private void label(VolumeRecord volume) {
+    History next = History.beginningAt((volume.copies().history().last().start() | 1) + 3);
+    try {
+      storage.files().write(storage.files().usable(volume).at(next.last().id(), next.floor()));
+    } catch (VolumeException e) {
+      task.log("volume %s gets no label: %s".formatted(volume.name(), e.getMessage()));
+      return;
+    }
+    var _ = storage.volumes().update(volume, it -> it.with(it.copies().with(next)));
   }
 
   private void release(String name, String user) {
@@ -341,6 +394,6 @@ final class FleetVolumes implements NodeVolumes {
   }
 
   private Volume view(VolumeRecord volume) {
-    return volume.volume(storage::isUp);
+    return replication.health(volume.name()).of(volume);
   }
 }

@@ -110,7 +110,7 @@ record Operations(Volumes volumes) {
         "detail", volume.detail());
   }
 
-  private static Map<String, Object> json(Snapshot snapshot) {
+  static Map<String, Object> json(Snapshot snapshot) {
     return Map.of(
         "name", snapshot.name(),
         "volume", snapshot.volume(),

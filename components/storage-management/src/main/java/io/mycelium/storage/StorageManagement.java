@@ -3,22 +3,29 @@ package io.mycelium.storage;
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.HttpRoutes.Response;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
 import io.mycelium.storage.csi.MyceliumCSIDriver;
 import io.mycelium.storage.longhorn.LonghornIntegration;
+import io.mycelium.storage.replication.Health;
 import io.mycelium.storage.replication.ReplicationManager;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.NodeVolumes;
+import io.mycelium.storage.volume.Sizes;
 import io.mycelium.storage.volume.Storage;
-import io.mycelium.storage.volume.Trash;
+import io.mycelium.storage.volume.VolumeException;
+import io.mycelium.storage.volume.VolumeRecord;
 import io.mycelium.storage.volume.WriteBarrier;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The component {@code storage-management}: wires its parts, and dispatches its operations. */
@@ -40,7 +47,8 @@ public final class StorageManagement implements Component {
     local = new LocalChanges(opened, attachedFiles, replication, InstantSource.system());
     var _ = context.timers().every(ADOPTION_INTERVAL, replication::adopt);
     var _ = context.http().route("GET", "/volumes", _ -> listed(opened));
-    var _ = context.keyValue().watch(Trash.keyOf(context.node()), _ -> opened.emptyTrash());
+    new Transfers(opened).register(context.http());
+    var _ = context.keyValue().watch(opened.trash(context.node()).key(), _ -> opened.emptyTrash());
   }
 
   @Override
@@ -57,20 +65,33 @@ public final class StorageManagement implements Component {
           }
           case "release" -> release(opened, Operations.name(input.only("name"), "name"));
           case "address" -> replicas.address(Operations.name(input.only("name"), "name"));
+          case "drain" ->
+              new Drain(
+                      opened,
+                      new Moves(opened, replicas, task),
+                      node(input.only("node", "step"), "node"))
+                  .run(input.text("step"));
           case Forwarding.OPERATION ->
-              Forwarding.answer(input, (name, fields) -> forwarded(opened, volumes, name, fields));
+              Forwarding.answer(input, (name, fields) -> forwarded(opened, task, name, fields));
           case "csi.serve" -> Objects.requireNonNull(csi).serve(task, volumes, input);
-          default -> command(opened.context(), task, volumes, input);
+          default -> command(opened, task, input);
         });
   }
 
   /** The commands act on Longhorn if its address is set. */
-  private static Object command(
-      ComponentContext context, TaskContext task, NodeVolumes own, Fields input)
+  private Object command(Storage opened, TaskContext task, Fields input)
       throws InterruptedException {
+    ComponentContext context = opened.context();
     String url = context.configuration().text("longhorn-url", "");
     if (url.isBlank()) {
-      return new Operations(own).run(task.operation(), input);
+      return own(opened, task, task.operation(), input);
+    }
+    if (List.of("move", "replicate", "verify", "recover", "export", "import")
+        .contains(task.operation())) {
+      throw new VolumeException(
+          VolumeException.Reason.INVALID,
+          "'%s' is only for the fleet's own volumes; use Longhorn's tools, or unset longhorn-url"
+              .formatted(task.operation()));
     }
     try (var longhorn = new LonghornIntegration(url, context, task)) {
       return new Operations(longhorn).run(task.operation(), input);
@@ -85,29 +106,79 @@ public final class StorageManagement implements Component {
         task);
   }
 
-  private static Object release(Storage storage, String name) {
-    var released = storage.volumes().update(storage.volume(name), it -> it.with(Claim.NONE));
-    return Operations.json(released.volume(storage::isUp));
+  /** An operation on the fleet's own volumes. */
+  private Object own(Storage opened, TaskContext task, String operation, Fields input)
+      throws InterruptedException {
+    ReplicationManager replicas = Objects.requireNonNull(replication);
+    Moves moves = new Moves(opened, replicas, task);
+    return switch (operation) {
+      case "move" -> move(moves, input.only("name", "from", "to", "snapshot"));
+      case "replicate" ->
+          Operations.json(
+              moves.replicate(
+                  name(input.only("name", "replicas")),
+                  Operations.replicas(input.number("replicas"))));
+      case "verify" -> new Recovery(opened, replicas, task).verify(name(input.only("name")));
+      case "recover" -> new Recovery(opened, replicas, task).recover(input);
+      case "export" -> located(opened.snapshot(name(input.only("name"))).requireReady());
+      case "import" ->
+          located(
+              Objects.requireNonNull(local)
+                  .beginImport(
+                      name(input.only("name", "size")), Sizes.rounded(input.number("size"))));
+      default -> new Operations(volumes(task)).run(operation, input);
+    };
   }
 
-  private static Response listed(Storage storage) {
-    var items =
-        storage.volumes().loadAll().stream()
-            .map(volume -> Operations.json(volume.volume(storage::isUp)))
-            .toList();
+  private static Object move(Moves moves, Fields input) throws InterruptedException {
+    if (input.flag("snapshot")) {
+      return Operations.json(moves.moveSnapshot(name(input), node(input, "to")).snapshot());
+    }
+    Optional<NodeId> from = input.has("from") ? Optional.of(node(input, "from")) : Optional.empty();
+    return Operations.json(moves.move(name(input), from, node(input, "to")));
+  }
+
+  /** A snapshot, with the id that its transfer needs. */
+  private static Object located(VolumeRecord snapshot) {
+    Map<String, Object> json = new HashMap<>(Operations.json(snapshot.snapshot()));
+    json.put("id", snapshot.id());
+    return json;
+  }
+
+  private static String name(Fields input) {
+    return Operations.name(input, "name");
+  }
+
+  private static NodeId node(Fields input, String key) {
+    try {
+      return new NodeId(input.text(key));
+    } catch (IllegalArgumentException e) {
+      throw new VolumeException(
+          VolumeException.Reason.INVALID,
+          "the field '%s' must be a node's id; see 'mycelium get nodes -o json'".formatted(key));
+    }
+  }
+
+  private Object release(Storage opened, String name) {
+    var released = opened.volumes().update(opened.volume(name), it -> it.with(Claim.NONE));
+    return Operations.json(Objects.requireNonNull(replication).health(name).of(released));
+  }
+
+  private Response listed(Storage opened) {
+    Health health = Objects.requireNonNull(replication).health("");
+    var items = opened.volumes().loadAll().stream().map(health::of).map(Operations::json).toList();
     return new Response(200, "application/json", Json.bytes(Map.of("items", items)));
   }
 
-  private static Object forwarded(
-      Storage storage, NodeVolumes volumes, String operation, Fields input)
+  private Object forwarded(Storage opened, TaskContext task, String operation, Fields input)
       throws InterruptedException {
     return switch (operation) {
-      case "capacity" -> Map.of("bytes", volumes.capacity(storage.self()));
+      case "capacity" -> Map.of("bytes", opened.files().freeBytes());
       case "empty-trash" -> {
-        storage.emptyTrash();
+        opened.emptyTrash();
         yield Map.of();
       }
-      default -> new Operations(volumes).run(operation, input);
+      default -> own(opened, task, operation, input);
     };
   }
 }

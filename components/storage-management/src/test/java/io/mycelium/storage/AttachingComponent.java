@@ -7,12 +7,14 @@ import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 import io.mycelium.storage.volume.Fields;
 
-/** The component, with attach and detach as operations. */
+/** The component, with operations that attach, detach, and tell the folder of its files. */
 public final class AttachingComponent implements Component {
   private final StorageManagement component = new StorageManagement();
+  private volatile String folder = "";
 
   @Override
   public void start(ComponentContext context) throws Exception {
+    folder = context.data().path().resolve("volumes").toString();
     component.start(context);
   }
 
@@ -21,6 +23,7 @@ public final class AttachingComponent implements Component {
     String user = Fields.of(task.input()).text("user");
     return switch (task.operation()) {
       case "attach" -> component.volumes(task).attach("data", user).toString().getBytes(UTF_8);
+      case "folder" -> folder.getBytes(UTF_8);
       case "detach" -> {
         component.volumes(task).detach("data", user);
         yield new byte[0];

@@ -5,6 +5,7 @@ import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Names;
 import io.mycelium.storage.volume.VolumeException;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,6 +30,18 @@ record Client(String volume, long generation, String user, NodeId node) {
     return parts.group(2) == null
         ? new Client(volume, 0, "", node)
         : new Client(volume, Long.parseLong(parts.group(2)), parts.group(3), node);
+  }
+
+  /** Names an anonymous client after its connection, so that no other can pass for it. */
+  Client identified() {
+    String connection = UUID.randomUUID().toString().substring(0, 8);
+    return user.isEmpty()
+        ? new Client(volume, 0, "%s (%s)".formatted(claim().user(), connection), node)
+        : this;
+  }
+
+  String export() {
+    return "%s/%d/%s".formatted(volume, generation, user);
   }
 
   Claim claim() {

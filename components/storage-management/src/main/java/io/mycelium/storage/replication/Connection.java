@@ -2,64 +2,56 @@ package io.mycelium.storage.replication;
 
 import io.mycelium.storage.replication.Nbd.Reply;
 import io.mycelium.storage.replication.Nbd.Request;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 
 /** The server's side of one client's NBD requests, each of which runs on its own thread. */
 final class Connection {
   private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
   private static final int MIN_REQUEST_COST = 64 << 10;
 
-  private final Client client;
   private final ByteChannel channel;
-  private final Primary primary;
+  private final Session session;
   private final Executor executor;
   private final Semaphore budget = new Semaphore(MAX_BYTES_IN_FLIGHT);
-  private final CountDownLatch drained = new CountDownLatch(1);
-  private volatile boolean dropped;
 
   /** Tells the client that it is admitted. */
   interface Greeting {
     void send(long sizeBytes) throws IOException;
   }
 
-  Connection(Client client, ByteChannel channel, Primary primary, Executor executor) {
-    this.client = client;
+  Connection(ByteChannel channel, Session session, Executor executor) {
     this.channel = channel;
-    this.primary = primary;
+    this.session = session;
     this.executor = executor;
   }
 
-  Client client() {
-    return client;
-  }
-
   /**
-   * Returns when no request is under way any more.
+   * Returns when no request is under way any more, and closes the session.
    *
-   * @param isLocal whether the channel is the client's own socket, which fails only with it
-   * @return whether the client has left, rather than lost the connection
+   * @param meansLeft whether a failure of the channel means that the client has left
    */
-  boolean serve(Greeting greeting, boolean isLocal) throws InterruptedException {
+  void serve(Greeting greeting, Predicate<IOException> meansLeft) throws InterruptedException {
+    boolean hasLeft = false;
     try {
-      greeting.send(primary.volume().sizeBytes());
+      greeting.send(session.sizeBytes());
       for (boolean more = true; more; ) {
         more = dispatch();
       }
-      return !dropped;
+      hasLeft = true;
     } catch (IOException e) {
       Wire.close(channel);
-      return !dropped && (isLocal || e instanceof EOFException);
+      session.abandon();
+      hasLeft = meansLeft.test(e);
     } finally {
       try {
         budget.acquire(MAX_BYTES_IN_FLIGHT);
       } finally {
-        drained.countDown();
+        session.close(hasLeft);
       }
     }
   }
@@ -89,19 +81,11 @@ final class Connection {
 
   private void answer(long cookie, Request request, int cost) {
     try {
-      Reply reply;
-      try {
-        reply = execute(request);
-      } catch (IOException | InterruptedException | RuntimeException e) {
-        // The copies may differ now, and the next epoch compares them.
-        primary.close(Wire.textOf(e));
-        drop();
-        return;
-      }
+      Reply reply = execute(request);
       synchronized (this) {
         Wire.write(channel, reply.header(cookie), reply.payload());
       }
-    } catch (IOException e) {
+    } catch (IOException | InterruptedException e) {
       Wire.close(channel);
     } finally {
       budget.release(cost);
@@ -112,9 +96,9 @@ final class Connection {
     long offset = request.offset();
     long length = request.length();
     if (request.type() == Nbd.FLUSH) {
-      return primary.execute(Request.of(Nbd.FLUSH, 0, 0, 0));
+      return session.execute(Request.of(Nbd.FLUSH, 0, 0, 0));
     }
-    if (offset < 0 || offset > primary.volume().sizeBytes() - length) {
+    if (offset < 0 || offset > session.sizeBytes() - length) {
       return Reply.of(request.type() == Nbd.READ ? Nbd.EINVAL : Nbd.ENOSPC);
     }
     int fua = request.flags() & Nbd.FUA;
@@ -122,24 +106,14 @@ final class Connection {
       case Nbd.READ ->
           length > Nbd.MAX_REQUEST_BYTES
               ? Reply.of(Nbd.EINVAL)
-              : primary.execute(Request.of(Nbd.READ, 0, offset, length));
+              : session.execute(Request.of(Nbd.READ, 0, offset, length));
       case Nbd.WRITE ->
-          primary.execute(new Request(Nbd.WRITE, fua, offset, length, request.payload()));
+          session.execute(new Request(Nbd.WRITE, fua, offset, length, request.payload()));
       // A trim may leave any content, which could then differ between the copies.
       case Nbd.TRIM, Nbd.WRITE_ZEROES ->
-          primary.execute(
+          session.execute(
               Request.of(Nbd.WRITE_ZEROES, fua | (request.flags() & Nbd.NO_HOLE), offset, length));
       default -> Reply.of(Nbd.EINVAL);
     };
-  }
-
-  /** Closes the connection without ending the client's claim. */
-  void drop() {
-    dropped = true;
-    Wire.close(channel);
-  }
-
-  void awaitDrained() throws InterruptedException {
-    drained.await();
   }
 }

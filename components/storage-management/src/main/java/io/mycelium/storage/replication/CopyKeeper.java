@@ -1,16 +1,23 @@
 package io.mycelium.storage.replication;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.Fields;
+import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
+import io.mycelium.storage.volume.VolumeException.Reason;
 import io.mycelium.storage.volume.VolumeRecord;
 import java.io.IOException;
 import java.nio.channels.ByteChannel;
-import java.nio.channels.FileChannel;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /** Keeps one other copy of a primary's volume: connects it, rebuilds it, or replaces its node. */
 final class CopyKeeper implements Runnable {
@@ -23,22 +30,22 @@ final class CopyKeeper implements Runnable {
   private final Storage storage;
   private final Peers peers;
   private final Primary primary;
+  private final Scrub scrub;
   private final VolumeRecord volume;
-  private final Duration replaceAfter;
+  private final NodeId node;
   private final CountDownLatch tried = new CountDownLatch(1);
-  private NodeId node;
   private Deadline replacement;
   private Deadline nextNote = Deadline.after(Duration.ZERO);
   private String noted = "";
 
-  CopyKeeper(Storage storage, Primary primary, NodeId node, Duration replaceAfter) {
+  CopyKeeper(Storage storage, Primary primary, Scrub scrub, NodeId node) {
     this.storage = storage;
     this.peers = new Peers(storage);
     this.primary = primary;
+    this.scrub = scrub;
     this.volume = primary.volume();
     this.node = node;
-    this.replaceAfter = replaceAfter;
-    this.replacement = Deadline.after(replaceAfter);
+    this.replacement = Deadline.after(replaceAfter(storage));
   }
 
   static Duration replaceAfter(Storage storage) {
@@ -50,63 +57,86 @@ final class CopyKeeper implements Runnable {
     var _ = tried.await(ANSWER_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
   }
 
+  /** Returns when the epoch is over, or the node is to have no copy any more. */
   @Override
   public void run() {
+    boolean hasMoved = false;
     try {
-      while (primary.isOpen()) {
+      while (primary.isOpen() && known().nodes().contains(node)) {
         try {
           connectAndKeep();
         } catch (IOException | VolumeException e) {
+          // A copy that is merely away stays current until it misses a write.
+          if (e instanceof VolumeException refusal && refusal.reason() == Reason.CONFLICT) {
+            primary.markStale(node, Wire.textOf(e));
+          }
           tried.countDown();
-          primary.markStale(node, Wire.textOf(e));
-          note(Primary.lossOf(node, Wire.textOf(e)));
+          note(
+              primary.isCurrent(node)
+                  ? "the copy on %s is not connected: %s".formatted(node, Wire.textOf(e))
+                  : Primary.lossOf(node, Wire.textOf(e)));
           replaceIfDue();
         }
         Deadline.pause(RETRY);
       }
+      primary.markStale(node, "it has moved");
+      hasMoved = true;
     } catch (IOException | InterruptedException e) {
       // The epoch is over, or the slot unloads.
     } finally {
       tried.countDown();
-      primary.close("its replication has stopped");
+      if (!hasMoved) {
+        primary.close("its replication has stopped");
+      }
     }
+  }
+
+  private Copies known() {
+    return storage.volumes().known(volume.name()).orElse(volume).copies();
   }
 
   /** Returns when a current copy has lost its link. */
   private void connectAndKeep() throws IOException, InterruptedException {
-    ByteChannel stream = peers.open(node, Peers.COPY, Peers.naming(volume), Peers.NO_TIMEOUT);
+    Map<String, Object> request = new HashMap<>(Peers.naming(volume));
+    request.put("generation", primary.label().generation());
+    ByteChannel stream = peers.open(node, Peers.COPY, request, Peers.NO_TIMEOUT);
     try (stream) {
+      Fields answer;
       try (var _ = storage.context().timers().after(ANSWER_LIMIT, () -> Wire.close(stream))) {
-        var _ = Wire.receive(stream);
+        answer = Wire.receive(stream);
       }
       Link link = Link.over(stream, storage.context().executor());
-      primary.join(node, link);
+      Optional<Label> label =
+          Optional.of(primary.label().at(answer.number("branch"), answer.number("generation")))
+              .filter(_ -> answer.has("generation"));
+      boolean shouldBeEqual = primary.join(node, link, label);
       tried.countDown();
-      String note =
-          "the copy on %s is up to date; %d bytes were moved".formatted(node, rebuild(link));
+      boolean differs = !known().notes().difference().isEmpty();
+      // Either copy may be the damaged one, so neither is written over.
+      long moved = shouldBeEqual || (differs && primary.isCurrent(node)) ? 0 : rebuild(link);
+      String note = "the copy on %s is up to date; %d bytes were moved".formatted(node, moved);
       primary.markCurrent(node, link, note);
       noted = note;
+      if (shouldBeEqual || differs) {
+        scrub.request();
+      }
       link.awaitClosed();
-      replacement = Deadline.after(replaceAfter);
+      replacement = Deadline.after(replaceAfter(storage));
     }
   }
 
   private long rebuild(Link link) throws IOException, InterruptedException {
     nextNote = Deadline.after(RETRY.multipliedBy(2));
-    try (FileChannel file = FileChannel.open(storage.files().of(volume.id()));
-        ByteChannel digests = peers.open(node, Peers.DIGESTS, Peers.naming(volume), ANSWER_LIMIT)) {
-      var _ = Wire.receive(digests);
-      return new Rebuild(new Digests(file), digests, link, primary.ranges())
-          .run(
-              volume.sizeBytes(),
-              done ->
-                  note(
-                      "rebuilding the copy on %s: %d %%"
-                          .formatted(node, 100 * done / volume.sizeBytes())));
+    LongConsumer progress =
+        done ->
+            note(
+                "rebuilding the copy on %s: %d %%"
+                    .formatted(node, 100 * done / volume.sizeBytes()));
+    try {
+      return scrub.comparing(node, link, it -> it.run(volume.sizeBytes(), progress));
     } catch (IOException e) {
-      // A full disk would otherwise have the whole volume read again every second.
       link.close(Wire.textOf(e));
-      primary.markStale(node, link.whyClosed());
+      // A full disk would otherwise have the whole volume read again every second.
       Deadline.pause(REBUILD_RETRY);
       throw new IOException(link.whyClosed(), e);
     }
@@ -116,7 +146,8 @@ final class CopyKeeper implements Runnable {
     if (!text.equals(noted) && nextNote.isOver()) {
       nextNote = Deadline.after(NOTE_INTERVAL);
       try {
-        primary.update(it -> it.with(it.copies().noting(text)));
+        primary.update(
+            it -> it.copies().staying().contains(node) ? it.with(it.copies().noting(text)) : it);
         noted = text;
       } catch (VolumeException e) {
         storage.context().log().debug("volume %s: %s".formatted(volume.name(), text));
@@ -125,26 +156,25 @@ final class CopyKeeper implements Runnable {
   }
 
   private void replaceIfDue() throws IOException, InterruptedException {
-    if (!replacement.isOver()) {
+    if (!replacement.isOver() || !primary.isOpen()) {
       return;
     }
     replacement = Deadline.after(NOTE_INTERVAL);
     // Two keepers must not choose the same node.
     synchronized (primary.placement()) {
-      List<NodeId> taken = storage.volumes().known(volume.name()).orElse(volume).copies().nodes();
-      NodeId next = peers.withRoom(volume.name(), volume.sizeBytes(), taken).orElse(null);
+      List<NodeId> taken = known().nodes();
+      NodeId next;
+      try {
+        next = peers.withRoom(volume.name(), volume.sizeBytes(), taken).orElse(null);
+      } catch (VolumeException storeIsAway) {
+        return;
+      }
       if (next == null) {
         return;
       }
-      NodeId lost = node;
-      primary.settle(it -> it.replacing(lost, next));
-      node = next;
-      replacement = Deadline.after(replaceAfter);
-      try {
-        storage.trash().add(lost, volume.id());
-      } catch (VolumeException e) {
-        storage.context().log().error("%s stays on node %s".formatted(volume.id(), lost), e);
-      }
+      primary.markStale(node, "it has been away for too long");
+      primary.settle(it -> it.replacing(node, next));
+      Keepers.discard(storage, node, volume);
     }
   }
 }

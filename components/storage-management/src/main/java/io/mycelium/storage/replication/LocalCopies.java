@@ -2,17 +2,21 @@ package io.mycelium.storage.replication;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.Storage;
+import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The copies on this node. Each has at most one session, which belongs to the newest primary. */
 final class LocalCopies {
-  private record Session(NodeId primary, long epoch, SocketChannel channel) {}
+  private record Session(NodeId primary, long epoch, SocketChannel channel, long fileBytes) {}
 
   private final Storage storage;
   private final StorageDaemon daemon;
@@ -28,29 +32,81 @@ final class LocalCopies {
     this.daemon = daemon;
   }
 
-  /** Opens a copy for the primary that the store names, once the previous session is over. */
-  synchronized SocketChannel open(String name, String id, NodeId primary, long epoch)
+  /** The NBD session with a copy, and the label that the copy had. */
+  record Opened(SocketChannel channel, Label label) {}
+
+  /**
+   * Opens a copy for the primary that the store names, once the previous session is over.
+   *
+   * @param newest the primary's generation; empty if its version keeps no labels
+   * @throws VolumeException with {@code CONFLICT} if the copy is listed as current, but is not
+   */
+  synchronized Opened open(String name, String id, NodeId primary, long epoch, OptionalLong newest)
       throws IOException, InterruptedException {
-    synchronized (storage.files()) {
-      VolumeRecord volume = storage.volume(name);
-      Copies copies = volume.copies();
-      if (!volume.id().equals(id)
-          || copies.epoch() != epoch
-          || !copies.primary().equals(primary)
-          || !copies.nodes().contains(storage.self())) {
-        throw Wire.unavailable("epoch %d of volume %s is over".formatted(epoch, name));
-      }
-      if (copies.current().contains(storage.self())) {
-        var _ = storage.files().existing(volume);
-      }
-      storage.files().grow(id, volume.sizeBytes());
-    }
+    var _ = inEpoch(name, id, primary, epoch);
     end(id);
+    Label label;
+    synchronized (storage.files()) {
+      VolumeRecord volume = inEpoch(name, id, primary, epoch);
+      label =
+          volume.copies().current().contains(storage.self())
+              ? current(volume)
+              : outdated(volume, newest.orElse(Long.MAX_VALUE));
+      label = newest.isEmpty() ? label.at(0, 0) : label;
+      if (!storage.files().stored(id).equals(Optional.of(label))) {
+        storage.files().write(label);
+      }
+    }
     String export = "copy" + ++count;
     exports.put(id, export);
-    SocketChannel channel = daemon.export(export, storage.files().of(id));
-    sessions.put(id, new Session(primary, epoch, channel));
-    return channel;
+    SocketChannel channel =
+        daemon.export(export, storage.files().of(id), storage.context().timers());
+    sessions.put(id, new Session(primary, epoch, channel, label.sizeBytes() + Label.BYTES));
+    return new Opened(channel, label);
+  }
+
+  private VolumeRecord inEpoch(String name, String id, NodeId primary, long epoch) {
+    VolumeRecord volume = storage.volume(name);
+    Copies copies = volume.copies();
+    if (!volume.id().equals(id)
+        || copies.epoch() != epoch
+        || !copies.primary().equals(primary)
+        || !copies.nodes().contains(storage.self())) {
+      throw Wire.unavailable("epoch %d of volume %s is over".formatted(epoch, name));
+    }
+    return volume;
+  }
+
+  private Label current(VolumeRecord volume) {
+    Label label;
+    try {
+      label = storage.files().usable(volume);
+    } catch (VolumeException e) {
+      throw new VolumeException(VolumeException.Reason.CONFLICT, Wire.textOf(e));
+    }
+    if (label.sizeBytes() > volume.sizeBytes()) {
+      // The record was restored from before an expansion. The change ends the epoch.
+      var _ =
+          storage
+              .volumes()
+              .update(volume, it -> it.withSize(Math.max(it.sizeBytes(), label.sizeBytes())));
+      throw Wire.unavailable("volume %s takes the size of its file".formatted(volume.name()));
+    }
+    return label.withSize(volume.sizeBytes());
+  }
+
+  private Label outdated(VolumeRecord volume, long newest) {
+    if (!storage.files().isDispensable(volume, newest)) {
+      storage.files().setAside(volume.id());
+    }
+    return new Label(volume.id(), volume.sizeBytes(), 0, Label.INCOMPLETE);
+  }
+
+  /** Changes a file while no session can reach it. */
+  synchronized void exclusively(String id, Runnable change)
+      throws IOException, InterruptedException {
+    end(id);
+    change.run();
   }
 
   private void end(String id) throws IOException, InterruptedException {
@@ -80,11 +136,16 @@ final class LocalCopies {
         .forEach(it -> Wire.close(it.channel()));
   }
 
-  /** Lets go of the files of closed sessions, so that deleted ones free their space. */
+  /**
+   * Lets go of the files of closed sessions, so that deleted ones free their space. Also ends a
+   * session whose file was cut or removed, for which the daemon would answer with zeroes.
+   */
   synchronized void sweep() throws IOException, InterruptedException {
     for (String id : Map.copyOf(exports).keySet()) {
       Session session = sessions.get(id);
-      if (session == null || !session.channel().isOpen()) {
+      if (session == null
+          || !session.channel().isOpen()
+          || storage.files().length(id) < session.fileBytes()) {
         end(id);
       }
     }

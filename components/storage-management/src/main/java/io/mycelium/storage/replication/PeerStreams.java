@@ -2,16 +2,23 @@ package io.mycelium.storage.replication;
 
 import io.mycelium.api.Messaging;
 import io.mycelium.api.NodeId;
+import io.mycelium.storage.volume.Blocks;
 import io.mycelium.storage.volume.Fields;
+import io.mycelium.storage.volume.Label;
+import io.mycelium.storage.volume.SnapshotFiles;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
+import io.mycelium.storage.volume.VolumeRecord;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ByteChannel;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** Answers the streams that {@link Peers} opens on other nodes. */
 record PeerStreams(Storage storage, LocalCopies copies, Primaries primaries)
@@ -32,31 +39,60 @@ record PeerStreams(Storage storage, LocalCopies copies, Primaries primaries)
   private void answer(NodeId from, String kind, Fields request, ByteChannel stream)
       throws IOException, InterruptedException {
     switch (kind) {
-      case Peers.ROOM -> Wire.send(stream, Map.of("bytes", storage.files().freeBytes()));
-      case Peers.COPY -> {
-        try (SocketChannel copy =
-            copies.open(request.text("name"), request.text("id"), from, request.number("epoch"))) {
-          Wire.send(stream, Map.of());
-          Wire.relay(stream, copy, storage.context().executor());
-        }
-      }
+      case Peers.ROOM ->
+          Wire.send(
+              stream,
+              request.has("report")
+                  ? Health.report(storage, primaries, request.text("report"))
+                  : Map.of("bytes", storage.files().freeBytes()));
+      case Peers.COPY -> copy(from, request, stream);
       case Peers.DIGESTS -> {
-        try (FileChannel file =
-            FileChannel.open(storage.files().existing(storage.volume(request.text("name"))))) {
+        Path copy = storage.files().of(storage.volume(request.text("name")).id());
+        try (FileChannel file = FileChannel.open(copy)) {
           Wire.send(stream, Map.of());
           new Digests(file).answer(stream);
         }
       }
-      case Peers.CLIENT -> {
-        Client client = Client.of(request.text("export"), from);
-        primaries
-            .of(client.volume())
-            .serve(client, stream, sizeBytes -> Wire.send(stream, Map.of("size", sizeBytes)));
+      case Peers.CLIENT -> client(from, request, stream);
+      case Peers.SNAPSHOT -> {
+        VolumeRecord snapshot = storage.snapshot(request.text("name")).requireReady();
+        Blocks.Content content = new SnapshotFiles(storage.files()).content(snapshot);
+        Wire.send(stream, Map.of());
+        Blocks.pack(snapshot.id(), content, Channels.newOutputStream(stream));
       }
       default ->
           throw Wire.unavailable(
               "node %s does not know the stream '%s'; update storage-management"
                   .formatted(storage.self(), kind));
     }
+  }
+
+  private void copy(NodeId from, Fields request, ByteChannel stream)
+      throws IOException, InterruptedException {
+    OptionalLong newest =
+        request.has("generation")
+            ? OptionalLong.of(request.number("generation"))
+            : OptionalLong.empty();
+    LocalCopies.Opened opened =
+        copies.open(
+            request.text("name"), request.text("id"), from, request.number("epoch"), newest);
+    try (SocketChannel copy = opened.channel()) {
+      Label label = opened.label();
+      Wire.send(stream, Map.of("branch", label.branch(), "generation", label.generation()));
+      Wire.relay(stream, copy, storage.context().executor());
+    }
+  }
+
+  private void client(NodeId from, Fields request, ByteChannel stream) throws InterruptedException {
+    Client client = Client.of(request.text("export"), from);
+    Session session = primaries.of(client.volume()).admit(client, () -> Wire.close(stream));
+    // A gateway of 0.1.0 only closes the stream, both for a client that leaves and when it stops.
+    new Connection(stream, session, storage.context().executor())
+        .serve(
+            sizeBytes -> Wire.send(stream, Map.of("size", sizeBytes)),
+            e ->
+                !request.flag("disconnects")
+                    && e instanceof EOFException
+                    && new Peers(storage).freeBytes(from) >= 0);
   }
 }

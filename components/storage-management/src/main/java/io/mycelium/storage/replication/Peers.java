@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** Streams to the nodes that serve volumes. Each begins with a request and its answer. */
 record Peers(Storage storage) {
-  /** Answers with the node's free bytes. */
+  /** Answers with the node's free bytes, and on request with its report for {@link Health}. */
   static final String ROOM = "room-1";
 
   /** Continues as the NBD session of a primary with a copy. */
@@ -27,10 +27,13 @@ record Peers(Storage storage) {
   /** Continues as the NBD session of a client with the primary. */
   static final String CLIENT = "client-1";
 
+  /** Continues with the blocks of a snapshot. */
+  static final String SNAPSHOT = "snapshot-1";
+
   /** An idle session is normal; it is closed when its node leaves or a request goes unanswered. */
   static final Duration NO_TIMEOUT = Duration.ofDays(3650);
 
-  private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(10);
+  static final Duration ROOM_TIMEOUT = Duration.ofSeconds(10);
 
   static Map<String, Object> naming(VolumeRecord volume) {
     return Map.of("name", volume.name(), "id", volume.id(), "epoch", volume.copies().epoch());
@@ -47,15 +50,17 @@ record Peers(Storage storage) {
     return stream;
   }
 
-  /** Another node with room for a copy, in another zone if there is one. */
+  /** Another node with room for a copy, if possible not drained, and in another zone. */
   Optional<NodeId> withRoom(String volume, long sizeBytes, List<NodeId> taken) {
     List<Member> members = storage.context().members().all();
+    List<String> drained = storage.drained().load();
     List<String> zones =
         members.stream().filter(it -> taken.contains(it.node())).map(Member::zone).toList();
     return members.stream()
         .filter(it -> !taken.contains(it.node()))
         .sorted(
-            Comparator.comparing((Member it) -> zones.contains(it.zone()))
+            Comparator.comparing((Member it) -> drained.contains(it.node().value()))
+                .thenComparing(it -> zones.contains(it.zone()))
                 .thenComparingInt(it -> it.node().hashCode() * (2 * volume.hashCode() + 1)))
         .map(Member::node)
         .filter(node -> freeBytes(node) >= sizeBytes)
@@ -64,6 +69,9 @@ record Peers(Storage storage) {
 
   /** Negative if the node does not serve volumes. */
   long freeBytes(NodeId node) {
+    if (node.equals(storage.self())) {
+      return Sockets.of(storage.context()).hasGateway() ? storage.files().freeBytes() : -1;
+    }
     try (ByteChannel stream = open(node, ROOM, Map.of(), ROOM_TIMEOUT)) {
       return Wire.receive(stream).number("bytes");
     } catch (IOException | VolumeException e) {

@@ -3,17 +3,17 @@ package io.mycelium.storage.replication;
 import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.History;
+import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 
 /** Starts the epochs of the volumes that this node serves, and takes over those of lost nodes. */
 final class Primaries {
@@ -23,23 +23,26 @@ final class Primaries {
   /** Longer than that, so that another copy takes over from one that can't start. */
   private static final Duration RETRY = Duration.ofSeconds(8);
 
+  private static final int MAX_DOUBLINGS = 6;
+
   private record Orphan(long epoch, Deadline due) {}
 
   private final Storage storage;
   private final LocalCopies copies;
-  private final Duration replaceAfter;
   private final Map<String, Clients> served = new ConcurrentHashMap<>();
   private final Map<String, Orphan> orphans = new ConcurrentHashMap<>();
+  private final Map<String, Integer> takeovers = new ConcurrentHashMap<>();
   private final Map<String, Deadline> failed = new ConcurrentHashMap<>();
   private final Set<String> starting = ConcurrentHashMap.newKeySet();
   private final Deadline headStart;
   private volatile boolean closed;
 
-  Primaries(Storage storage, LocalCopies copies, Duration replaceAfter) throws IOException {
+  Primaries(Storage storage, LocalCopies copies) throws IOException {
+    var _ = CopyKeeper.replaceAfter(storage);
+    var _ = Scrub.interval(storage);
     this.headStart = Reboots.headStart(storage.context());
     this.storage = storage;
     this.copies = copies;
-    this.replaceAfter = replaceAfter;
   }
 
   /** The clients of a volume whose primary is this node; starts an epoch if none is open. */
@@ -49,6 +52,12 @@ final class Primaries {
       throw Wire.unavailable("volume %s has moved to another node".formatted(name));
     }
     return start(volume);
+  }
+
+  /** Whether an epoch is open here, and connected to a node's copy. */
+  boolean isLinked(VolumeRecord volume, NodeId node) {
+    Clients clients = served.get(volume.id());
+    return clients != null && clients.primary().isOpen() && clients.primary().isLinked(node);
   }
 
   private synchronized Clients start(VolumeRecord seen) throws InterruptedException {
@@ -63,14 +72,18 @@ final class Primaries {
     if (closed) {
       throw Wire.unavailable("node %s has stopped serving volumes".formatted(storage.self()));
     }
-    if (!headStart.isOver() && seen.copies().current().size() > 1) {
+    if (seen.isAttachedDirectly()) {
+      seen.claim().requireFree(seen.name());
+    }
+    Label label = usable(seen);
+    if (!headStart.isOver()
+        && seen.copies().current().size() > 1
+        && (!label.isClean() || label.generation() == 0)) {
       throw Wire.unavailable(
           "node %s has rebooted, and waits for another copy to take over"
               .formatted(storage.self()));
     }
-    var _ = storage.files().existing(seen);
-    storage.files().grow(seen.id(), seen.sizeBytes());
-    VolumeRecord volume = storage.volumes().update(seen, it -> nextEpoch(it, seen));
+    VolumeRecord volume = storage.volumes().update(seen, it -> nextEpoch(it, seen, label));
     try {
       Clients clients = open(volume);
       served.put(volume.id(), clients);
@@ -84,30 +97,47 @@ final class Primaries {
     }
   }
 
-  private VolumeRecord nextEpoch(VolumeRecord stored, VolumeRecord seen) {
-    if (stored.copies().epoch() != seen.copies().epoch()) {
+  /** A primary that can't use its file says so in the record, and another copy takes over. */
+  private Label usable(VolumeRecord seen) {
+    try {
+      return storage.files().usable(seen);
+    } catch (VolumeException e) {
+      Copies failing = seen.copies().failing(Wire.textOf(e));
+      if (failing.primary().equals(storage.self()) && !failing.equals(seen.copies())) {
+        var _ =
+            storage
+                .volumes()
+                .update(seen, it -> it.copies().equals(seen.copies()) ? it.with(failing) : it);
+      }
+      throw e;
+    }
+  }
+
+  /** A restored record learns here of the branch and the size that came after its backup. */
+  private VolumeRecord nextEpoch(VolumeRecord stored, VolumeRecord seen, Label label) {
+    Copies copies = stored.copies();
+    if (copies.epoch() != seen.copies().epoch()) {
       throw Wire.unavailable("volume %s is changing its primary".formatted(seen.name()));
     }
-    return stored.with(stored.copies().servedBy(storage.self()));
+    History history = copies.history().branching(label.branch(), label.generation());
+    return stored
+        .withSize(Math.max(stored.sizeBytes(), label.sizeBytes()))
+        .with(copies.servedBy(storage.self()).with(history));
   }
 
   private Clients open(VolumeRecord volume) throws IOException, InterruptedException {
-    ExecutorService executor = storage.context().executor();
-    Copies all = volume.copies();
-    Link local =
-        Link.over(copies.open(volume.name(), volume.id(), storage.self(), all.epoch()), executor);
-    Primary primary = new Primary(storage.volumes(), volume, local);
-    List<CopyKeeper> current = new ArrayList<>();
-    for (NodeId node : all.nodes()) {
-      if (!node.equals(storage.self())) {
-        CopyKeeper keeper = new CopyKeeper(storage, primary, node, replaceAfter);
-        executor.execute(keeper);
-        if (all.current().contains(node)) {
-          current.add(keeper);
-        }
-      }
-    }
-    return new Clients(storage, primary, current);
+    LocalCopies.Opened opened =
+        copies.open(
+            volume.name(),
+            volume.id(),
+            storage.self(),
+            volume.copies().epoch(),
+            OptionalLong.of(0));
+    Link local = Link.over(opened.channel(), storage.context().executor());
+    Primary primary = new Primary(storage.volumes(), volume, local, opened.label());
+    Keepers keepers = new Keepers(storage, primary);
+    keepers.check();
+    return new Clients(storage, primary, keepers);
   }
 
   /** Does what is due; never waits. */
@@ -126,6 +156,9 @@ final class Primaries {
     for (VolumeRecord volume : storage.volumes().known()) {
       String id = volume.id();
       if (isDue(volume) && !served.containsKey(id) && !failed.containsKey(id) && starting.add(id)) {
+        if (!volume.copies().primary().equals(storage.self())) {
+          takeovers.merge(id, 1, (count, one) -> Math.min(count + one, MAX_DOUBLINGS));
+        }
         storage.context().executor().execute(() -> startInBackground(volume));
       }
     }
@@ -136,20 +169,27 @@ final class Primaries {
     if (primary.equals(storage.self())) {
       orphans.remove(volume.id());
       return volume.ready()
-          && (volume.isReplicated() || volume.claim().state() == Claim.State.CONNECTED);
+          && (volume.isReplicated()
+              || volume.claim().state() == Claim.State.CONNECTED
+              || !volume.copies().notes().fault().isEmpty());
     }
     if (!volume.copies().current().contains(storage.self()) || copies.isConnected(volume)) {
       orphans.remove(volume.id());
+      takeovers.remove(volume.id());
       return false;
     }
+    // Two idle copies that can't reach each other would otherwise take turns every few seconds.
+    Duration patience = PATIENCE.multipliedBy(1L << takeovers.getOrDefault(volume.id(), 0));
     long epoch = volume.copies().epoch();
     Orphan orphan =
         orphans.merge(
             volume.id(),
-            new Orphan(epoch, Deadline.after(PATIENCE)),
+            new Orphan(epoch, Deadline.after(patience)),
             (known, fresh) -> known.epoch() == epoch ? known : fresh);
     // A node that can't reach a member may be the one that is cut off.
-    return !storage.isMember(primary) || (storage.isUp(primary) && orphan.due().isOver());
+    return !storage.isMember(primary)
+        || !volume.copies().notes().fault().isEmpty()
+        || (storage.isUp(primary) && orphan.due().isOver());
   }
 
   private void startInBackground(VolumeRecord volume) {

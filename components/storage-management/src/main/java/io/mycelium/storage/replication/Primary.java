@@ -4,7 +4,10 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
 import io.mycelium.storage.replication.Nbd.Reply;
 import io.mycelium.storage.replication.Nbd.Request;
+import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.History;
+import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.Records;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
@@ -35,14 +38,27 @@ final class Primary {
   /** INVARIANT: it has every other node that the store may list as current. */
   private final Set<NodeId> current = ConcurrentHashMap.newKeySet();
 
-  /** The record is the one that has started the epoch. */
-  Primary(Records records, VolumeRecord volume, Link local) {
+  /** The current copies that are known to equal the local one, apart from writes under way. */
+  private final Set<NodeId> compared = ConcurrentHashMap.newKeySet();
+
+  /** The nodes whose version keeps no labels. */
+  private final Set<NodeId> unlabelled = ConcurrentHashMap.newKeySet();
+
+  private final Labels labels;
+
+  /** The record is the one that has started the epoch, and the label that of the local copy. */
+  Primary(Records records, VolumeRecord volume, Link local, Label label) {
     this.records = records;
     this.self = volume.copies().primary();
     this.volume = volume;
     this.local = local;
+    this.labels = new Labels(label, volume.copies().history().last().id(), this::writeLabel);
     current.addAll(volume.copies().current());
     current.remove(self);
+  }
+
+  Label label() {
+    return labels.label();
   }
 
   VolumeRecord volume() {
@@ -64,36 +80,114 @@ final class Primary {
       Reply reply = local.send(request).join();
       return reply.error() == 0 ? reply : failedLocally(reply, Set.copyOf(links.keySet()));
     }
+    if (request.type() == Nbd.FLUSH && label().isClean() && label().generation() > 0) {
+      // Every current copy is flushed, also one that is away now.
+      return Reply.of(0);
+    }
     // Overlapping writes must reach every copy in the same order.
     try (Registration _ = ranges.lock(request.offset(), request.length())) {
-      Map<NodeId, Link> targets = new HashMap<>(links);
-      Map<NodeId, CompletableFuture<Reply>> replies = new HashMap<>();
-      CompletableFuture<Reply> own = local.send(request);
-      targets.forEach((node, link) -> replies.put(node, link.send(request)));
-      Set<NodeId> written = new HashSet<>();
-      replies.forEach(
-          (node, reply) -> {
-            if (reply.join().error() == 0) {
-              written.add(node);
-            }
-          });
-      if (own.join().error() != 0) {
-        return failedLocally(own.join(), written);
-      }
-      targets.forEach(
-          (node, link) -> {
-            if (!written.contains(node)) {
-              link.close(replies.getOrDefault(node, own).join().problem());
-            }
-          });
       for (NodeId node : current) {
-        if (!written.contains(node)) {
-          Link link = targets.get(node);
-          markStale(node, link == null ? "it is not connected" : link.whyClosed());
+        if (!isLinked(node)) {
+          markStale(node, whyUnlinked(node));
         }
       }
-      return own.join();
+      Reply reply = labels.update(request.type() != Nbd.FLUSH);
+      reply = reply.error() != 0 ? reply : write(request, _ -> true);
+      // A copy may have fallen behind, and the others must show that before the client is told.
+      return reply.error() != 0 ? reply : labels.update(false);
     }
+  }
+
+  private Reply writeLabel(Label label) throws IOException, InterruptedException {
+    return write(Labels.request(label), it -> current.contains(it) && !unlabelled.contains(it));
+  }
+
+  /** Writes to the local copy and the chosen ones. A current one that misses it becomes stale. */
+  private Reply write(Request request, Predicate<NodeId> isChosen)
+      throws IOException, InterruptedException {
+    Map<NodeId, Link> targets = new HashMap<>(links);
+    targets.keySet().removeIf(isChosen.negate());
+    Map<NodeId, CompletableFuture<Reply>> replies = new HashMap<>();
+    CompletableFuture<Reply> own = local.send(request);
+    targets.forEach((node, link) -> replies.put(node, link.send(request)));
+    Set<NodeId> written = new HashSet<>();
+    replies.forEach(
+        (node, reply) -> {
+          if (reply.join().error() == 0) {
+            written.add(node);
+          }
+        });
+    if (own.join().error() != 0) {
+      compared.clear();
+      return failedLocally(own.join(), written);
+    }
+    targets.forEach(
+        (node, link) -> {
+          if (!written.contains(node)) {
+            link.close(replies.getOrDefault(node, own).join().problem());
+          }
+        });
+    for (NodeId node : current) {
+      if (isChosen.test(node) && !written.contains(node)) {
+        markStale(node, whyUnlinked(node));
+      }
+    }
+    return own.join();
+  }
+
+  private String whyUnlinked(NodeId node) {
+    Link link = links.get(node);
+    return link == null || link.isOpen() ? "it is not connected" : link.whyClosed();
+  }
+
+  /** Whether writes have paused, and {@link #clean} can succeed. */
+  boolean isDueForCleaning() {
+    return labels.isIdle() && canClean();
+  }
+
+  private boolean canClean() {
+    return !label().isClean() && current.stream().allMatch(this::isEqual);
+  }
+
+  /** Flushes all copies and labels them as equal, unless a current one is not ready for that. */
+  void clean() throws IOException, InterruptedException {
+    if (!canClean()) {
+      return;
+    }
+    try (Registration _ = ranges.lockAll()) {
+      labels.postpone();
+      if (canClean() && write(Request.of(Nbd.FLUSH, 0, 0, 0), _ -> true).error() == 0) {
+        labels.clean();
+      }
+    }
+  }
+
+  /** Records the generation that every current copy has, so that older files are recognised. */
+  Copies withFloor(Copies copies) {
+    long floor = Math.max(copies.history().floor(), labels.written());
+    return copies.with(copies.history().withFloor(unlabelled.isEmpty() ? floor : 0));
+  }
+
+  /** Whether a branch has begun since the floor was recorded. */
+  boolean isDueForFloor(Copies known) {
+    long start = known.history().last().start();
+    return unlabelled.isEmpty() && known.history().floor() <= start && labels.written() > start;
+  }
+
+  /** Whether this is the primary's copy, or a current one that is connected and compared. */
+  boolean isEqual(NodeId node) {
+    return node.equals(self) || (compared.contains(node) && isCurrent(node) && isLinked(node));
+  }
+
+  boolean isCurrent(NodeId node) {
+    return current.contains(node);
+  }
+
+  /** The open links to current copies. */
+  Map<NodeId, Link> currentLinks() {
+    Map<NodeId, Link> open = new HashMap<>(links);
+    open.entrySet().removeIf(it -> !isCurrent(it.getKey()) || !it.getValue().isOpen());
+    return open;
   }
 
   /** Hands the volume to a copy that works; without one, the client gets the error. */
@@ -116,38 +210,99 @@ final class Primary {
     throw new IOException(reply.problem());
   }
 
-  private boolean isLinked(NodeId node) {
+  boolean isLinked(NodeId node) {
     Link link = links.get(node);
     return link != null && link.isOpen();
   }
 
-  /** From its return on, the link gets every write. */
-  void join(NodeId node, Link link) throws InterruptedException {
+  /**
+   * From its return on, the link gets every write.
+   *
+   * @param theirs the label of that copy; empty if its node keeps none
+   * @return whether the copy should be equal already, so that a difference is damage
+   * @throws IOException if the copy can't be used as it is listed
+   */
+  boolean join(NodeId node, Link link, Optional<Label> theirs)
+      throws IOException, InterruptedException {
     try (Registration _ = ranges.lockAll()) {
+      compared.remove(node);
+      var _ = theirs.isEmpty() ? unlabelled.add(node) : unlabelled.remove(node);
+      boolean isEqual = theirs.isPresent() && admit(node, link, theirs.get());
       links.put(node, link);
-    }
-    if (!isOpen()) {
-      link.close(local.whyClosed());
+      if (isEqual) {
+        compared.add(node);
+      }
+      if (!isOpen()) {
+        link.close(local.whyClosed());
+      }
+      return isEqual;
     }
   }
 
-  /** Lists a rebuilt copy as current, unless its link has missed a write. */
-  synchronized void markCurrent(NodeId node, Link link, String note)
+  private boolean admit(NodeId node, Link link, Label theirs)
       throws IOException, InterruptedException {
-    // A failed write closes the link and then reads the set, so one of the two sees the other.
-    current.add(node);
-    if (!link.isOpen()) {
+    Label ours = label();
+    if (!isCurrent(node)) {
+      if (theirs.generation() != Label.INCOMPLETE) {
+        throw new IOException("it has missed a write");
+      }
+      return false;
+    }
+    if (theirs.generation() > ours.generation()) {
+      String note = "node %s has handed over to the newer copy on %s".formatted(self, node);
+      settle(it -> it.current().contains(node) ? it.servedBy(node).noting(note) : it);
+      close(note);
+      throw new IOException(note);
+    }
+    if (theirs.branch() != ours.branch() || theirs.generation() < ours.generation() - 1) {
+      link.close("its file is older");
+      markStale(node, link.whyClosed());
       throw new IOException(link.whyClosed());
     }
-    settle(it -> it.withCurrent(node).noting(note));
+    // Without a generation, only the claim tells whether writes were under way.
+    return theirs.equals(ours)
+        && ours.isClean()
+        && (ours.generation() > 0 || volume.claim().state() == Claim.State.FREE);
+  }
+
+  /** Lists a rebuilt copy as current, unless its link has missed a write. */
+  void markCurrent(NodeId node, Link link, String note) throws IOException, InterruptedException {
+    try (Registration _ = ranges.lockAll()) {
+      // A flush is not held back by the range lock, and may write labels.
+      synchronized (labels) {
+        Reply reply =
+            unlabelled.contains(node) ? Reply.of(0) : link.send(Labels.request(label())).join();
+        if (reply.error() != 0) {
+          link.close(reply.problem());
+        }
+        // A failed write closes the link and then reads the set, so one of the two sees the other.
+        current.add(node);
+      }
+    }
+    synchronized (this) {
+      if (!link.isOpen()) {
+        markStale(node, link.whyClosed());
+        throw new IOException(link.whyClosed());
+      }
+      settle(it -> (unlabelled.isEmpty() ? it : withFloor(it)).withCurrent(node).noting(note));
+      compared.add(node);
+    }
   }
 
   /** Returns when the store no longer lists the copy as current. */
   synchronized void markStale(NodeId node, String why) throws IOException, InterruptedException {
     if (current.contains(node)) {
       Optional.ofNullable(links.remove(node)).ifPresent(link -> link.close(why));
-      settle(it -> it.withStale(node).noting(lossOf(node, why)));
+      long branch = History.newBranch();
+      long generation = label().generation();
+      settle(
+          it ->
+              it.withStale(node)
+                  .with(it.history().branching(branch, generation))
+                  .noting(it.staying().contains(node) ? lossOf(node, why) : it.note()));
+      labels.continueOn(branch);
       current.remove(node);
+      unlabelled.remove(node);
     }
   }
 
@@ -195,7 +350,8 @@ final class Primary {
 
   /** Ends the epoch or a link if it is due; never waits. */
   void check(Predicate<NodeId> isMember) {
-    closeIfOutdated(records.known(volume.name()));
+    Optional<VolumeRecord> known = records.known(volume.name());
+    closeIfOutdated(known);
     if (!current.isEmpty()) {
       local.closeIfSilent();
     }
@@ -204,6 +360,8 @@ final class Primary {
           link.closeIfSilent();
           if (!isMember.test(node)) {
             link.close("its node is down");
+          } else if (!known.orElse(volume).copies().nodes().contains(node)) {
+            link.close("it has moved");
           }
         });
   }

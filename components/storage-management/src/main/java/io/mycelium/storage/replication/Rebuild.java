@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.LongSummaryStatistics;
 import java.util.function.LongConsumer;
 
 /**
@@ -45,6 +46,41 @@ final class Rebuild {
     }
     send(Request.of(Nbd.FLUSH, 0, 0, 0));
     return movedBytes;
+  }
+
+  /**
+   * Finds the blocks of 1 MiB that differ, and changes nothing.
+   *
+   * @return their number, and the offset of the first
+   */
+  LongSummaryStatistics differences(long sizeBytes, LongConsumer progress)
+      throws IOException, InterruptedException {
+    LongSummaryStatistics found = new LongSummaryStatistics();
+    int block = Digests.MAX_BLOCK_BYTES;
+    for (long offset = 0; offset < sizeBytes; offset += (long) block * Digests.FAN_OUT) {
+      int count = (int) Math.min(Digests.FAN_OUT, (sizeBytes - offset) / block);
+      if (differs(offset, count)) {
+        for (long at = offset; at < offset + (long) count * block; at += block) {
+          // A write under way may have reached only one of the copies.
+          try (Registration _ = ranges.lock(at, block)) {
+            if (differs(at, 1)) {
+              found.accept(at);
+            }
+          }
+        }
+      }
+      if (!link.isOpen()) {
+        throw new IOException(link.whyClosed());
+      }
+      progress.accept(offset);
+    }
+    return found;
+  }
+
+  private boolean differs(long offset, int count) throws IOException {
+    Wire.write(remote, Digests.question(offset, Digests.MAX_BLOCK_BYTES, count));
+    byte[] ours = local.of(offset, Digests.MAX_BLOCK_BYTES, count);
+    return !Arrays.equals(ours, Wire.bytes(remote, ours.length));
   }
 
   private void compare(long offset, int blockBytes, int count)

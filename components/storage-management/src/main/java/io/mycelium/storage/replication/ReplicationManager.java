@@ -7,20 +7,25 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import io.mycelium.storage.volume.Blocks;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Sizes;
+import io.mycelium.storage.volume.SnapshotFiles;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
 import io.mycelium.storage.volume.VolumeRecord;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.nio.channels.ByteChannel;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +49,7 @@ public final class ReplicationManager {
   private final FileExports exports;
   private final AtomicBoolean taken = new AtomicBoolean();
   private volatile @Nullable Primaries primaries;
+  private volatile @Nullable LocalCopies localCopies;
 
   /** Serves nothing until {@link #serve} is called. */
   public ReplicationManager(Storage storage) {
@@ -83,7 +89,7 @@ public final class ReplicationManager {
   private void serve(TaskContext task, Sockets sockets, StorageDaemon daemon)
       throws IOException, InterruptedException {
     LocalCopies copies = new LocalCopies(storage, daemon);
-    Primaries served = new Primaries(storage, copies, CopyKeeper.replaceAfter(storage));
+    Primaries served = new Primaries(storage, copies);
     Gateway gateway = new Gateway(storage, served, sockets);
     try (Registration _ = storage.volumes().watch();
         Registration _ =
@@ -92,6 +98,8 @@ public final class ReplicationManager {
                 .onStream(Peers.NO_TIMEOUT, new PeerStreams(storage, copies, served));
         Registration _ = context.timers().every(TICK.multipliedBy(5), () -> sweep(copies))) {
       primaries = served;
+      localCopies = copies;
+      context.executor().execute(this::register);
       context.executor().execute(gateway::accept);
       task.progress(0, "serves volumes on " + sockets.gateway());
       while (!task.awaitCancelled(TICK)) {
@@ -102,16 +110,27 @@ public final class ReplicationManager {
       }
     } finally {
       primaries = null;
+      localCopies = null;
       served.close();
       gateway.close();
       copies.close();
     }
   }
 
+  private void register() {
+    try {
+      if (!storage.servers().load().contains(storage.self().value())) {
+        storage.servers().add(storage.self().value());
+      }
+    } catch (VolumeException e) {
+      context.log().debug("this node is listed as a server later: " + e.getMessage());
+    }
+  }
+
   private void sweep(LocalCopies copies) {
     try {
       copies.sweep();
-    } catch (IOException | InterruptedException e) {
+    } catch (IOException | InterruptedException | VolumeException e) {
       context.log().warn("a copy stays open: " + Wire.textOf(e));
     }
   }
@@ -188,7 +207,7 @@ public final class ReplicationManager {
       throws InterruptedException {
     VolumeRecord volume = created;
     Deadline limit = Deadline.after(COPY_LIMIT);
-    while (volume.copies().current().size() < volume.copies().nodes().size() && !limit.isOver()) {
+    while (!volume.copies().current().containsAll(volume.copies().staying()) && !limit.isOver()) {
       task.progress(0, ("making the replicas; " + volume.copies().note()).strip());
       Deadline.pause(TICK);
       volume = storage.volume(created.name());
@@ -201,7 +220,7 @@ public final class ReplicationManager {
     Primaries served = primaries;
     VolumeRecord volume = storage.volume(name);
     Claim.State use = volume.claim().state();
-    if (!volume.isReplicated() && use == Claim.State.ATTACHED) {
+    if (volume.isAttachedDirectly()) {
       return () -> {};
     }
     if (served == null) {
@@ -211,7 +230,7 @@ public final class ReplicationManager {
       return () ->
           requireUnchanged(name, volume.copies().epoch() == storage.volume(name).copies().epoch());
     }
-    Primary primary = primaryOf(served, name);
+    Primary primary = clientsOf(served, name).primary();
     Registration lock = primary.ranges().lockAll();
     return () -> {
       boolean isOpen = primary.isOpen();
@@ -220,14 +239,92 @@ public final class ReplicationManager {
     };
   }
 
+  private Clients clientsOf(Primaries served, String name) throws InterruptedException {
+    Clients clients = uninterrupted(() -> served.of(name));
+    clients.keepers().awaitFirstAttempts();
+    if (!clients.primary().isOpen()) {
+      throw Wire.unavailable("volume %s is changing its primary; try again".formatted(name));
+    }
+    return clients;
+  }
+
   /** On another thread, since an interrupt would close the daemon's monitor for every volume. */
-  private Primary primaryOf(Primaries served, String name) throws InterruptedException {
+  private <T> T uninterrupted(Callable<T> call) throws InterruptedException {
     try {
-      return context.executor().submit(() -> served.of(name).primary()).get();
+      return context.executor().submit(call).get();
     } catch (ExecutionException e) {
       throw e.getCause() instanceof VolumeException refusal
           ? refusal
           : Wire.unavailable(e.toString());
+    }
+  }
+
+  /**
+   * Compares the copies of a volume whose primary is this node, and records the result.
+   *
+   * @return the nodes whose copies were compared
+   */
+  public List<NodeId> verify(String name, TaskContext task) throws InterruptedException {
+    Primaries served = primaries;
+    if (served == null) {
+      throw Wire.unavailable("node %s serves no volumes; %s".formatted(storage.self(), REMEDY));
+    }
+    try {
+      return clientsOf(served, name).keepers().scrub().run(task::progress);
+    } catch (IOException e) {
+      throw Wire.unavailable(
+          "the copies of %s can't be compared now: %s; see 'mycelium volume list'"
+              .formatted(name, Wire.textOf(e)));
+    }
+  }
+
+  /** Changes the file of a volume while nothing serves or judges it. */
+  public void exclusively(VolumeRecord volume, Runnable change) throws InterruptedException {
+    LocalCopies copies = localCopies;
+    Runnable locked =
+        () -> {
+          synchronized (storage.files()) {
+            change.run();
+          }
+        };
+    var _ =
+        uninterrupted(
+            () -> {
+              if (copies == null) {
+                locked.run();
+              } else {
+                copies.exclusively(volume.id(), locked);
+              }
+              return true;
+            });
+  }
+
+  /**
+   * Asks the nodes about their copies, each node once.
+   *
+   * @param name the only volume to ask about; empty for all
+   */
+  public Health health(String name) {
+    return new Health(storage, primaries, name);
+  }
+
+  /** A node without a copy that has room for one. */
+  public Optional<NodeId> withRoom(VolumeRecord volume, List<NodeId> taken) {
+    return peers.withRoom(volume.name(), volume.sizeBytes(), taken);
+  }
+
+  /** Stores here a snapshot that another node has. */
+  public void fetch(VolumeRecord snapshot, TaskContext task) {
+    NodeId from = snapshot.copies().primary();
+    try (ByteChannel stream =
+        peers.open(from, Peers.SNAPSHOT, Map.of("name", snapshot.name()), COPY_LIMIT)) {
+      var _ = Wire.receive(stream);
+      Blocks.Content content = Blocks.unpacking(Channels.newInputStream(stream), snapshot);
+      new SnapshotFiles(storage.files()).write(snapshot.id(), content.reporting(snapshot, task));
+    } catch (IOException e) {
+      throw Wire.unavailable(
+          "node %s does not send snapshot %s: %s; %s"
+              .formatted(from, snapshot.name(), Wire.textOf(e), REMEDY));
     }
   }
 

@@ -3,7 +3,9 @@ package io.mycelium.storage.replication;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.ComponentContext;
+import io.mycelium.api.Registration;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Timers;
 import io.mycelium.api.json.Json;
 import io.mycelium.storage.volume.Fields;
 import java.io.BufferedReader;
@@ -37,14 +39,14 @@ final class StorageDaemon {
 
   static StorageDaemon start(ComponentContext context, TaskId task, Sockets sockets)
       throws IOException, InterruptedException {
-    // The stack of each thread counts towards the memory limit.
+    // The stack of each thread counts towards the memory limit. Each copy needs a connection.
     List<String> command =
         List.of(
             Program.DAEMON,
             "--object",
             "main-loop,id=main,thread-pool-max=8",
             "--nbd-server",
-            "addr.type=unix,addr.path=" + escaped(sockets.copies()),
+            "max-connections=0,addr.type=unix,addr.path=" + escaped(sockets.copies()),
             "--chardev",
             "socket,id=qmp,server=on,wait=off,path=" + escaped(sockets.monitor()),
             "--monitor",
@@ -84,7 +86,7 @@ final class StorageDaemon {
   }
 
   /** Exports a file under a new name, and returns a connection that is past its negotiation. */
-  SocketChannel export(String name, Path file) throws IOException {
+  SocketChannel export(String name, Path file, Timers timers) throws IOException {
     require(
         "blockdev-add",
         Map.of(
@@ -92,12 +94,12 @@ final class StorageDaemon {
     require(
         "block-export-add", Map.of("type", "nbd", "id", name, "node-name", name, "writable", true));
     SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(sockets.copies()));
-    try {
+    try (Registration _ = timers.after(LIMIT, () -> Wire.close(channel))) {
       NbdHandshake.open(channel, name);
       return channel;
     } catch (IOException e) {
       channel.close();
-      throw e;
+      throw new IOException("%s has not opened %s: %s".formatted(Program.DAEMON, file, e), e);
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 
 /** Whole reads and writes on blocking channels, and the JSON frames with which streams begin. */
 final class Wire {
-  private static final int MAX_FRAME_BYTES = 16 << 10;
+  private static final int MAX_FRAME_BYTES = 1 << 20;
 
   private Wire() {}
 
@@ -100,6 +100,6 @@ final class Wire {
   }
 
   static VolumeException unavailable(String message) {
-    return new VolumeException(VolumeException.Reason.UNAVAILABLE, message);
+    return VolumeException.unavailable(message);
   }
 }

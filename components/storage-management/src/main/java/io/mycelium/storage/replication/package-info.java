@@ -14,7 +14,9 @@
  * session before it serves. The old primary can then neither write to that copy nor remove it from
  * the list, so it acknowledges nothing more. Timeouts decide only when this happens.
  *
- * <p>Every new link begins with a {@code Rebuild}, which compares digests and copies what differs.
+ * <p>Every new link begins with the {@code Label} of its copy. A newer copy takes over, a doubtful
+ * one is set aside, and one that is behind gets a {@code Rebuild}, which copies what differs. Two
+ * that should be equal are only compared, by the {@code Scrub}.
  */
 @NullMarked
 package io.mycelium.storage.replication;

@@ -5,23 +5,44 @@ import io.mycelium.api.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The records and files that the parts of one slot share. */
 public record Storage(
-    ComponentContext context, Records volumes, Records snapshots, Trash trash, VolumeFiles files) {
+    ComponentContext context,
+    Records volumes,
+    Records snapshots,
+    VolumeFiles files,
+    NameLocks locks) {
   /** Opens the data directory; reads nothing from the store. */
   public static Storage open(ComponentContext context) throws IOException {
     return new Storage(
         context,
         new Records(context.keyValue(), "volumes/"),
         new Records(context.keyValue(), "snapshots/"),
-        new Trash(context.keyValue()),
-        new VolumeFiles(context.data(), context.node()));
+        new VolumeFiles(context.data(), context.node(), context.log()),
+        new NameLocks());
   }
 
   public NodeId self() {
     return context.node();
+  }
+
+  /**
+   * The ids of the files that a node is to delete once no record lists them for it. A file that
+   * merely has no record is kept, since the store may have been restored from an older backup.
+   */
+  public IdList trash(NodeId node) {
+    return new IdList(context.keyValue(), "trash/" + node);
+  }
+
+  /** The nodes that get a new copy only if no other has room. */
+  public IdList drained() {
+    return new IdList(context.keyValue(), "nodes/drained");
+  }
+
+  /** The nodes that have ever served volumes over NBD. */
+  public IdList servers() {
+    return new IdList(context.keyValue(), "nodes/servers");
   }
 
   /** A node that is not a member has lost its lease. */
@@ -40,21 +61,48 @@ public record Storage(
     return volumes.load(name).orElseThrow(() -> VolumeException.noVolume(name));
   }
 
+  /** The stored record of a snapshot; throws if there is none. */
+  public VolumeRecord snapshot(String name) {
+    return snapshots
+        .load(name)
+        .orElseThrow(
+            () ->
+                new VolumeException(
+                    VolumeException.Reason.NOT_FOUND,
+                    "there is no snapshot '%s'; see 'mycelium volume list --snapshots'"
+                        .formatted(name)));
+  }
+
   /** Deletes this node's marked files that no record lists any more. */
   public void emptyTrash() {
-    List<String> ids = new ArrayList<>(trash.of(self()));
+    List<String> ids = new ArrayList<>(trash(self()).load());
     if (ids.isEmpty()) {
       return;
     }
     // A replica is opened under the same lock, so its file can't be deleted after it was listed.
     synchronized (files) {
-      Stream.concat(volumes.loadAll().stream(), snapshots.loadAll().stream())
+      snapshots.loadAll().stream()
           .filter(it -> it.copies().nodes().contains(self()))
           .forEach(it -> ids.remove(it.id()));
-      ids.forEach(files::delete);
+      List<String> ofDeleted = new ArrayList<>(ids);
+      for (VolumeRecord volume : volumes.loadAll()) {
+        if (ofDeleted.remove(volume.id())) {
+          // While the volume is away, a replaced copy may be all that is left of it.
+          if (volume.copies().nodes().contains(self()) || !isAvailable(volume.copies())) {
+            ids.remove(volume.id());
+          } else {
+            files.discard(volume);
+          }
+        }
+      }
+      ofDeleted.forEach(files::delete);
     }
     if (!ids.isEmpty()) {
-      trash.remove(self(), ids);
+      trash(self()).remove(ids);
     }
+  }
+
+  private boolean isAvailable(Copies copies) {
+    return isUp(copies.primary()) && copies.notes().fault().isEmpty();
   }
 }

@@ -37,6 +37,11 @@ public final class VolumeException extends RuntimeException {
     return reason;
   }
 
+  /** A failure that may pass. */
+  public static VolumeException unavailable(String message) {
+    return new VolumeException(Reason.UNAVAILABLE, message);
+  }
+
   /** The refusal for an unknown volume. */
   public static VolumeException noVolume(String name) {
     return new VolumeException(

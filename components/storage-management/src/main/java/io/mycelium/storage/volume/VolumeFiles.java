@@ -3,45 +3,54 @@ package io.mycelium.storage.volume;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.mycelium.api.ComponentLog;
 import io.mycelium.api.Directory;
 import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.VolumeException.Reason;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.DoubleConsumer;
 
-/** This node's copies of volumes and snapshots: one sparse file for each id. */
+/**
+ * This node's copies of volumes: for each id a sparse file with the content and a {@link Label}.
+ * Its monitor is held while a file is judged and then changed.
+ */
 public final class VolumeFiles {
-  private static final int BLOCK_BYTES = 64 << 10;
-  private static final byte[] ZEROES = new byte[BLOCK_BYTES];
-
   /** Stays free for logs, since a node starts no task of a component that is over its quota. */
-  private static final long RESERVE_BYTES = 8L * Sizes.MIB;
+  private static final long RESERVE_BYTES = 15L * Sizes.MIB / 2;
 
   private final Directory data;
   private final NodeId node;
+  private final ComponentLog log;
   private final Path folder;
 
   /** Keeps the files in a folder of the data directory. */
-  public VolumeFiles(Directory data, NodeId node) throws IOException {
+  public VolumeFiles(Directory data, NodeId node, ComponentLog log) throws IOException {
     this.data = data;
     this.node = node;
+    this.log = log;
     this.folder = Files.createDirectories(data.path().toAbsolutePath().resolve("volumes"));
   }
 
   /** The file of an id. */
   public Path of(String id) {
-    return folder.resolve(id + ".raw");
+    return path(id, "raw");
   }
 
-  /** The most that {@link #grow} accepts. The quota counts whole files, the disk written blocks. */
+  Path path(String id, String ending) {
+    return folder.resolve(id + "." + ending);
+  }
+
+  /** The largest new volume that fits. The quota counts whole files, the disk written blocks. */
   public long freeBytes() {
     try {
       long free = Math.min(data.freeBytes(), Files.getFileStore(folder).getUsableSpace());
@@ -53,93 +62,256 @@ public final class VolumeFiles {
 
   /** Throws unless this many more bytes fit. */
   public void requireRoom(long bytes) {
-    long free = freeBytes();
-    if (bytes > free) {
-      throw new VolumeException(
-          Reason.NO_SPACE,
-          "node %s has room for %s, not %s; delete volumes or snapshots, free its disk, or raise the quota in mycelium.storage.components"
-              .formatted(node, Sizes.text(free), Sizes.text(bytes)));
+    if (bytes > 0 && bytes > freeBytes()) {
+      throw noRoom(freeBytes(), Sizes.text(bytes));
     }
   }
 
-  /** Creates a file or makes it larger; never makes it smaller. */
-  public synchronized void grow(String id, long sizeBytes) {
+  VolumeException noRoom(long free, String needed) {
+    return new VolumeException(
+        Reason.NO_SPACE,
+        "node %s has room for %s, not %s; delete volumes, snapshots or files that were set aside, free its disk, or raise the quota in mycelium.storage.components"
+            .formatted(node, Sizes.text(free), needed));
+  }
+
+  /** The label of a file that can be served; throws otherwise. */
+  public Label usable(VolumeRecord volume) {
+    Label label = whole(volume);
+    if (label.generation() < volume.copies().history().floor()) {
+      throw fault(
+          volume,
+          label.generation() == Label.INCOMPLETE
+              ? "is incomplete"
+              : "is older than the last recorded write");
+    }
+    return label;
+  }
+
+  /** The label of a file that is a whole copy of the volume, of any age; throws otherwise. */
+  public synchronized Label whole(VolumeRecord volume) {
+    long length = length(volume.id());
+    if (length < 0) {
+      throw fault(volume, "is missing");
+    }
+    // A read that meets the daemon's write of the label may see parts of both.
+    Label label = stored(volume.id()).or(() -> stored(volume.id())).orElse(null);
+    if (label == null && (length < volume.sizeBytes() || length % Sizes.MIB != 0)) {
+      throw fault(volume, length < volume.sizeBytes() ? "is too short" : "has a damaged end");
+    }
+    if (label != null && !label.id().equals(volume.id())) {
+      throw fault(volume, "belongs to another volume");
+    }
+    return label == null ? new Label(volume.id(), length, 0, 0) : label;
+  }
+
+  private VolumeException fault(VolumeRecord volume, String what) {
+    return VolumeException.unavailable(
+        "the file of %s on node %s %s; put it back, or see 'mycelium volume recover --help' (%s)"
+            .formatted(volume.name(), node, what, of(volume.id())));
+  }
+
+  /** The length of a file; negative if there is none. */
+  public long length(String id) {
     try {
-      long before = Files.exists(of(id)) ? Files.size(of(id)) : 0;
-      if (before >= sizeBytes) {
-        return;
-      }
-      requireRoom(sizeBytes - before);
-      var ownerOnly = PosixFilePermissions.fromString("rw-------");
-      FileChannel.open(
-              of(id), Set.of(CREATE, WRITE), PosixFilePermissions.asFileAttribute(ownerOnly))
-          .close();
-      try (var file = new RandomAccessFile(of(id).toFile(), "rw");
-          FileChannel parent = FileChannel.open(folder)) {
-        file.setLength(sizeBytes);
-        file.getFD().sync();
-        parent.force(true);
+      return Files.notExists(of(id)) ? -1 : Files.size(of(id));
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** The label at the end of a file, if there is one. */
+  public Optional<Label> stored(String id) {
+    long at = length(id) - Label.BYTES;
+    if (at <= 0 || at % Sizes.MIB != 0) {
+      return Optional.empty();
+    }
+    try (FileChannel file = FileChannel.open(of(id))) {
+      byte[] block = new byte[Label.BYTES];
+      var _ = Channels.newInputStream(file.position(at)).readNBytes(block, 0, block.length);
+      return Label.of(ByteBuffer.wrap(block)).filter(it -> it.sizeBytes() == at);
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** Writes a label, for which it creates the file or makes it larger. */
+  public synchronized void write(Label label) {
+    Optional<Label> before = stored(label.id());
+    requireRoom(label.sizeBytes() - Math.max(0, length(label.id())));
+    try (FileChannel file = create(of(label.id()))) {
+      write(file, label.sizeBytes(), label.bytes());
+      file.force(true);
+      if (before.isPresent() && before.get().sizeBytes() < label.sizeBytes()) {
+        write(file, before.get().sizeBytes(), ByteBuffer.allocate(Label.BYTES));
+        file.force(true);
       }
     } catch (IOException e) {
       throw failure(e);
     }
   }
 
-  /** Throws if a file that should hold data is not there, so that it is never taken for empty. */
-  public Path existing(VolumeRecord record) {
-    if (!Files.exists(of(record.id()))) {
-      throw new VolumeException(
-          Reason.UNAVAILABLE,
-          "the file of %s is missing on node %s; restore %s"
-              .formatted(record.name(), node, of(record.id())));
+  /** Gives a usable file at least the size of its volume. */
+  public synchronized void grow(VolumeRecord volume, long sizeBytes) {
+    Label label = usable(volume);
+    if (label.sizeBytes() >= sizeBytes) {
+      return;
     }
-    return of(record.id());
-  }
-
-  /**
-   * Copies into a file that holds only zeroes, as far as both reach, and keeps it sparse.
-   *
-   * @param trimmed whether the file ends after its last data, so that the rest takes no quota
-   */
-  public void copy(VolumeRecord from, String to, boolean trimmed, DoubleConsumer progress) {
-    try (FileChannel source = FileChannel.open(existing(from));
-        FileChannel target = FileChannel.open(of(to), WRITE)) {
-      long size = Math.min(source.size(), target.size());
-      ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-      long end = 0;
-      for (long at = 0; at < size; at += block.limit()) {
-        if (source.read(block.clear(), at) < 0) {
-          throw new IOException("%s has become shorter".formatted(of(from.id())));
-        }
-        int length = block.flip().limit();
-        boolean isZero = Arrays.equals(block.array(), 0, length, ZEROES, 0, length);
-        while (!isZero && block.hasRemaining()) {
-          var _ = target.write(block, at + block.position());
-          end = at + length;
-        }
-        if (at % (64L * Sizes.MIB) == 0) {
-          progress.accept((double) at / size);
-        }
-      }
-      if (trimmed) {
-        target.truncate(end);
-      }
-      target.force(true);
+    if (stored(volume.id()).isPresent()) {
+      write(label.withSize(sizeBytes));
+      return;
+    }
+    requireRoom(sizeBytes - label.sizeBytes());
+    try (FileChannel file = create(of(volume.id()))) {
+      write(file, sizeBytes - 1, ByteBuffer.allocate(1));
+      file.force(true);
     } catch (IOException e) {
       throw failure(e);
     }
   }
 
-  /** Deletes a file, if it is there. */
+  /** Leaves only the content, for a user that takes the whole file as its device. */
+  public synchronized void removeLabel(VolumeRecord volume) {
+    try (FileChannel file = FileChannel.open(of(volume.id()), WRITE)) {
+      file.truncate(usable(volume).sizeBytes()).force(true);
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** The content of a usable file. */
+  public Blocks.Content content(VolumeRecord volume) {
+    long length = Math.min(usable(volume).sizeBytes(), volume.sizeBytes());
+    return sink -> {
+      try (InputStream in = Files.newInputStream(of(volume.id()))) {
+        Blocks.ofImage(in, 0, length).readInto(sink);
+      }
+    };
+  }
+
+  /** Writes a whole copy beside the present one, for {@link #install}. */
+  public void prepare(Label label, Blocks.Content content) {
+    Path draft = path(label.id(), "new");
+    try {
+      Files.deleteIfExists(draft);
+      requireRoom(label.sizeBytes());
+      boolean isWhole = false;
+      try (FileChannel file = create(draft)) {
+        write(file, label.sizeBytes(), label.bytes());
+        content.readInto((offset, block) -> write(file, offset, ByteBuffer.wrap(block)));
+        file.force(true);
+        isWhole = true;
+      } finally {
+        if (!isWhole) {
+          Files.deleteIfExists(draft);
+        }
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** Makes the prepared file the copy, and sets the present one aside. */
+  public synchronized void install(String id) {
+    setAside(id);
+    rename(path(id, "new"), of(id));
+  }
+
+  /** Whether the file, if any, holds nothing that the volume's current copies lack. */
+  public boolean isDispensable(VolumeRecord volume, long newestGeneration) {
+    try {
+      Label label = whole(volume);
+      return label.generation() == Label.INCOMPLETE
+          || (volume.copies().history().covers(label, newestGeneration)
+              && label.sizeBytes() <= volume.sizeBytes()
+              && volume.copies().notes().difference().isEmpty());
+    } catch (VolumeException e) {
+      return length(volume.id()) <= 0;
+    }
+  }
+
+  /** Removes the copy of a volume that has gone to other nodes. */
+  synchronized void discard(VolumeRecord volume) {
+    if (isDispensable(volume, Long.MAX_VALUE)) {
+      remove(List.of(of(volume.id())));
+    } else {
+      setAside(volume.id());
+    }
+  }
+
+  /** Renames a file, if there is one. Only the deletion of its volume deletes it. */
+  public synchronized void setAside(String id) {
+    if (length(id) < 0) {
+      return;
+    }
+    int number = 1;
+    while (Files.exists(path(id, number + ".aside"))) {
+      number++;
+    }
+    rename(of(id), path(id, number + ".aside"));
+    log.warn("a doubtful copy was set aside as " + path(id, number + ".aside"));
+  }
+
+  /** The files that were set aside; each name begins with its volume's id and a dot. */
+  public List<Path> setAside() {
+    return matching("*.aside");
+  }
+
+  /** Deletes all files of an id. */
   public void delete(String id) {
+    remove(matching(id + ".*"));
+  }
+
+  private void remove(List<Path> files) {
     try {
-      Files.deleteIfExists(of(id));
+      for (Path file : files) {
+        Files.deleteIfExists(file);
+      }
     } catch (IOException e) {
       throw failure(e);
     }
   }
 
-  private VolumeException failure(IOException e) {
+  private List<Path> matching(String glob) {
+    try (var files = Files.newDirectoryStream(folder, glob)) {
+      List<Path> all = new ArrayList<>();
+      files.forEach(all::add);
+      return all.stream().sorted().toList();
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** Opens a file for writing; a new one is private and durably in its folder. */
+  FileChannel create(Path file) throws IOException {
+    var ownerOnly =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+    FileChannel.open(file, Set.of(CREATE, WRITE), ownerOnly).close();
+    forceFolder();
+    return FileChannel.open(file, WRITE);
+  }
+
+  private void rename(Path from, Path to) {
+    try {
+      Files.move(from, to);
+      forceFolder();
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private void forceFolder() throws IOException {
+    try (FileChannel parent = FileChannel.open(folder)) {
+      parent.force(true);
+    }
+  }
+
+  private static void write(FileChannel file, long offset, ByteBuffer bytes) throws IOException {
+    while (bytes.hasRemaining()) {
+      var _ = file.write(bytes, offset + bytes.position());
+    }
+  }
+
+  VolumeException failure(IOException e) {
     boolean isFull = String.valueOf(e.getMessage()).contains("No space left");
     return new VolumeException(
         isFull ? Reason.NO_SPACE : Reason.UNAVAILABLE,

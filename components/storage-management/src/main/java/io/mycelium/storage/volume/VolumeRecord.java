@@ -4,7 +4,7 @@ import io.mycelium.api.NodeId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -55,26 +55,39 @@ public record VolumeRecord(
     return this;
   }
 
-  /** The volume, given which nodes are up. */
-  public Volume volume(Predicate<NodeId> isUp) {
+  /** Whether its user has the file of its only copy, which then has no label. */
+  public boolean isAttachedDirectly() {
+    return !isReplicated() && claim.state() == Claim.State.ATTACHED;
+  }
+
+  /**
+   * The volume as people see it.
+   *
+   * @param problems why a node can't serve its copy; empty if it can
+   * @param remark shown unless the volume is unavailable
+   */
+  public Volume volume(Function<NodeId, String> problems, String remark) {
     List<NodeId> current =
         Stream.concat(Stream.of(copies.primary()), copies.current().stream()).distinct().toList();
-    long up = current.stream().filter(isUp).count();
-    String state =
-        !isUp.test(copies.primary())
-            ? "unavailable"
-            : !ready ? "creating" : up < copies.nodes().size() ? "degraded" : "healthy";
+    List<String> found = current.stream().map(problems).toList();
+    boolean isComplete =
+        found.stream().filter(String::isEmpty).count() >= copies.staying().size()
+            && copies.notes().difference().isEmpty();
+    boolean isServed = found.getFirst().isEmpty();
+    String cause =
+        Stream.concat(found.stream(), Stream.of(copies.notes().difference()))
+            .filter(it -> !it.isEmpty())
+            .findFirst()
+            .orElse(copies.note());
     return new Volume(
         name,
         sizeBytes,
-        copies.nodes().size(),
-        texts(current),
-        state,
+        copies.staying().size(),
+        Copies.texts(current),
+        !isServed ? "unavailable" : !ready ? "creating" : isComplete ? "healthy" : "degraded",
         claim.state() == Claim.State.FREE ? "" : claim.user(),
         source,
-        state.equals("unavailable")
-            ? "node %s is down".formatted(copies.primary())
-            : copies.note());
+        !isServed || remark.isEmpty() ? cause : cause.isEmpty() ? remark : cause + "; " + remark);
   }
 
   public Snapshot snapshot() {
@@ -96,12 +109,7 @@ public record VolumeRecord(
         "ready",
         ready,
         "copies",
-        Map.of(
-            "primary", copies.primary().value(),
-            "epoch", copies.epoch(),
-            "nodes", texts(copies.nodes()),
-            "current", texts(copies.current()),
-            "note", copies.note()),
+        copies.json(),
         "claim",
         Map.of(
             "user",
@@ -122,7 +130,6 @@ public record VolumeRecord(
               .formatted(name, json.number("format"), FORMAT));
     }
     Fields source = json.object("source");
-    Fields copies = json.object("copies");
     Fields claim = json.object("claim");
     return new VolumeRecord(
         name,
@@ -131,20 +138,11 @@ public record VolumeRecord(
         new Source(Source.Kind.valueOf(source.text("kind")), source.text("name")),
         Instant.parse(json.text("created")),
         json.flag("ready"),
-        new Copies(
-            new NodeId(copies.text("primary")),
-            copies.number("epoch"),
-            copies.texts("nodes").stream().map(NodeId::new).toList(),
-            copies.texts("current").stream().map(NodeId::new).toList(),
-            copies.text("note")),
+        Copies.parse(json.object("copies")),
         new Claim(
             claim.text("user"),
             claim.number("generation"),
             Claim.State.valueOf(claim.text("state")),
             claim.text("node")));
-  }
-
-  private static List<String> texts(List<NodeId> nodes) {
-    return nodes.stream().map(NodeId::value).toList();
   }
 }

@@ -9,6 +9,7 @@ import io.mycelium.api.Registration;
 import io.mycelium.storage.replication.Nbd.Request;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.Records;
 import io.mycelium.storage.volume.Source;
 import io.mycelium.storage.volume.VolumeRecord;
@@ -36,6 +37,7 @@ class PrimaryTest {
           true,
           Copies.of(HERE, List.of(THERE)).withCurrent(THERE),
           Claim.NONE);
+  private static final Label LABEL = new Label("id", 8, VOLUME.copies().history().last().id(), 2);
 
   /** It has no watch, so a primary learns of a change only by writing. */
   private static final class Store implements KeyValueStore {
@@ -71,13 +73,13 @@ class PrimaryTest {
 
   private final Store store = new Store();
   private final Records others = new Records(store, "");
-  private final FakeCopy local = new FakeCopy(new byte[8]);
-  private final FakeCopy remote = new FakeCopy(new byte[8]);
-  private final Primary primary = new Primary(new Records(store, ""), VOLUME, local.link);
+  private final FakeCopy local = new FakeCopy(new byte[8 + Label.BYTES]);
+  private final FakeCopy remote = new FakeCopy(new byte[8 + Label.BYTES]);
+  private final Primary primary = new Primary(new Records(store, ""), VOLUME, local.link, LABEL);
 
   PrimaryTest() throws Exception {
     var _ = others.change("data", _ -> Optional.of(VOLUME));
-    primary.join(THERE, remote.link);
+    assertThat(primary.join(THERE, remote.link, Optional.of(LABEL))).isTrue();
   }
 
   @AfterEach
@@ -100,6 +102,54 @@ class PrimaryTest {
     assertThat(write()).isZero();
     assertThat(remote.content).isEqualTo(local.content).containsSequence(0, 7, 0);
     assertThat(stored()).isEqualTo(VOLUME.copies());
+  }
+
+  @Test
+  void generation_isOddFromAWriteUntilTheCleaning_andThenTheFloor() throws Exception {
+    var _ = write();
+    assertThat(remote.content).endsWith(LABEL.at(LABEL.branch(), 3).bytes().array());
+
+    primary.clean();
+    assertThat(remote.content).endsWith(LABEL.at(LABEL.branch(), 4).bytes().array());
+    assertThat(primary.withFloor(stored()).history().floor()).isEqualTo(4);
+  }
+
+  @Test
+  void write_thatACopyMisses_beginsABranch_whichABackupDoesNotCover() throws Exception {
+    remote.link.close("its node is down");
+    assertThat(stored().current()).contains(THERE);
+
+    assertThat(write()).isZero();
+    assertThat(local.content).endsWith(primary.label().bytes().array());
+    assertThat(stored().history().covers(LABEL, 3)).isTrue();
+    assertThat(stored().history().covers(LABEL.at(LABEL.branch(), 4), 9)).isFalse();
+    assertThat(VOLUME.copies().history().covers(primary.label(), 9)).isFalse();
+  }
+
+  @Test
+  void join_ofANewerCopy_handsOver() {
+    Optional<Label> newer = Optional.of(LABEL.at(7, 6));
+
+    assertThatThrownBy(() -> primary.join(THERE, remote.link, newer)).hasMessageContaining("newer");
+    assertThat(stored().primary()).isEqualTo(THERE);
+    assertThat(primary.isOpen()).isFalse();
+  }
+
+  @Test
+  void join_ofAnOlderCopy_makesItStale() {
+    Optional<Label> older = Optional.of(LABEL.at(LABEL.branch(), 0));
+
+    assertThatThrownBy(() -> primary.join(THERE, remote.link, older)).hasMessageContaining("older");
+    assertThat(stored().current()).containsExactly(HERE);
+  }
+
+  @Test
+  void write_withACopyOfAnOlderVersion_sendsItNoLabel_andKeepsNoFloor() throws Exception {
+    assertThat(primary.join(THERE, remote.link, Optional.empty())).isFalse();
+
+    assertThat(write()).isZero();
+    assertThat(remote.content).startsWith(0, 0, 0, 7).endsWith(new byte[Label.BYTES]);
+    assertThat(primary.withFloor(stored()).history().floor()).isZero();
   }
 
   @Test

@@ -63,19 +63,26 @@ final class VolumeList {
                 Stream.of(primary), copies.path("current").valueStream().map(JsonNode::asText))
             .distinct()
             .toList();
-    int replicas = copies.path("nodes").size();
-    boolean complete = current.stream().filter(up::contains).count() >= replicas;
+    int replicas = copies.path("nodes").size() - copies.path("leaving").size();
+    String fault = copies.path("fault").asText();
+    String difference = copies.path("difference").asText();
+    boolean complete =
+        current.stream().filter(up::contains).count() >= replicas && difference.isEmpty();
     String health =
         !record.path("ready").asBoolean() ? "creating" : complete ? "healthy" : "degraded";
     boolean free = record.at("/claim/state").asText().equals("FREE");
     Map<String, Object> facts = new LinkedHashMap<>();
     facts.put("volume", name);
-    facts.put("state", up.contains(primary) ? health : "unavailable");
+    facts.put("state", up.contains(primary) && fault.isEmpty() ? health : "unavailable");
     facts.put("size-bytes", record.path("size").asLong());
     facts.put("replicas", replicas);
     facts.put("nodes", current);
     facts.put("user", free ? "" : record.at("/claim/user").asText());
-    facts.put("detail", copies.path("note").asText());
+    facts.put(
+        "detail",
+        !fault.isEmpty()
+            ? fault
+            : !difference.isEmpty() ? difference : copies.path("note").asText());
     return facts;
   }
 }

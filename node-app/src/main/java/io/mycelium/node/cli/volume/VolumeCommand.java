@@ -4,8 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.operator.RefusedException;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,7 +23,7 @@ import picocli.CommandLine.Spec;
     name = "volume",
     description = "Manages block volumes, with snapshots and replicas on other nodes.",
     mixinStandardHelpOptions = true,
-    subcommands = VolumeCreateCommand.class)
+    subcommands = {VolumeCreateCommand.class, VolumeRecoverCommand.class})
 public final class VolumeCommand implements Runnable {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -29,7 +33,7 @@ public final class VolumeCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "missing command: create, list, snapshot, expand, delete, release or address");
+        "missing command: " + String.join(", ", new TreeSet<>(spec.subcommands().keySet())));
   }
 
   @Command(name = "list", description = "Lists the volumes.", mixinStandardHelpOptions = true)
@@ -63,15 +67,7 @@ public final class VolumeCommand implements Runnable {
       @Parameters(index = "0", paramLabel = "VOLUME") String volume,
       @Parameters(index = "1", paramLabel = "SNAPSHOT") String name)
       throws InterruptedException {
-    JsonNode taken = tasks.run("snapshot", Map.of("name", volume, "snapshot", name));
-    return tasks.done(
-        "snapshot",
-        taken,
-        "snapshot %s is on %s, as of %s"
-            .formatted(
-                taken.path("name").asText(),
-                taken.path("node").asText(),
-                taken.path("created").asText()));
+    return tasks.doneSnapshot(tasks.run("snapshot", Map.of("name", volume, "snapshot", name)));
   }
 
   @Command(name = "expand", description = "Makes a volume larger.", mixinStandardHelpOptions = true)
@@ -112,6 +108,98 @@ public final class VolumeCommand implements Runnable {
         kind,
         Json.MAPPER.valueToTree(Map.of("name", name, "state", "deleted")),
         "%s %s is deleted".formatted(kind, name));
+  }
+
+  @Command(
+      name = "move",
+      description = "Moves a copy of a volume to another node, also while it is in use.",
+      mixinStandardHelpOptions = true)
+  int move(
+      @Mixin VolumeTasks tasks,
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--to", required = true, paramLabel = "NODE", description = "The new node.")
+          String to,
+      @Option(
+              names = "--from",
+              paramLabel = "NODE",
+              description =
+                  "The node that gives up its copy. Without it, the new node takes the primary's place.")
+          @Nullable String from,
+      @Option(names = "--snapshot", description = "NAME is a snapshot.") boolean snapshot)
+      throws InterruptedException {
+    Map<String, Object> input =
+        new HashMap<>(Map.of("name", name, "to", tasks.fleet.nodeId(to), "snapshot", snapshot));
+    if (from != null) {
+      input.put("from", tasks.fleet.nodeId(from));
+    }
+    JsonNode moved = tasks.run("move", input);
+    return snapshot ? tasks.doneSnapshot(moved) : tasks.doneVolume(moved);
+  }
+
+  @Command(
+      name = "replicate",
+      description = "Changes the number of a volume's copies.",
+      mixinStandardHelpOptions = true)
+  int replicate(
+      @Mixin VolumeTasks tasks,
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--replicas", required = true, paramLabel = "N", description = "From 1 to 5.")
+          int replicas)
+      throws InterruptedException {
+    return tasks.doneVolume(tasks.run("replicate", Map.of("name", name, "replicas", replicas)));
+  }
+
+  @Command(
+      name = "verify",
+      description =
+          "Compares the copies of a volume; fails if they differ, or one can't be compared.",
+      mixinStandardHelpOptions = true)
+  int verify(@Mixin VolumeTasks tasks, @Parameters(paramLabel = "NAME") String name)
+      throws InterruptedException {
+    JsonNode volume = tasks.run("verify", Map.of("name", name));
+    int compared = volume.path("compared").size();
+    int replicas = volume.path("replicas").asInt();
+    String problem =
+        compared < replicas
+            ? "only %d of %d copies could be compared: %s"
+                .formatted(compared, replicas, volume.path("detail").asText())
+            : volume.path("difference").asText();
+    if (!problem.isEmpty()) {
+      throw new RefusedException(tasks.output.display().named(problem));
+    }
+    return tasks.done(
+        "volume",
+        volume,
+        compared == 1
+            ? "volume %s has one copy, whose id, size and generation are right".formatted(name)
+            : "the %d copies of volume %s are equal".formatted(compared, name));
+  }
+
+  @Command(
+      name = "export",
+      description = "Saves a snapshot as a raw image in a new file.",
+      mixinStandardHelpOptions = true)
+  int export(
+      @Mixin VolumeTasks tasks,
+      @Parameters(index = "0", paramLabel = "SNAPSHOT") String name,
+      @Parameters(index = "1", paramLabel = "FILE") Path file)
+      throws InterruptedException {
+    JsonNode snapshot = new SnapshotExport(tasks).save(name, file);
+    return tasks.done("snapshot", snapshot, "snapshot %s is saved in %s".formatted(name, file));
+  }
+
+  @Command(
+      name = "import",
+      description = "Loads a raw image as a snapshot, for 'create --from-snapshot'.",
+      mixinStandardHelpOptions = true)
+  int load(
+      @Mixin VolumeTasks tasks,
+      @Parameters(index = "0", paramLabel = "SNAPSHOT") String name,
+      @Parameters(index = "1", paramLabel = "FILE") Path file,
+      @Option(names = "--on", paramLabel = "NODE", description = "The node that keeps it.")
+          @Nullable String on)
+      throws InterruptedException {
+    return tasks.doneSnapshot(new SnapshotImport(tasks).load(name, file, on));
   }
 
   @Command(

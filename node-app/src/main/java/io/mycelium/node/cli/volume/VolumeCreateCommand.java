@@ -1,10 +1,8 @@
 package io.mycelium.node.cli.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,17 +49,6 @@ final class VolumeCreateCommand implements Callable<Integer> {
     input.put("from-volume", volume);
     input.values().removeIf(value -> value == null);
     tasks.ensureResident();
-    JsonNode created = tasks.run("create", input);
-    String nodes =
-        created.path("nodes").valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
-    return tasks.done(
-        "volume",
-        created,
-        "volume %s has %s on %s, and is %s"
-            .formatted(
-                created.path("name").asText(),
-                created.path("size").asText(),
-                nodes,
-                created.path("state").asText()));
+    return tasks.doneVolume(tasks.run("create", input));
   }
 }

@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -154,6 +156,49 @@ final class VolumeTasks {
   int print(String text) {
     spec.commandLine().getOut().println(text);
     return ExitCodes.DONE;
+  }
+
+  int doneVolume(JsonNode volume) {
+    String state = volume.path("state").asText();
+    String detail = volume.path("detail").asText();
+    return done(
+        "volume",
+        volume,
+        "volume %s has %s on %s, and is %s"
+            .formatted(
+                volume.path("name").asText(),
+                volume.path("size").asText(),
+                String.join(
+                    ", ", volume.path("nodes").valueStream().map(JsonNode::asText).toList()),
+                state.equals("healthy") || detail.isEmpty() ? state : state + ": " + detail));
+  }
+
+  int doneSnapshot(JsonNode snapshot) {
+    return done(
+        "snapshot",
+        snapshot,
+        "snapshot %s is on %s, as of %s"
+            .formatted(
+                snapshot.path("name").asText(),
+                snapshot.path("node").asText(),
+                snapshot.path("created").asText()));
+  }
+
+  /** The route of a snapshot's content. */
+  static String contentOf(JsonNode snapshot) {
+    return "/components/%s/snapshots/%s/content"
+        .formatted(COMPONENT, snapshot.path("name").asText());
+  }
+
+  /** Shows how far a transfer is, once it has taken a while. */
+  LongConsumer progress(long totalBytes) {
+    AtomicLong shown = new AtomicLong(System.nanoTime());
+    return bytes -> {
+      if (System.nanoTime() - shown.get() > QUIET.toNanos()) {
+        shown.set(System.nanoTime());
+        spec.commandLine().getErr().printf("%d of %d MiB%n", bytes >> 20, totalBytes >> 20).flush();
+      }
+    };
   }
 
   int done(String kind, JsonNode result, String sentence) {

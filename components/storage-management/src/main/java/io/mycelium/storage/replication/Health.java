@@ -1,0 +1,158 @@
+package io.mycelium.storage.replication;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.api.json.Json;
+import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.Fields;
+import io.mycelium.storage.volume.Storage;
+import io.mycelium.storage.volume.Volume;
+import io.mycelium.storage.volume.VolumeException;
+import io.mycelium.storage.volume.VolumeRecord;
+import java.io.IOException;
+import java.nio.channels.ByteChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What the nodes say of their copies now. It asks each node once, and is for one thread. */
+public final class Health {
+  private final Storage storage;
+  private final @Nullable Primaries primaries;
+  private final String only;
+  private final Map<NodeId, Optional<Fields>> reports = new HashMap<>();
+  private @Nullable Boolean hasServers;
+
+  Health(Storage storage, @Nullable Primaries primaries, String only) {
+    this.storage = storage;
+    this.primaries = primaries;
+    this.only = only;
+  }
+
+  /** This node's report on one volume, or on all. */
+  static Map<String, Object> report(Storage storage, @Nullable Primaries primaries, String only) {
+    Map<String, String> faults = new HashMap<>();
+    List<String> unlinked = new ArrayList<>();
+    for (VolumeRecord volume : storage.volumes().known()) {
+      Copies copies = volume.copies();
+      if (volume.ready()
+          && (only.isEmpty() || only.equals(volume.name()))
+          && copies.current().contains(storage.self())) {
+        try {
+          var _ = storage.files().usable(volume);
+        } catch (VolumeException e) {
+          faults.put(volume.id(), Wire.textOf(e));
+        }
+        if (primaries != null && copies.primary().equals(storage.self())) {
+          copies.current().stream()
+              .filter(node -> !node.equals(storage.self()) && !primaries.isLinked(volume, node))
+              .forEach(node -> unlinked.add(volume.id() + node));
+        }
+      }
+    }
+    List<String> aside = storage.files().setAside().stream().map(Path::toString).toList();
+    return Map.of(
+        "bytes", storage.files().freeBytes(),
+        "faults", faults,
+        "unlinked", unlinked,
+        "aside", aside);
+  }
+
+  private Optional<Fields> reportOf(NodeId node) {
+    return reports.computeIfAbsent(node, this::ask);
+  }
+
+  private Optional<Fields> ask(NodeId node) {
+    if (node.equals(storage.self())) {
+      return Optional.of(Fields.of(Json.bytes(report(storage, primaries, only))));
+    }
+    try (ByteChannel stream =
+        new Peers(storage).open(node, Peers.ROOM, Map.of("report", only), Peers.ROOM_TIMEOUT)) {
+      return Optional.of(Wire.receive(stream));
+    } catch (IOException | VolumeException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether a node's resident runs. */
+  public boolean serves(NodeId node) {
+    return node.equals(storage.self())
+        ? Sockets.of(storage.context()).hasGateway()
+        : reportOf(node).isPresent();
+  }
+
+  /** Throws unless a node serves volumes, has this much room, and is of a version that moves. */
+  public void requireReady(NodeId node, long bytes) {
+    if (!serves(node)) {
+      throw Wire.unavailable(notServing(node));
+    }
+    Fields report = reportOf(node).orElseThrow();
+    if (!report.has("faults")) {
+      throw Wire.unavailable(
+          "node %s runs an older storage-management; wait until 'mycelium describe resident storage' shows its update"
+              .formatted(node));
+    }
+    if (report.number("bytes") < bytes) {
+      throw new VolumeException(
+          VolumeException.Reason.NO_SPACE,
+          "node %s has room for %d MiB, not %d; choose another, or delete volumes or snapshots there"
+              .formatted(node, report.number("bytes") >> 20, bytes >> 20));
+    }
+  }
+
+  private String notServing(NodeId node) {
+    return storage.isUp(node)
+        ? "node %s serves no volumes; see 'mycelium describe resident storage'".formatted(node)
+        : "node %s is down".formatted(node);
+  }
+
+  /** Why a node that is listed as current can't serve its copy; empty if it can. */
+  public String problem(VolumeRecord volume, NodeId node) {
+    if (!storage.isUp(node) || (needsResident(volume) && !serves(node))) {
+      return notServing(node);
+    }
+    return reportOf(node).map(it -> it.object("faults").text(volume.id())).orElse("");
+  }
+
+  /** The CSI driver needs no resident for a volume with one copy. */
+  private boolean needsResident(VolumeRecord volume) {
+    if (hasServers == null) {
+      hasServers = !storage.servers().load().isEmpty();
+    }
+    return volume.isReplicated() || (hasServers && !volume.isAttachedDirectly());
+  }
+
+  /** The nodes that can serve every acknowledged write. */
+  public List<NodeId> good(VolumeRecord volume) {
+    return volume.copies().current().stream().filter(it -> problem(volume, it).isEmpty()).toList();
+  }
+
+  /** The volume as people see it. */
+  public Volume of(VolumeRecord volume) {
+    List<String> unlinked =
+        reportOf(volume.copies().primary()).map(it -> it.texts("unlinked")).orElse(List.of());
+    return volume.volume(
+        node ->
+            problem(volume, node).isEmpty() && unlinked.contains(volume.id() + node)
+                ? "the copy on %s is not connected".formatted(node)
+                : problem(volume, node),
+        setAside(volume));
+  }
+
+  private String setAside(VolumeRecord volume) {
+    for (NodeId node : volume.copies().nodes()) {
+      List<String> files =
+          reportOf(node).stream()
+              .flatMap(it -> it.texts("aside").stream())
+              .filter(it -> it.contains("/" + volume.id() + "."))
+              .toList();
+      if (!files.isEmpty()) {
+        return "node %s has set aside %s".formatted(node, files.getLast());
+      }
+    }
+    return "";
+  }
+}

@@ -1,0 +1,129 @@
+package io.mycelium.storage.replication;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.Storage;
+import io.mycelium.storage.volume.VolumeException;
+import io.mycelium.storage.volume.VolumeRecord;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The background work of one primary: a keeper for each other copy, moves, labels and scrubs. */
+final class Keepers {
+  private final Storage storage;
+  private final Primary primary;
+  private final Scrub scrub;
+  private final Map<NodeId, CopyKeeper> keepers = new ConcurrentHashMap<>();
+  private final AtomicBoolean isBusy = new AtomicBoolean();
+
+  Keepers(Storage storage, Primary primary) {
+    this.storage = storage;
+    this.primary = primary;
+    this.scrub = new Scrub(storage, primary);
+  }
+
+  Scrub scrub() {
+    return scrub;
+  }
+
+  /** Before this has returned, a newer copy may be unseen, and a write would make it stale. */
+  void awaitFirstAttempts() throws InterruptedException {
+    for (var keeper : keepers.entrySet()) {
+      if (primary.isCurrent(keeper.getKey())) {
+        keeper.getValue().awaitFirstAttempt();
+      }
+    }
+  }
+
+  /** Starts what is due; never waits. */
+  void check() {
+    if (!primary.isOpen()) {
+      return;
+    }
+    Copies copies = known();
+    for (NodeId node : copies.nodes()) {
+      if (!node.equals(storage.self()) && !keepers.containsKey(node)) {
+        CopyKeeper keeper = new CopyKeeper(storage, primary, scrub, node);
+        if (keepers.putIfAbsent(node, keeper) == null) {
+          storage.context().executor().execute(() -> keep(node, keeper));
+        }
+      }
+    }
+    scrub.check();
+    if ((primary.isDueForCleaning()
+            || primary.isDueForFloor(copies)
+            || departing(copies).isPresent())
+        && isBusy.compareAndSet(false, true)) {
+      storage.context().executor().execute(this::tidy);
+    }
+  }
+
+  private Copies known() {
+    return storage.volumes().known(primary.volume().name()).orElse(primary.volume()).copies();
+  }
+
+  private void keep(NodeId node, CopyKeeper keeper) {
+    try {
+      keeper.run();
+    } finally {
+      keepers.remove(node);
+    }
+  }
+
+  /** A leaving node whose copy is not needed. While copies differ, each may be the good one. */
+  private Optional<NodeId> departing(Copies copies) {
+    boolean isReplaced =
+        copies.staying().stream().allMatch(primary::isEqual)
+            && copies.notes().difference().isEmpty()
+            && !scrub.isPending();
+    return copies.leaving().stream()
+        .filter(node -> isReplaced || !copies.current().contains(node))
+        .findFirst();
+  }
+
+  private void tidy() {
+    try {
+      if (primary.isDueForCleaning()) {
+        primary.clean();
+      }
+      if (primary.isDueForFloor(known())) {
+        primary.settle(primary::withFloor);
+      }
+      Optional<NodeId> departing = departing(known());
+      if (departing.isPresent()) {
+        depart(departing.get());
+      }
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      primary.close(Wire.textOf(e));
+    } finally {
+      isBusy.set(false);
+    }
+  }
+
+  private void depart(NodeId node) throws IOException, InterruptedException {
+    if (node.equals(storage.self())) {
+      primary.settle(
+          it ->
+              it.leaving().contains(node) && it.current().containsAll(it.staying())
+                  ? it.servedBy(it.staying().getFirst())
+                  : it);
+      return;
+    }
+    primary.markStale(node, "it is moving");
+    String note = "a copy has moved or was given up";
+    primary.settle(it -> it.leaving().contains(node) ? it.without(node).noting(note) : it);
+    discard(storage, node, primary.volume());
+  }
+
+  /** Has a node delete its file, once the record no longer lists it. */
+  static void discard(Storage storage, NodeId node, VolumeRecord volume) {
+    try {
+      storage.trash(node).add(volume.id());
+    } catch (VolumeException e) {
+      storage.context().log().error("%s stays on node %s".formatted(volume.id(), node), e);
+    }
+  }
+}

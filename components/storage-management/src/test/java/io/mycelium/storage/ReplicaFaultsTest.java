@@ -1,0 +1,290 @@
+package io.mycelium.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.NodeId;
+import io.mycelium.kit.harness.ComponentHarness;
+import io.mycelium.kit.harness.HarnessSlot;
+import io.mycelium.kit.harness.HarnessTask;
+import io.mycelium.storage.volume.Fields;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A volume with copies on two nodes, whose files and record are changed behind its back. */
+@Tag("storage")
+class ReplicaFaultsTest {
+  private static final NodeId A = new NodeId("1".repeat(64));
+  private static final NodeId B = new NodeId("2".repeat(64));
+  private static final NodeId C = new NodeId("3".repeat(64));
+  private static final int SIZE = 2 << 20;
+
+  @RegisterExtension
+  final ComponentHarness fleet =
+      ComponentHarness.of("io.mycelium.storage.AttachingComponent")
+          .withDataQuota(256 << 20)
+          .withSetting("daemon-memory-mib", "256");
+
+  private final Map<NodeId, HarnessSlot> slots = new HashMap<>();
+  private final Map<NodeId, HarnessTask> residents = new HashMap<>();
+
+  @BeforeEach
+  void create(@TempDir Path sockets) throws Exception {
+    fleet.settings().set("socket-folder", sockets.toString());
+    start(A, B);
+    assertThat(run(A, "create", "{'name':'data','size':'2MiB','replicas':2}")).contains("healthy");
+    assertThat(io(A, "write -P 1 0 2M")).isTrue();
+  }
+
+  @AfterEach
+  void stopAll() {
+    stop(residents.keySet().toArray(NodeId[]::new));
+  }
+
+  private HarnessSlot slot(NodeId node) {
+    return slots.computeIfAbsent(node, fleet::loadOn);
+  }
+
+  private void start(NodeId... nodes) {
+    for (NodeId node : nodes) {
+      HarnessTask resident = slot(node).submit("serve", "");
+      residents.put(node, resident);
+      resident.awaitProgress(0);
+    }
+  }
+
+  private void stop(NodeId... nodes) {
+    List<HarnessTask> stopped =
+        Stream.of(nodes).flatMap(it -> Stream.ofNullable(residents.remove(it))).toList();
+    stopped.forEach(HarnessTask::cancel);
+    stopped.forEach(HarnessTask::outcome);
+  }
+
+  private String run(NodeId node, String operation, String input) {
+    return slot(node).run(operation, input.replace('\'', '"'));
+  }
+
+  private void awaitList(String... parts) {
+    await()
+        .atMost(Duration.ofSeconds(40))
+        .untilAsserted(() -> assertThat(fleet.run("list", "")).contains(parts));
+  }
+
+  private ProcessBuilder client(NodeId node, String... options) {
+    String uri = Fields.of(run(node, "address", "{'name':'data'}").getBytes(UTF_8)).text("uri");
+    Stream<String> command =
+        Stream.of(List.of("qemu-io", "-f", "raw"), List.of(options), List.of(uri))
+            .flatMap(List::stream);
+    return new ProcessBuilder(command.toList()).redirectErrorStream(true);
+  }
+
+  /** Whether a command of qemu-io succeeds; returns when its claim has ended. */
+  private boolean io(NodeId node, String command) throws Exception {
+    boolean succeeded = client(node, "-c", command).start().waitFor() == 0;
+    awaitList("\"user\":\"\"");
+    return succeeded;
+  }
+
+  private List<Path> files(NodeId node, String ending) throws IOException {
+    try (Stream<Path> files = Files.list(Path.of(run(node, "folder", "")))) {
+      return files.filter(it -> it.toString().endsWith(ending)).toList();
+    }
+  }
+
+  private Path file(NodeId node) throws IOException {
+    return files(node, ".raw").getFirst();
+  }
+
+  private static void assertHolds(Path file, int value) throws IOException {
+    byte[] expected = new byte[SIZE];
+    Arrays.fill(expected, (byte) value);
+    assertThat(Arrays.mismatch(Files.readAllBytes(file), 0, SIZE, expected, 0, SIZE)).isEqualTo(-1);
+  }
+
+  private void restore(List<KeyValueStore.Entry> backup) {
+    backup.forEach(entry -> fleet.store().set(entry.key(), entry.value()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"short", "foreign", "older", "missing"})
+  void primary_whoseFileIsBad_getsTheOtherCopy(String damage) throws Exception {
+    byte[] older = Files.readAllBytes(file(A));
+    assertThat(io(A, "write -P 2 0 2M")).isTrue();
+    stop(A, B);
+    switch (damage) {
+      case "short" -> Files.write(file(A), Arrays.copyOf(older, SIZE / 2));
+      case "foreign" -> Files.write(file(A), new byte[SIZE]);
+      case "older" -> Files.write(file(A), older);
+      default -> Files.delete(file(A));
+    }
+
+    start(A, B);
+
+    assertThat(io(A, "read -P 2 0 2M")).isTrue();
+    awaitList("healthy", "the copy on %s is up to date".formatted(A));
+    assertHolds(file(A), 2);
+    assertHolds(file(B), 2);
+    assertThat(files(A, ".aside")).hasSize(List.of("short", "foreign").contains(damage) ? 1 : 0);
+  }
+
+  @Test
+  void copies_thatDifferUnderOneLabel_areBothKeptUntilOneIsChosen() throws Exception {
+    stop(A, B);
+    try (FileChannel channel = FileChannel.open(file(A), WRITE)) {
+      channel.write(ByteBuffer.allocate(1), SIZE - 1);
+    }
+
+    start(B, A);
+    awaitList("degraded", "differ in 1 blocks of 1 MiB, first at byte 1048576");
+    assertHolds(file(B), 1);
+    assertThat(run(A, "verify", "{'name':'data'}")).contains("\"difference\":\"the copies");
+
+    assertThat(run(B, "recover", "{'name':'data','from':'%s'}".formatted(B.value())))
+        .contains("healthy");
+    assertHolds(file(A), 1);
+    assertThat(files(A, ".aside")).hasSize(1);
+    assertThat(run(B, "verify", "{'name':'data'}")).contains("\"difference\":\"\"");
+  }
+
+  @Test
+  void scrub_findsADifferenceWhileTheVolumeIsServed() throws Exception {
+    stop(A, B);
+    fleet.settings().set("scrub-interval", "1s");
+    start(B, A);
+    awaitList("healthy");
+
+    try (FileChannel channel = FileChannel.open(file(B), WRITE)) {
+      channel.write(ByteBuffer.allocate(1), 0);
+    }
+
+    awaitList("degraded", "first at byte 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restore_keepsTheWritesAfterTheBackup(boolean oldCopyIsWrittenFirst) throws Exception {
+    List<KeyValueStore.Entry> backup = fleet.store().list("volumes/");
+    stop(A);
+    assertThat(io(B, "write -P 2 0 2M")).isTrue();
+    stop(B);
+    restore(backup);
+
+    start(A);
+    assertThat(io(A, oldCopyIsWrittenFirst ? "write -P 3 0 2M" : "read -P 1 0 2M")).isTrue();
+    start(B);
+
+    awaitList(
+        "healthy", oldCopyIsWrittenFirst ? "has set aside" : "the copy on %s is up".formatted(A));
+    assertHolds(oldCopyIsWrittenFirst ? files(B, ".aside").getFirst() : file(A), 2);
+    assertHolds(file(B), oldCopyIsWrittenFirst ? 3 : 2);
+  }
+
+  @Test
+  void copy_thatMissedNoWrite_takesOver_andOneThatDid_needsARecovery() throws Exception {
+    stop(B);
+    awaitList("degraded", "serves no volumes");
+    stop(A);
+    awaitList("unavailable");
+    start(B);
+    assertThat(io(B, "write -P 2 0 2M")).isTrue();
+
+    stop(B);
+    start(A);
+    awaitList("unavailable");
+    stop(A);
+    start(A);
+    HarnessTask recovery =
+        slot(A).submit("recover", "{\"name\":\"data\",\"from\":\"%s\"}".formatted(A.value()));
+    awaitList("degraded");
+    start(B);
+    assertThat(recovery.result()).contains("healthy");
+    assertHolds(file(B), 1);
+    assertHolds(files(B, ".aside").getFirst(), 2);
+  }
+
+  @Test
+  void client_withoutAName_keepsItsVolumeThroughMovesAndAFailover() throws Exception {
+    start(C);
+    Process client = client(C).start();
+    try (Writer commands = client.outputWriter(UTF_8);
+        BufferedReader answers = client.inputReader(UTF_8)) {
+      awaitList("an NBD client on " + C);
+      String toC = "{'name':'data','to':'%s'}".formatted(C.value());
+      assertThat(run(A, "move", toC)).doesNotContain(A.value());
+      assertThat(run(A, "move", toC)).contains("\"replicas\":2");
+      await().atMost(Duration.ofSeconds(10)).until(() -> files(A, "").isEmpty());
+      run(A, "replicate", "{'name':'data','replicas':3}");
+      run(A, "move", "{'name':'data','to':'%s'}".formatted(A.value()));
+      stop(A);
+      awaitList("degraded");
+      assertThat(client(C, "-c", "write -P 9 0 2M").start().waitFor()).isNotZero();
+
+      commands.write("write -P 2 0 2M\n");
+      commands.flush();
+      assertThat(answers.readLine()).contains("wrote");
+    } finally {
+      client.waitFor();
+    }
+    assertThat(run(B, "replicate", "{'name':'data','replicas':1}")).contains("healthy");
+    assertThat(io(B, "read -P 2 0 2M")).isTrue();
+  }
+
+  @Test
+  void drain_movesOnlyLastCopies_andARemovalReplacesTheRest() throws Exception {
+    start(C);
+    run(A, "create", "{'name':'single','size':'1MiB'}");
+    String step = "{'node':'" + A.value() + "','step':'%s'}";
+
+    assertThat(run(B, "drain", step.formatted("drain"))).contains("\"last\":[\"volume single\"]");
+    assertThat(run(B, "drain", step.formatted("move"))).contains("\"last\":[]");
+    await().atMost(Duration.ofSeconds(10)).until(() -> files(A, ".raw").size() == 1);
+    stop(A);
+    run(B, "drain", step.formatted("removed"));
+
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .untilAsserted(
+            () ->
+                assertThat(fleet.run("list", ""))
+                    .doesNotContain("degraded", "unavailable", A.value()));
+    assertThat(io(C, "read -P 1 0 2M")).isTrue();
+  }
+
+  @Test
+  void node_servesMoreThanAHundredCopies() {
+    List<HarnessTask> creations =
+        Stream.iterate(0, it -> it + 1)
+            .limit(101)
+            .map(
+                it ->
+                    slot(A)
+                        .submit(
+                            "create",
+                            "{\"name\":\"v%d\",\"size\":\"1MiB\",\"replicas\":2}".formatted(it)))
+            .toList();
+
+    assertThat(creations).allSatisfy(it -> assertThat(it.result()).contains("healthy"));
+  }
+}
