@@ -135,12 +135,13 @@ final class LeaseDecisions {
   /**
    * Whoever placed the task had not heard of the drain yet. An attempt that has had a lease here is
    * no new task: it has lost what it needs and goes on. A drained node still serves its API, for
-   * which it needs the policy engine.
+   * which it needs the policy engine, and its data.
    */
   private Optional<LeaseVerdict> refusedByDrain(ComponentState state, LeaseHolder holder) {
     return drained.getAsBoolean()
             && !holder.isCore()
             && state.attemptOf(holder.task()) != holder.attempt()
+            && !releases.servesData(id.component())
         ? Optional.of(
             new LeaseVerdict.Refuse(
                 "node %s is drained: it takes no new task".formatted(id.node().shortForm()),

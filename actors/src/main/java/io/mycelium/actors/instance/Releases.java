@@ -19,6 +19,11 @@ public interface Releases {
   /** The index of the last entry that this node knows. */
   long lastIndex();
 
+  /** Whether the component keeps data on nodes, or is needed by one that does. */
+  default boolean servesData(ComponentId component) {
+    return false;
+  }
+
   /**
    * What a new lease takes; without update rules, the newest in the range.
    *

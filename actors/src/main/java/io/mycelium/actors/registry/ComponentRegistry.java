@@ -2,6 +2,12 @@ package io.mycelium.actors.registry;
 
 import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.version.CompatibilityMatrix;
+import io.mycelium.actors.version.ComponentVersionRegistry;
+import io.mycelium.actors.version.DependencyResolver;
+import io.mycelium.actors.version.Resolution;
+import io.mycelium.actors.version.VersionBound;
+import io.mycelium.api.Component;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
@@ -209,7 +215,31 @@ public final class ComponentRegistry implements Releases {
         manifest.version(),
         manifest.root(),
         manifest.contentBytes(),
-        manifest.memoryBytes());
+        manifest.memoryBytes(),
+        manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN));
+  }
+
+  @Override
+  public boolean servesData(ComponentId component) {
+    ReleaseLog log = log();
+    return log.components().stream()
+        .flatMap(each -> log.releases(each).stream())
+        .filter(io.mycelium.distribution.release.Release::isUsable)
+        .map(release -> released(release.verified().manifest()))
+        .filter(FleetView.ReleaseFacts::keepsData)
+        .anyMatch(keeper -> keeper.component().equals(component) || needs(log, keeper, component));
+  }
+
+  private static boolean needs(ReleaseLog log, FleetView.ReleaseFacts release, ComponentId other) {
+    var resolver =
+        new DependencyResolver(
+            ComponentVersionRegistry.of(log),
+            CompatibilityMatrix.EMPTY,
+            VersionBound.OfComponents.NONE,
+            Component.API_VERSION);
+    return resolver.resolve(release.component(), VersionRange.exactly(release.version()))
+            instanceof Resolution.Selected selected
+        && selected.loadOrder().stream().anyMatch(each -> each.component().equals(other));
   }
 
   /** Takes a longer log that the reader has verified. */

@@ -56,6 +56,11 @@ public final class PolicedReleases implements Releases {
   }
 
   @Override
+  public boolean servesData(ComponentId component) {
+    return registry.servesData(component);
+  }
+
+  @Override
   public boolean awaits(ComponentId component, Runnable known) {
     return policies.awaits(component, known);
   }

@@ -48,20 +48,26 @@ sealed interface Target {
         };
     Map<NodeId, Target> targets = new TreeMap<>();
     for (FleetView.NodeFacts node : view.nodes()) {
+      boolean keepsData =
+          newest.filter(is -> releases.takenOn(node.node(), is, range).keepsData()).isPresent();
       targets.put(
           node.node(),
-          obstacle(rule, node, view.capabilities()).orElseGet(() -> version.apply(node.node())));
+          obstacle(rule, node, view.capabilities(), current && !keepsData)
+              .orElseGet(() -> version.apply(node.node())));
     }
     return targets;
   }
 
   private static Optional<Target> obstacle(
-      ResidentRule rule, FleetView.NodeFacts node, CapabilityBoard capabilities) {
+      ResidentRule rule,
+      FleetView.NodeFacts node,
+      CapabilityBoard capabilities,
+      boolean stopsAtDrain) {
     Work.Requirements wanted = rule.work().requirements();
     if (!rule.selector().matches(node) || wanted.notOn().contains(node.node())) {
       return Optional.of(new Unselected());
     }
-    if (node.drained()) {
+    if (node.drained() && stopsAtDrain) {
       return Optional.of(new Skipped("drained"));
     }
     if (!node.reachable()) {

@@ -129,7 +129,26 @@ public record FleetView(
     record Awaited(String text) implements Besides {}
   }
 
-  /** What placing needs to know of a release. */
+  /**
+   * What placing needs to know of a release.
+   *
+   * @param keepsData whether it declares the operation {@value #DRAIN}, and so serves its data also
+   *     on a drained node
+   */
   public record ReleaseFacts(
-      ComponentId component, Version version, Digest root, long contentBytes, long memoryBytes) {}
+      ComponentId component,
+      Version version,
+      Digest root,
+      long contentBytes,
+      long memoryBytes,
+      boolean keepsData) {
+    /** The operation by which a component says that it keeps data on nodes. */
+    public static final String DRAIN = "drain";
+
+    /** A release that keeps no data on nodes. */
+    public ReleaseFacts(
+        ComponentId component, Version version, Digest root, long contentBytes, long memoryBytes) {
+      this(component, version, root, contentBytes, memoryBytes, false);
+    }
+  }
 }

@@ -91,7 +91,7 @@ public sealed interface Placement {
     List<String> missing = new ArrayList<>();
     boolean elsewhere = false;
     for (NodeFacts node : view.nodes()) {
-      String reason = whyNot(node, body.work().requirements(), view);
+      String reason = whyNot(node, body, releases.getFirst(), view);
       if (reason == null) {
         switch (Loads.on(node.node(), body, releases, view.releases())) {
           case Loads.Not(String text, boolean awaited) -> {
@@ -159,7 +159,9 @@ public sealed interface Placement {
         .map(is -> new Here(is.node().node(), is.node().incarnation(), is.loads().besides()));
   }
 
-  private static @Nullable String whyNot(NodeFacts node, Work.Requirements wanted, FleetView view) {
+  private static @Nullable String whyNot(
+      NodeFacts node, NetworkTask body, ReleaseFacts newest, FleetView view) {
+    Work.Requirements wanted = body.work().requirements();
     if (wanted.node() != null && !wanted.node().equals(node.node())) {
       return "the task is bound to node " + wanted.node().shortForm();
     }
@@ -172,12 +174,25 @@ public sealed interface Placement {
     if (!node.reachable()) {
       return "unreachable";
     }
-    if (node.drained()) {
+    if (node.drained() && !runsOnDrained(node, body, newest, view)) {
       return "drained";
     }
     return wanted.zone() != null && !wanted.zone().equals(node.zone())
         ? "zone is %s, wanted is %s".formatted(node.zone(), wanted.zone())
         : view.capabilities().lack(node.node(), wanted.capabilities()).orElse(null);
+  }
+
+  /**
+   * A component that keeps data does, if the task is bound to the node or all nodes are drained.
+   */
+  private static boolean runsOnDrained(
+      NodeFacts node, NetworkTask body, ReleaseFacts newest, FleetView view) {
+    return view.releases().takenOn(node.node(), newest, body.loads().getFirst().range()).keepsData()
+        && (body.work().requirements().node() != null
+            || view.nodes().stream()
+                .noneMatch(
+                    other ->
+                        other.reachable() && !other.drained() && other.kind() != NodeKind.HYPHA));
   }
 
   private static @Nullable String noRoom(

@@ -69,4 +69,12 @@ class DrainedTest {
 
     assertThat(acquire(LeaseHolder.OF_CORE + "1")).isInstanceOf(LeaseVerdict.Grant.class);
   }
+
+  @Test
+  void lease_onADrainedNode_isGrantedOnAComponentThatServesData() {
+    drained.set(true);
+    releases.servesData = true;
+
+    assertThat(acquire("serve")).isInstanceOf(LeaseVerdict.Grant.class);
+  }
 }

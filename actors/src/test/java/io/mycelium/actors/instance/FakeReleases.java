@@ -20,6 +20,8 @@ final class FakeReleases implements Releases {
   /** What was seen to work or to fail. */
   final List<String> seen = new CopyOnWriteArrayList<>();
 
+  boolean servesData;
+
   private long index;
   private @Nullable Version pin;
 
@@ -91,5 +93,10 @@ final class FakeReleases implements Releases {
   @Override
   public long lastIndex() {
     return index;
+  }
+
+  @Override
+  public boolean servesData(ComponentId component) {
+    return servesData;
   }
 }

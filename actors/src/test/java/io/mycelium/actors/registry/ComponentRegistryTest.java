@@ -11,8 +11,10 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Dependency;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -190,5 +192,34 @@ final class ComponentRegistryTest {
     assertThat(grown.manifest(HELLO, Version.parse("1.1.0")))
         .map(manifest -> manifest.manifest().version())
         .contains(Version.parse("1.1.0"));
+  }
+
+  @Test
+  void servesData_holdsForAComponentThatDeclaresDrain_andForWhatItNeeds() {
+    Published published = new Published(directory);
+    ComponentId store = new ComponentId("acme.store");
+    ComponentId other = new ComponentId("acme.other");
+    published.publish("1.0.0");
+    published.publish(other, "1.0.0");
+    published.publish(
+        new Declaration(
+            store,
+            Version.parse("1.0.0"),
+            "acme.Store",
+            "acme",
+            VersionRange.ANY,
+            Declaration.ANY_PLATFORM,
+            List.of(new Dependency(HELLO, VersionRange.ANY)),
+            List.of(),
+            List.of(),
+            Declaration.DEFAULT_RETENTION,
+            0,
+            Map.of("drain", "Moves data.")),
+        "store");
+    ComponentRegistry registry = new ComponentRegistry(published.log());
+
+    assertThat(List.of(store, HELLO, other))
+        .map(registry::servesData)
+        .containsExactly(true, true, false);
   }
 }

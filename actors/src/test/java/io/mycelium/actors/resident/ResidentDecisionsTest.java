@@ -176,6 +176,19 @@ final class ResidentDecisionsTest {
   }
 
   @Test
+  void residentThatKeepsData_startsStaysAndRestartsOnADrainedNode() {
+    newest = Residents.KEEPS_DATA;
+    members = List.of(member(1, NodeKind.RHIZOMORPH, "north", "drained"));
+    set(Residents.rule("all", "serve"));
+
+    assertThat(round(1)).containsExactly("start 1 3.0.0");
+    answer(Phase.RUNNING, 1);
+    assertThat(round(10)).isEmpty();
+    answer(Phase.FAILED, 1);
+    assertThat(round(10)).containsExactly("ended 1", "start 1 3.0.0");
+  }
+
+  @Test
   void drainedNodeStops_unreachableOneStays_lostOneStopsOnceItsTaskIsDown() {
     runningEverywhere();
     members =

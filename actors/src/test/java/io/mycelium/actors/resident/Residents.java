@@ -20,6 +20,7 @@ final class Residents {
   static final ComponentId COMPONENT = new ComponentId("acme.agent");
   static final Version ONE = Version.parse("1.0.0");
   static final Version TWO = Version.parse("2.0.0");
+  static final Version KEEPS_DATA = Version.parse("3.0.0");
 
   private Residents() {}
 
@@ -62,7 +63,15 @@ final class Residents {
     @Override
     public Optional<ReleaseFacts> resolve(ComponentId component, VersionRange range) {
       return Optional.ofNullable(newest)
-          .map(version -> new ReleaseFacts(component, version, Digest.of(new byte[0]), 1, 1));
+          .map(
+              version ->
+                  new ReleaseFacts(
+                      component,
+                      version,
+                      Digest.of(new byte[0]),
+                      1,
+                      1,
+                      version.equals(KEEPS_DATA)));
     }
 
     @Override

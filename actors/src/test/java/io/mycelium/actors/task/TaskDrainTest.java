@@ -12,9 +12,12 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.VersionRange;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -101,5 +104,26 @@ class TaskDrainTest {
 
     assertThat(TaskDecisions.lostAndPlaced(state, 2, "died", fleetOf(1)))
         .endsWith(new TaskEvent.Placed(3, Tasks.node(1), 1, List.of()));
+  }
+
+  @Test
+  void taskThatKeepsData_goesToADrainedNode_onlyIfBoundToItOrAllAreDrained() {
+    FleetView.NodeFacts up = Tasks.facts(Tasks.node(1));
+    var drained =
+        new FleetView.NodeFacts(
+            Tasks.node(2), 1, up.kind(), up.zone(), up.capacity(), _ -> true, true, true);
+    Work bound = Tasks.demanding(new Work.Requirements(0, null, drained.node()));
+    Placement there = new Placement.Here(drained.node(), 1, List.of());
+
+    assertThat(place(Tasks.KEEPER, bound, up, drained)).isEqualTo(there);
+    assertThat(place(Tasks.KEEPER, Tasks.work("list"), drained)).isEqualTo(there);
+    assertThat(place(Tasks.KEEPER, Tasks.work("list"), up, drained))
+        .isEqualTo(new Placement.Here(up.node(), 1, List.of()));
+    assertThat(place(SEARCH, bound, up, drained)).isInstanceOf(Placement.Nowhere.class);
+  }
+
+  private static Placement place(ComponentId component, Work work, FleetView.NodeFacts... nodes) {
+    var body = new NetworkTask.RunComponent(component, VersionRange.ANY, work);
+    return Placement.of(TASK, body, Tasks.fleet(List.of(nodes), component), Set.of());
   }
 }

@@ -27,6 +27,7 @@ final class Tasks {
   static final TaskId TASK = new TaskId("t-1");
   static final ComponentId SEARCH = new ComponentId("text-search");
   static final ComponentId WITHDRAWN = new ComponentId("withdrawn");
+  static final ComponentId KEEPER = new ComponentId("keeps-data");
   static final Version ONE = Version.parse("1.0.0");
   static final Cause CAUSE = Cause.of("ada", "submit");
   static final long GIB = 1L << 30;
@@ -103,7 +104,14 @@ final class Tasks {
           @Override
           public Optional<ReleaseFacts> resolve(ComponentId component, VersionRange range) {
             return known.contains(component) && range.contains(ONE)
-                ? Optional.of(new ReleaseFacts(component, ONE, rootOf(component), 1_000, GIB / 4))
+                ? Optional.of(
+                    new ReleaseFacts(
+                        component,
+                        ONE,
+                        rootOf(component),
+                        1_000,
+                        GIB / 4,
+                        component.equals(KEEPER)))
                 : Optional.empty();
           }
 
