@@ -29,7 +29,7 @@ final class HostedMachine {
   private static final Duration SOURCE_LIMIT = Duration.ofSeconds(5);
   private static final long MAX_CONSOLE_BYTES = 4 << 20;
 
-  /** A QEMU that ends sooner than this would end on the next node too, so the task fails. */
+  /** After QEMU has run this long, its earlier crashes no longer count. */
   private static final Duration MIN_UPTIME = Duration.ofSeconds(10);
 
   /** How the hosting has ended. */
@@ -40,9 +40,9 @@ final class HostedMachine {
     CANCELLED,
     /** Another guest owns the machine. */
     MOVED,
-    /** QEMU has ended unasked, and a replica can take over. */
+    /** QEMU has ended unasked; the record says whether the machine goes on. */
     LOST,
-    /** QEMU has ended unasked, and the task fails. */
+    /** The control thread has failed, and so does the task. */
     FAILED,
     /** The slot is unloading, and QEMU runs on for the next one. */
     LEFT
@@ -205,6 +205,9 @@ final class HostedMachine {
       limitConsole();
       replicas.reconcile(machine);
       facilities.requests().serve(spec.name(), task(), this::handle);
+      if (machine.crashes() > 0 && settled.isOver()) {
+        var _ = facilities.store().update(spec.name(), id(), it -> it.withCrashes(0));
+      }
     }
   }
 
@@ -212,10 +215,11 @@ final class HostedMachine {
     if (guest.hasPoweredOff()) {
       end(Outcome.OFF, "the guest has powered off");
     } else {
-      boolean canResume = !machine.readyNodes().isEmpty() && settled.isOver();
+      activity = "starting";
+      boolean canResume = !machine.readyNodes().isEmpty();
       // The signal that stops a node may reach QEMU first. The unload then ends this as LEFT.
       Deadline.after(canResume ? Duration.ZERO : SHUTDOWN_DELAY).await();
-      end(canResume ? Outcome.LOST : Outcome.FAILED, guest.failure());
+      end(Outcome.LOST, guest.failure());
     }
   }
 
@@ -343,7 +347,7 @@ final class HostedMachine {
     MachineStore store = facilities.store();
     switch (last.outcome()) {
       case CANCELLED -> store.delete(spec.name(), id());
-      case LOST -> store.update(spec.name(), id(), MachineRecord::ownerLost);
+      case LOST -> store.update(spec.name(), id(), it -> it.crashed(last.reason()));
       case OFF -> store.update(spec.name(), id(), it -> it.ownerEnded(MachineRecord.Owner.OFF));
       case FAILED -> store.update(spec.name(), id(), it -> it.ownerEnded(last.reason()));
       case MOVED, LEFT -> {}

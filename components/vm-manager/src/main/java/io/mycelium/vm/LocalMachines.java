@@ -94,7 +94,9 @@ final class LocalMachines {
               long fence = before.map(it -> it.owner().fence()).orElse(0L) + 1;
               var owner = new MachineRecord.Owner(self, id, fence, "");
               Hardware booted = hardware.bootedAs(hardware.machineType(), fence);
-              return boot(new MachineRecord(task, text, booted, owner, List.of()), before, again);
+              int crashes = again ? before.orElseThrow().crashes() : 0;
+              return boot(
+                  new MachineRecord(task, text, booted, owner, List.of(), crashes), before, again);
             });
     return get(id);
   }

@@ -14,9 +14,16 @@ import java.util.stream.Stream;
  * What the fleet knows of a machine that has been started.
  *
  * @param text its specification
+ * @param crashes how many times in a row QEMU has ended unasked without a steady run in between
  */
 record MachineRecord(
-    TaskId task, String text, Hardware hardware, Owner owner, List<Replica> replicas) {
+    TaskId task, String text, Hardware hardware, Owner owner, List<Replica> replicas, int crashes) {
+  /** A QEMU that crashes this often in a row would do so again, so the task fails. */
+  static final int MAX_CRASHES = 3;
+
+  MachineRecord(TaskId task, String text, Hardware hardware, Owner owner, List<Replica> replicas) {
+    this(task, text, hardware, owner, replicas, 0);
+  }
 
   /**
    * What must be the same on every node that resumes the machine.
@@ -121,13 +128,13 @@ record MachineRecord(
   }
 
   MachineRecord with(Hardware changed) {
-    return new MachineRecord(task, text, changed, owner, replicas);
+    return new MachineRecord(task, text, changed, owner, replicas, crashes);
   }
 
   /** The next owner starts without replicas. */
   MachineRecord ownedBy(NodeId node, String id) {
     return new MachineRecord(
-        task, text, hardware, new Owner(node, id, owner.fence() + 1, ""), List.of());
+        task, text, hardware, new Owner(node, id, owner.fence() + 1, ""), List.of(), crashes);
   }
 
   MachineRecord ownerLost() {
@@ -136,7 +143,22 @@ record MachineRecord(
 
   MachineRecord ownerEnded(String end) {
     Owner ended = new Owner(owner.node(), owner.id(), owner.fence(), end);
-    return new MachineRecord(task, text, hardware, ended, ended.isFinal() ? List.of() : replicas);
+    return new MachineRecord(
+        task, text, hardware, ended, ended.isFinal() ? List.of() : replicas, crashes);
+  }
+
+  /** QEMU has ended unasked. The machine goes on, unless that keeps happening. */
+  MachineRecord crashed(String failure) {
+    MachineRecord counted = withCrashes(crashes + 1);
+    return counted.crashes < MAX_CRASHES
+        ? counted.ownerLost()
+        : counted.ownerEnded(
+            "QEMU has crashed %d times in a row; the last time: %s"
+                .formatted(MAX_CRASHES, failure));
+  }
+
+  MachineRecord withCrashes(int count) {
+    return new MachineRecord(task, text, hardware, owner, replicas, count);
   }
 
   MachineRecord adding(String id) {
@@ -166,7 +188,7 @@ record MachineRecord(
   }
 
   private MachineRecord withReplicas(Stream<Replica> changed) {
-    return new MachineRecord(task, text, hardware, owner, changed.toList());
+    return new MachineRecord(task, text, hardware, owner, changed.toList(), crashes);
   }
 
   /** The stored form. Versions run side by side, so it may only gain fields. */
@@ -183,6 +205,7 @@ record MachineRecord(
             Map.entry("id", owner.id()),
             Map.entry("fence", owner.fence()),
             Map.entry("end", owner.end()),
+            Map.entry("crashes", crashes),
             Map.entry("replicas", replicas.stream().map(MachineRecord::stored).toList())));
   }
 
@@ -208,7 +231,8 @@ record MachineRecord(
             text(fields, "end")),
         fields.get("replicas") instanceof List<?> list
             ? list.stream().map(each -> replicaOf((Map<?, ?>) each)).toList()
-            : List.of());
+            : List.of(),
+        fields.get("crashes") instanceof Long count ? count.intValue() : 0);
   }
 
   private static Replica replicaOf(Map<?, ?> fields) {

@@ -190,6 +190,25 @@ class QemuMachineTest {
   }
 
   @Test
+  void machine_whoseQemuIsKilled_bootsAgain_andFailsAtTheThirdTimeInARow() {
+    HarnessTask task = node.submit("host", SPEC);
+
+    for (int boot = 1; boot <= MachineRecord.MAX_CRASHES; boot++) {
+      long fence = boot;
+      await(
+          () ->
+              node.store()
+                  .get("machine/web")
+                  .filter(it -> MachineRecord.of(it.value()).owner().fence() == fence)
+                  .isPresent());
+      await(() -> task.progress().getLast().message().startsWith("running"));
+      guests().forEach(ProcessHandle::destroyForcibly);
+    }
+
+    assertThat(task.failure()).contains("3 times in a row", "code 137");
+  }
+
+  @Test
   void guest_whoseRecordNamesAnotherOwner_isKilled() {
     HarnessTask task = node.submit("host", SPEC);
     task.awaitLog("booted");

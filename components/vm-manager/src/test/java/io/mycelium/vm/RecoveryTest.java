@@ -70,6 +70,18 @@ class RecoveryTest {
   }
 
   @Test
+  void machine_whoseQemuCrashes_bootsAgain_untilThatKeepsHappening() {
+    MachineRecord once = MachineRecord.of(machine(false).crashed("code 137").bytes());
+    MachineRecord twice = once.ownedBy(HOST, "second").crashed("code 137");
+    MachineRecord third = twice.ownedBy(HOST, "third");
+
+    assertThat(Recovery.of(once, HOST, ALL, false)).isEqualTo(new Recovery.Reboot());
+    assertThat(twice.owner().isFinal()).isFalse();
+    assertThat(third.withCrashes(0).crashed("code 1").owner().isFinal()).isFalse();
+    assertThat(third.crashed("code 1").owner().end()).contains("3 times", "code 1");
+  }
+
+  @Test
   void record_inItsStoredForm_isRead() {
     String stored =
         """
