@@ -22,9 +22,13 @@ public record Expulsion(
   /**
    * Obeys what the root has signed and the log does not say yet. If it is this node that was
    * revoked it goes on until the log says so, for it is the one that tells the log. Blocks.
+   *
+   * @return whether this node is among them
    */
-  public void obeyOfOthers(List<RevokedNode> all) {
-    obey(all.stream().filter(each -> !each.node().equals(self)).toList());
+  public boolean obeyOfOthers(List<RevokedNode> all) {
+    List<RevokedNode> others = all.stream().filter(each -> !each.node().equals(self)).toList();
+    obey(others);
+    return others.size() < all.size();
   }
 
   /**

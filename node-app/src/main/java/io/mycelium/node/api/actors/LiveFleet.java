@@ -27,9 +27,9 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -53,7 +53,8 @@ public final class LiveFleet {
    * @param metrics what this node measures of itself
    * @param swarms its downloads
    * @param witnesses who vouches for the release log
-   * @param revoked takes other nodes out of the fleet whose keys the root has revoked. Blocks
+   * @param revoked takes other nodes out of the fleet whose keys the root has revoked, and says
+   *     whether this one is revoked too. Blocks
    * @param names the names of nodes
    * @param settings which keys are set for a component on this node, and where
    * @param cache the disk cache of this node
@@ -75,7 +76,7 @@ public final class LiveFleet {
       Supplier<MetricSnapshots> metrics,
       Swarms swarms,
       Supplier<Report> witnesses,
-      Consumer<List<RevokedNode>> revoked,
+      Predicate<List<RevokedNode>> revoked,
       Supplier<NodeNames> names,
       Function<ComponentId, Map<String, String>> settings,
       CacheControl cache,

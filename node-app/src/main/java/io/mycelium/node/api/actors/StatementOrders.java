@@ -17,19 +17,25 @@ import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.UnavailableException;
 import io.mycelium.node.api.VersionGate;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Has the release log take what somebody has signed. */
 final class StatementOrders {
+  /** The time that a node leaves its answer to be sent, before it reads that it was removed. */
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
+
   private final EntityClient asking;
   private final ComponentRegistry registry;
   private final ActorRef<NodeAgent.Command> agent;
-  private final Consumer<List<RevokedNode>> revoked;
+  private final Predicate<List<RevokedNode>> revoked;
   private final VersionGate gate;
   private final ReleaseOrders releases;
 
@@ -37,13 +43,14 @@ final class StatementOrders {
    * Orders of this node.
    *
    * @param agent is told that there is more to read
-   * @param revoked takes other nodes out of the fleet. Blocks
+   * @param revoked takes other nodes out of the fleet, and says whether this one is revoked too.
+   *     Blocks
    */
   StatementOrders(
       EntityClient asking,
       ComponentRegistry registry,
       ActorRef<NodeAgent.Command> agent,
-      Consumer<List<RevokedNode>> revoked,
+      Predicate<List<RevokedNode>> revoked,
       VersionGate gate) {
     this.asking = asking;
     this.registry = registry;
@@ -59,8 +66,9 @@ final class StatementOrders {
       return tooNew.get();
     }
     ReleaseLogReply reply;
+    boolean removesThisNode;
     try {
-      expelFirst(statement);
+      removesThisNode = expelFirst(statement);
       reply =
           asking.order(
               ReleaseLogActor.KEY,
@@ -72,8 +80,14 @@ final class StatementOrders {
     }
     return switch (reply) {
       case ReleaseLogReply.Appended(long index, var head, boolean fresh) -> {
-        agent.tell(new NodeAgent.Command.ReadReleases(new LogHead(head.lastIndex(), head.root())));
-        boolean known = KnownLog.await(registry, index) || registry.obeys(index);
+        var read = new NodeAgent.Command.ReadReleases(new LogHead(head.lastIndex(), head.root()));
+        if (removesThisNode) {
+          CompletableFuture.delayedExecutor(ANSWER_TIME.toMillis(), TimeUnit.MILLISECONDS)
+              .execute(() -> agent.tell(read));
+        } else {
+          agent.tell(read);
+        }
+        boolean known = removesThisNode || KnownLog.await(registry, index) || registry.obeys(index);
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("index", index);
         facts.put("fresh", fresh);
@@ -99,15 +113,18 @@ final class StatementOrders {
   /**
    * A node that is to be revoked may be the one that has the log, and would not write it down. What
    * the root has signed needs nobody's consent, so that node leaves first, and the log moves.
+   *
+   * @return whether the statement revokes this node, which stays until it has answered
    */
-  private void expelFirst(byte[] statement) {
+  private boolean expelFirst(byte[] statement) {
     ReleaseLog log = registry.verified();
     if (statement.length <= SignedStatement.MAX_BYTES
         && log.append(new SignedStatement(statement)) instanceof AppendResult.Appended appended
         && appended.log().revokedNodes().size() > log.revokedNodes().size()) {
       asking.refuseWithoutJournal();
-      revoked.accept(appended.log().revokedNodes());
+      return revoked.test(appended.log().revokedNodes());
     }
+    return false;
   }
 
   private Optional<ReleaseStatement.Publish> publication(long index) {

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +48,8 @@ final class StatementOrdersTest {
   private final ReleaseLogReply.TreeHead head =
       new ReleaseLogReply.TreeHead(log.head().lastIndex(), log.head().root());
   private final List<NodeId> expelled = new ArrayList<>();
+  private final TestProbe<NodeAgent.Command> agent = kit.createTestProbe();
+  private boolean isThisNode;
 
   @SuppressWarnings("NullAway.Init")
   private JournalServer server;
@@ -91,8 +94,11 @@ final class StatementOrdersTest {
         new StatementOrders(
             new EntityClient(new Hosted(), journal),
             new ComponentRegistry(log),
-            kit.<NodeAgent.Command>createTestProbe().ref(),
-            nodes -> nodes.stream().map(RevokedNode::node).forEach(expelled::add),
+            agent.ref(),
+            nodes -> {
+              nodes.stream().map(RevokedNode::node).forEach(expelled::add);
+              return isThisNode;
+            },
             new VersionGate(List::of, () -> NodeNames.NONE));
     return orders.append(
         SignedStatement.sign(
@@ -123,5 +129,15 @@ final class StatementOrdersTest {
             refused -> assertThat(refused.message()).startsWith("nothing was done"));
     assertThat(expelled).isEmpty();
     server = JournalServer.start(directory.resolve("journal"), 0);
+  }
+
+  @Test
+  void revocation_ofThisNode_isAnsweredBeforeTheNodeReadsItAndEnds() {
+    isThisNode = true;
+
+    assertThat(revoke(root)).isInstanceOf(Outcome.Done.class);
+
+    agent.expectNoMessage(Duration.ofMillis(50));
+    agent.expectMessageClass(NodeAgent.Command.ReadReleases.class);
   }
 }
