@@ -3,10 +3,12 @@ package io.mycelium.node.cli.fleet;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.client.SecondsConverter;
+import io.mycelium.node.cli.task.NodeData;
 import io.mycelium.node.cli.vm.MachineDrain;
 import io.mycelium.node.operator.RefusedException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -30,36 +32,77 @@ final class DrainOptions {
       names = "--move",
       description =
           "Restarts the node's tasks on other nodes; the interrupted attempts do not count. A task"
-              + " that no other node can run stays. Virtual machines migrate.")
+              + " that no other node can run stays. Virtual machines migrate, and data whose last copy is on the node moves.")
   private boolean move;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       description =
-          "The timeout of --wait and of each migration in seconds (default: ${DEFAULT-VALUE}).",
+          "The timeout of --wait, of each migration and of moving data, in seconds (default: ${DEFAULT-VALUE}).",
       converter = SecondsConverter.class,
       defaultValue = "300")
   private Duration limit = Duration.ZERO;
 
-  /** Machines leave first, since the drain stops the resident that serves their volumes. */
-  void prepare(String node, MachineDrain machines) throws InterruptedException {
+  @Option(
+      names = "--force",
+      description =
+          "Lets --wait and --move succeed although the node has the last copy of some data.")
+  private boolean force;
+
+  /** Machines leave first, since a drain stops the resident of storage-management 0.1.0. */
+  void prepare(String node, MachineDrain machines, NodeData data) throws InterruptedException {
     if (move) {
       var _ = machines.migrateOff(node, limit);
+    } else if (wait && !force) {
+      data.requireNoLastCopy("drains the node all the same");
     }
   }
 
   /** Returns when the node is empty, or at once if that was not asked for. */
-  void empty(ApiClient client, String node, MachineDrain machines, Consumer<String> progress)
+  void empty(
+      ApiClient client,
+      String node,
+      MachineDrain machines,
+      NodeData data,
+      Consumer<String> progress)
       throws InterruptedException {
-    if (!wait && !move) {
+    if (!move) {
+      data.tell(NodeData.Step.DRAIN);
+      if (wait) {
+        awaitTasks(client, node, Set.of(), data, progress);
+      }
       return;
     }
-    Set<String> staying = move ? machines.migrateOff(node, limit) : Set.of();
+    // The step that moves reports what is left.
+    var _ = data.run(NodeData.Step.DRAIN, NodeData.STEP_LIMIT);
+    Set<String> staying = machines.migrateOff(node, limit);
+    Optional<String> left = data.run(NodeData.Step.MOVE, limit);
+    try {
+      awaitTasks(client, node, staying, data, progress);
+    } catch (RefusedException e) {
+      left.ifPresent(data::note);
+      throw e;
+    }
+    if (left.isPresent() && !force) {
+      throw new RefusedException(
+          "the node is drained, but %s. --force accepts that".formatted(left.get()));
+    }
+    left.ifPresent(data::note);
+  }
+
+  private void awaitTasks(
+      ApiClient client,
+      String node,
+      Set<String> staying,
+      NodeData data,
+      Consumer<String> progress) {
     Duration patience = wait ? limit : MOVE_PATIENCE;
     long end = System.nanoTime() + patience.toNanos();
     int shown = 0;
-    for (List<String> open = open(client, node); !open.isEmpty(); open = open(client, node)) {
+    for (List<String> open = open(client, node, data);
+        !open.isEmpty();
+        open = open(client, node, data)) {
       if (System.nanoTime() - end > 0) {
         throw notEmpty(open, patience);
       }
@@ -78,10 +121,11 @@ final class DrainOptions {
   }
 
   /** In the order in which a task passes the states, so that none is missed between two lists. */
-  private static List<String> open(ApiClient client, String node) {
+  private static List<String> open(ApiClient client, String node, NodeData data) {
     return Stream.of("placed", "running", "cancelling")
         .map(state -> client.get("/v1/tasks?node=%s&state=%s".formatted(node, state)))
         .flatMap(list -> list.path("items").valueStream())
+        .filter(task -> !data.isServedBy(task))
         .map(task -> task.path("name").asText())
         .distinct()
         .toList();

@@ -6,8 +6,11 @@ import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.keys.NodeRemoveCommand;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.task.NodeData;
 import io.mycelium.node.cli.vm.MachineDrain;
+import java.util.Objects;
 import java.util.TreeSet;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -50,13 +53,15 @@ public final class NodeVerbsCommand implements Runnable {
       @Mixin DrainOptions running)
       throws InterruptedException {
     var machines = new MachineDrain(fleet.client(), output.display(), spec.commandLine().getErr());
-    running.prepare(fleet.nodeId(node), machines);
+    NodeData data = dataOn(fleet, node, "drain");
+    running.prepare(fleet.nodeId(node), machines, data);
     int code = tell(fleet, output, node, "drain");
     spec.commandLine().getOut().flush();
     running.empty(
         fleet.client(),
         fleet.nodeId(node),
         machines,
+        data,
         line -> spec.commandLine().getErr().printf("%s%n", line).flush());
     return code;
   }
@@ -68,8 +73,18 @@ public final class NodeVerbsCommand implements Runnable {
   int resume(
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
-      @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node) {
-    return tell(fleet, output, node, "resume");
+      @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node)
+      throws InterruptedException {
+    int code = tell(fleet, output, node, "resume");
+    spec.commandLine().getOut().flush();
+    dataOn(fleet, node, "resume").tell(NodeData.Step.RESUME);
+    return code;
+  }
+
+  /** Only the verb's own specification knows the names of nodes. */
+  private NodeData dataOn(FleetOptions fleet, String node, String verb) {
+    CommandLine command = Objects.requireNonNull(spec.subcommands().get(verb));
+    return new NodeData(fleet.client(), fleet.nodeId(node), command.getCommandSpec());
   }
 
   private int tell(FleetOptions fleet, OutputOptions output, String node, String verb) {

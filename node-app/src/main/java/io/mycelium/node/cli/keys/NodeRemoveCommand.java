@@ -2,12 +2,19 @@ package io.mycelium.node.cli.keys;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.task.NodeData;
 import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.UndecidedException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,6 +29,8 @@ import picocli.CommandLine.Spec;
         "Takes a node out of the fleet for good and revokes its key; its tasks start again elsewhere. Signed by the fleet's root.",
     mixinStandardHelpOptions = true)
 public final class NodeRemoveCommand implements Callable<Integer> {
+  private static final Duration POLL = Duration.ofMillis(300);
+
   private final PrivateKeys keys;
 
   @Spec
@@ -38,37 +47,77 @@ public final class NodeRemoveCommand implements Callable<Integer> {
   @Option(names = "--reason", description = "For the release log (default: ${DEFAULT-VALUE}).")
   private String reason = "removed by an operator";
 
+  @Option(
+      names = "--force",
+      description =
+          "Removes the node even if it has the last copy of some data, or if that is not known.")
+  private boolean force;
+
   /** The command with this source of passphrases. */
   public NodeRemoveCommand(PrivateKeys keys) {
     this.keys = keys;
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     NodeId id = new NodeId(fleet.nodeId(node));
-    boolean othersRun =
-        fleet
-            .client()
-            .get("/v1/nodes")
-            .path("items")
-            .valueStream()
-            .anyMatch(
-                each ->
-                    !each.path("name").asText().equals(id.value())
-                        && !Names.fact(each, "state").equals("lost"));
-    if (!othersRun) {
-      throw new RefusedException(
-          "%s is the only node that runs; add or start another first, or stop the fleet with 'mycelium down'"
-              .formatted(node));
+    String other = anotherNode(id);
+    NodeData data = new NodeData(fleet.client(), id.value(), spec);
+    if (!force) {
+      data.requireNoLastCopy("removes the node, and its data is lost");
     }
+    // The node that is asked now may be the one that is removed.
+    Optional<ApiClient> survivor =
+        by.isDraft() || (!force && data.components().isEmpty())
+            ? Optional.empty()
+            : Optional.of(fleet.clientOfNode(other));
     try {
       var statement = new ReleaseStatement.RevokeNode(id, reason);
       spec.commandLine()
           .getOut()
           .println(by.tell(fleet, output, statement, keys, KeyStatementsCommand.rootKey(fleet)));
-      return ExitCodes.DONE;
+      spec.commandLine().getOut().flush();
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+    if (survivor.isPresent()) {
+      awaitLeft(survivor.get(), id);
+      new NodeData(survivor.get(), id.value(), spec).tell(NodeData.Step.REMOVED);
+    }
+    return ExitCodes.DONE;
+  }
+
+  /** The id of a node that stays; one that is reachable, if there is one. */
+  private String anotherNode(NodeId removed) {
+    return fleet
+        .client()
+        .get("/v1/nodes")
+        .path("items")
+        .valueStream()
+        .filter(each -> !each.path("name").asText().equals(removed.value()))
+        .filter(each -> !Names.fact(each, "state").equals("lost"))
+        .min(Comparator.comparing(each -> Names.fact(each, "state").equals("unreachable")))
+        .map(each -> each.path("name").asText())
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "%s is the only node that runs; add or start another first, or stop the fleet with 'mycelium down'"
+                        .formatted(node)));
+  }
+
+  private static void awaitLeft(ApiClient client, NodeId removed) {
+    long end = System.nanoTime() + NodeData.STEP_LIMIT.toNanos();
+    while (isMember(client, removed) && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  private static boolean isMember(ApiClient client, NodeId node) {
+    try {
+      return !Names.fact(client.get("/v1/nodes/" + node.value()), "state").equals("lost");
+    } catch (RefusedException e) {
+      // Entities do not answer while they move off the removed node.
+      return e instanceof UndecidedException;
     }
   }
 }

@@ -34,6 +34,11 @@ public final class SigningOptions {
               + " statements that need several signers.")
   private @Nullable Path draft;
 
+  /** Whether the statement is only written to a file. */
+  boolean isDraft() {
+    return draft != null;
+  }
+
   /**
    * Sends a statement, or writes it to be signed.
    *
