@@ -109,7 +109,8 @@ final class InstanceEffects {
         // What did not work may still hold a bundle that nobody will use.
         redriveRemoval(state);
         // What only this node lacks says nothing of the release.
-        if (failed.stage() != AgentReport.Stage.UNENTITLED) {
+        boolean passes = failed.stage() == AgentReport.Stage.LOAD && failed.retryable();
+        if (!passes && !LoadDecisions.isOfNode(failed.stage(), failed.reason())) {
           observed(failed.version(), false, null, "load: " + failed.reason());
         }
       }

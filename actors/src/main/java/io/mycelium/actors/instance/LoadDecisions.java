@@ -103,6 +103,11 @@ final class LoadDecisions {
                         retryAtEpochMs)));
   }
 
+  /** Whether a load has failed for the node's keys, policy or folders, whatever the release. */
+  static boolean isOfNode(AgentReport.Stage stage, String reason) {
+    return stage == AgentReport.Stage.UNENTITLED || reason.startsWith("STORAGE_FAILED");
+  }
+
   /** The bundle is not what was published. */
   static void quarantined(PendingEvents draft, long generation, String evidence) {
     expectLoading(draft, "quarantined", generation)

@@ -131,7 +131,7 @@ final class ReportDecisions {
             .map(Bundle::failures)
             .orElse(0);
     if (failed.stage() == AgentReport.Stage.MEMORY
-        || failed.stage() == AgentReport.Stage.UNENTITLED) {
+        || LoadDecisions.isOfNode(failed.stage(), failed.reason())) {
       // Nothing is wrong with the bundle: who asks when memory is free, or a key is here, shall not
       // wait.
       return nowMs.getAsLong() + settings.retryMin().toMillis();

@@ -15,7 +15,6 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +29,7 @@ final class LeaseClient {
 
   private final TaskId task;
   private final Entities entities;
+  private final FleetViews fleet;
   private final ActorRef<LeaseReply> answers;
 
   /**
@@ -38,9 +38,10 @@ final class LeaseClient {
    * @param answers hears what instances answer, to earlier attempts too, so that a lease granted
    *     too late is given back
    */
-  LeaseClient(TaskId task, Entities entities, ActorRef<LeaseReply> answers) {
+  LeaseClient(TaskId task, TaskPorts ports, ActorRef<LeaseReply> answers) {
     this.task = task;
-    this.entities = entities;
+    this.entities = ports.entities();
+    this.fleet = ports.fleet();
     this.answers = answers;
   }
 
@@ -54,13 +55,16 @@ final class LeaseClient {
    * for first, one after the other: it must work when they are loaded. What runs is loaded.
    */
   void acquire(TaskState.Attempting current, AttemptProgress memory, Cause cause) {
-    Optional<NetworkTask.Need> first =
-        current.besides().stream().filter(need -> !memory.isGranted(need)).findFirst();
-    first.ifPresent(need -> acquire(current, need, "", cause));
-    if (first.isEmpty() || current instanceof TaskState.Running) {
-      current.order().body().loads().stream()
-          .filter(need -> !memory.isGranted(need))
-          .forEach(need -> acquire(current, need, CutOffDecisions.whyInProcess(current), cause));
+    List<NetworkTask.Need> missing =
+        LoadOrder.of(current, fleet).stream().filter(need -> !memory.isGranted(need)).toList();
+    boolean waits = false;
+    for (NetworkTask.Need need : missing) {
+      boolean isNamed = current.names(need.component());
+      boolean isLoaded = isNamed && current instanceof TaskState.Running;
+      if (isLoaded || !waits) {
+        acquire(current, need, isNamed ? CutOffDecisions.whyInProcess(current) : "", cause);
+        waits |= !isLoaded;
+      }
     }
   }
 

@@ -80,9 +80,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     this.shard = shard;
     this.leases =
         new LeaseClient(
-            task,
-            ports.entities(),
-            context.messageAdapter(LeaseReply.class, TaskCommand.FromInstance::new));
+            task, ports, context.messageAdapter(LeaseReply.class, TaskCommand.FromInstance::new));
     this.runner =
         new RunnerClient(
             task, context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new));

@@ -59,4 +59,16 @@ class InstanceEffectsTest {
     assertThat(releases.seen)
         .containsExactly("1.0.0 false by null: died: its process ended with 137");
   }
+
+  @Test
+  void load_thatFails_isWitnessedOnlyIfTheReleaseIsTheCause() {
+    happened(
+        new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, "SERVICE_MISSING", true, 9));
+    happened(
+        new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, "STORAGE_FAILED", false, 9));
+    happened(
+        new ComponentEvent.LoadFailed(ONE, 1, AgentReport.Stage.LOAD, "START_FAILED", false, 9));
+
+    assertThat(releases.seen).containsExactly("1.0.0 false by null: load: START_FAILED");
+  }
 }

@@ -12,7 +12,9 @@ public final class SlotException extends RuntimeException {
   private static final Pattern PASSING =
       Pattern.compile(
           "No space left on device|Disk quota exceeded|Too many open files|Cannot allocate memory"
-              + "|Resource temporarily unavailable|^the load was interrupted");
+              + "|Resource temporarily unavailable|^the load was interrupted"
+              + "|^bundle \\S+ is not on disk|^SERVICE_MISSING|facility SERVICES is not available"
+              + "|UncheckedIOException: .*(never|not) answered within");
 
   private final Stage stage;
   private final boolean stalled;

@@ -10,9 +10,13 @@ final class SlotExceptionTest {
   @CsvSource({
     "cannot extract a to b: java.nio.file.FileSystemException: b: No space left on device, true",
     "the load was interrupted, true",
+    "SERVICE_MISSING: a requires acme.Clock ^1.0.0, true",
+    "START_FAILED: NotAvailableException: facility SERVICES is not available: no offer, true",
+    "START_FAILED: java.io.UncheckedIOException: put was not answered within PT10S, true",
+    "START_FAILED: NotAvailableException: facility TASKS is not available: no permission, false",
     "SPLIT_PACKAGE: two jars have the package acme, false"
   })
-  void passes_onlyWhenTheMachineLackedSomething(String message, boolean passes) {
+  void passes_onlyWhenTheNodeLackedSomething(String message, boolean passes) {
     assertThat(new SlotException(message).passes()).isEqualTo(passes);
   }
 }
