@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigUtil;
 import io.mycelium.cluster.ClusterProfile;
 import io.mycelium.cluster.NeighbouringVersions;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.Machine;
 import io.mycelium.node.operator.ProgramVersion;
 import java.nio.file.Path;
@@ -45,8 +46,7 @@ public record MemberSettings(
             "pekko.persistence.snapshot-store.plugin",
             "mycelium.persistence.snapshot-store");
     Config set = OperatorFile.parse(operator);
-    Config defaults =
-        advertised().withFallback(MemoryDefaults.ofProcess()).withFallback(ConfigFactory.load());
+    Config defaults = advertised().withFallback(memory(set)).withFallback(ConfigFactory.load());
     KnownSettings.require(set.resolveWith(set.withFallback(defaults).resolve()));
     return ConfigFactory.parseMap(own)
         .withFallback(listening())
@@ -62,6 +62,17 @@ public record MemberSettings(
                                 identity.nodeId()))
                     .withFallback(defaults)
                     .resolve()));
+  }
+
+  private Config memory(Config set) {
+    int nodes =
+        FleetDirectory.open(operator.resolveSibling(""))
+            .map(fleet -> fleet.nodeNames().size())
+            .orElse(1);
+    Config resolved =
+        set.resolveWith(
+            set.withFallback(advertised()).withFallback(ConfigFactory.load()).resolve());
+    return MemoryDefaults.ofProcess(nodes, forNode(name, resolved));
   }
 
   /** The defaults that differ for a node with an advertised address. */
