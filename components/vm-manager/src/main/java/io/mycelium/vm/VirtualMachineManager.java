@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
 import java.io.IOException;
@@ -98,32 +97,14 @@ public final class VirtualMachineManager implements Component {
     Map<?, ?> input = withSpec(task);
     String text = text(input, "spec");
     MachineSpec spec = MachineSpec.parse(text);
-    if (spec.namespace().isPresent()) {
-      return new KubeVirtController(facilities, task, text).run();
+    String on = text(input, "on");
+    if (spec.namespace().isEmpty()) {
+      return new VmLifecycleManager(facilities, machines, task, text).run(on);
     }
-    boolean opensDisk =
-        spec.isBoundToItsNode()
-            && facilities
-                .store()
-                .load(spec.name())
-                .filter(it -> it.task().equals(task.task()))
-                .isEmpty();
-    // The task option 'node' would also bind every later attempt.
-    String first = task.attempt() == 1 || opensDisk ? text(input, "on") : "";
-    if (opensDisk && first.isEmpty() && facilities.context().members().all().size() > 1) {
-      throw new MachineException(
-          "machine %s has a writable disk, and another node may have an older copy of it; name the disk's node with --on"
-              .formatted(spec.name()));
+    if (task.attempt() == 1) {
+      VmLifecycleManager.requireOn(on, facilities.context(), task);
     }
-    if (!first.isEmpty() && !first.equals(facilities.context().node().value())) {
-      if (!facilities.context().tasks().move(task.task(), task.attempt(), new NodeId(first))) {
-        throw new MachineException(
-            "node %s is down, drained or without QEMU; see 'mycelium describe node', or choose another"
-                .formatted(first));
-      }
-      Deadline.after(Duration.ofMinutes(1)).await();
-    }
-    return new VmLifecycleManager(facilities, machines, task, text).run();
+    return new KubeVirtController(facilities, task, text).run();
   }
 
   private static Map<?, ?> command(Facilities facilities, TaskContext task)

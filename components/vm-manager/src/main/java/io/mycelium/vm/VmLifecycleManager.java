@@ -1,5 +1,6 @@
 package io.mycelium.vm;
 
+import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Members;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
@@ -55,12 +56,16 @@ final class VmLifecycleManager {
     this.self = facilities.context().node();
   }
 
-  /** Returns when the machine is off, with the reason. */
-  String run() throws IOException, InterruptedException {
+  /**
+   * Returns when the machine is off, with the reason.
+   *
+   * @param on the node of the first boot; empty for any
+   */
+  String run(String on) throws IOException, InterruptedException {
     report("starting");
     while (!task.cancelled()) {
       try {
-        Optional<String> off = step();
+        Optional<String> off = step(on);
         if (off.isPresent()) {
           return off.get();
         }
@@ -72,11 +77,19 @@ final class VmLifecycleManager {
     throw new InterruptedException();
   }
 
-  private Optional<String> step() throws IOException, InterruptedException {
+  private Optional<String> step(String on) throws IOException, InterruptedException {
     Optional<MachineRecord> stored = facilities.store().load(spec.name());
     MachineRecord machine = stored.filter(it -> it.task().equals(task.task())).orElse(null);
     if (machine == null) {
       requireFree(stored, tasks);
+      if (on.isEmpty()
+          && spec.isBoundToItsNode()
+          && facilities.context().members().all().size() > 1) {
+        throw new MachineException(
+            "machine %s has a writable disk, and another node may have an older copy of it; name the disk's node with --on"
+                .formatted(spec.name()));
+      }
+      requireOn(on, facilities.context(), task);
       return watch(machines.boot(task.task(), text, stored));
     }
     if (machine.owner().isFinal()) {
@@ -105,6 +118,23 @@ final class VmLifecycleManager {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns only if no node is named, or this one; otherwise the task moves there or fails. The
+   * task option {@code node} would also bind the attempts after the first boot.
+   */
+  static void requireOn(String on, ComponentContext context, TaskContext task)
+      throws InterruptedException {
+    if (on.isEmpty() || on.equals(context.node().value())) {
+      return;
+    }
+    if (context.tasks().move(task.task(), task.attempt(), new NodeId(on))) {
+      Deadline.after(Duration.ofMinutes(1)).await();
+    }
+    throw new MachineException(
+        "node %s is down, drained or without QEMU; see 'mycelium describe node', or choose another"
+            .formatted(on));
   }
 
   /** A machine waits for its volumes, which may be failing over with it. */

@@ -7,6 +7,7 @@ import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.UndecidedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -162,7 +163,16 @@ public final class VmCommand implements Runnable {
 
   private static Machine await(MachineTasks tasks, Machine machine, Predicate<Machine> condition)
       throws InterruptedException {
-    return Machine.of(
-        tasks.await(machine.task(), CATCH_UP, task -> condition.test(Machine.of(task))));
+    Machine after =
+        Machine.of(tasks.await(machine.task(), CATCH_UP, task -> condition.test(Machine.of(task))));
+    if (!condition.test(after)) {
+      throw new UndecidedException(
+          tasks
+              .display()
+              .named(
+                  "the command was sent, but machine %s is %s on %s (%s); see 'mycelium vm list --all'"
+                      .formatted(after.name(), after.state(), after.node(), after.detail())));
+    }
+    return after;
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.node.cli.task.InputFile;
 import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.operator.UndecidedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,7 +39,13 @@ final class VmStartCommand implements Callable<Integer> {
     String text = read();
     String node = on == null ? "" : options.fleet.nodeId(on);
     MachineTasks tasks = options.tasks();
-    JsonNode checked = tasks.run("check", Map.of("spec", text), options.limit);
+    // A node that can't load vm-manager fails the check, with the reason.
+    JsonNode checked =
+        tasks.run(
+            "check",
+            Map.of("spec", text),
+            node.isEmpty() ? Map.of() : Map.of("node", node),
+            options.limit);
     String name = checked.path("name").asText();
     String id = nextTask(tasks, name);
     String requires =
@@ -71,6 +78,14 @@ final class VmStartCommand implements Callable<Integer> {
                           name,
                           machine.isOver() ? machine.state() : "is still " + machine.state(),
                           machine.detail())));
+    }
+    if (!node.isEmpty() && !machine.node().equals(node)) {
+      throw new RefusedException(
+          tasks
+              .display()
+              .named(
+                  "machine %s is on %s instead of %s (%s); move it with 'mycelium vm migrate', or stop it"
+                      .formatted(name, machine.node(), node, machine.detail())));
     }
     if (machine.replicas().size() < replicas) {
       throw new RefusedException(
@@ -122,6 +137,9 @@ final class VmStartCommand implements Callable<Integer> {
   private static boolean exists(MachineTasks tasks, String id) {
     try {
       return tasks.task(id).isObject();
+    } catch (UndecidedException e) {
+      // Submitting an id that is taken would answer with the earlier machine.
+      throw e;
     } catch (RefusedException e) {
       return false;
     }
