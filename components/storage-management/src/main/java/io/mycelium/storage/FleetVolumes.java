@@ -6,6 +6,7 @@ import io.mycelium.storage.replication.ReplicationManager;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
 import io.mycelium.storage.volume.History;
+import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.Names;
 import io.mycelium.storage.volume.NodeVolumes;
 import io.mycelium.storage.volume.Records;
@@ -258,7 +259,7 @@ final class FleetVolumes implements NodeVolumes {
     for (NodeId node : record.copies().nodes()) {
       try {
         if (node.equals(storage.self())) {
-          storage.emptyTrash();
+          replication.trash().empty();
         } else {
           var _ = forwarding.call(node, "empty-trash", Map.of());
         }
@@ -365,7 +366,7 @@ final class FleetVolumes implements NodeVolumes {
 
   /** Labels a file again after its direct use. A damaged one stays as it is. */
   private void label(VolumeRecord volume) {
-    History next = History.beginningAt((volume.copies().history().last().start() | 1) + 3);
+    History next = History.beginningAt(Label.cleanAfter(volume.copies().history().last().start()));
     try {
       storage.files().write(storage.files().usable(volume).at(next.last().id(), next.floor()));
     } catch (VolumeException e) {

@@ -99,7 +99,7 @@ final class LocalChanges {
             .orElseThrow();
     if (unfinished.isPresent()) {
       storage.trash(unfinished.get().copies().primary()).add(replaced);
-      storage.emptyTrash();
+      replication.trash().empty();
     }
     return record;
   }

@@ -7,6 +7,7 @@ import io.mycelium.storage.replication.Health;
 import io.mycelium.storage.replication.ReplicationManager;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
+import io.mycelium.storage.volume.SnapshotFiles;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.Volume;
 import io.mycelium.storage.volume.VolumeException;
@@ -50,7 +51,14 @@ record Moves(Storage storage, ReplicationManager replication, TaskContext task) 
           "node %s has a copy of %s already; choose another, or see 'mycelium volume replicate'"
               .formatted(to, name));
     }
-    await(volume, it -> it.leaving().isEmpty() && it.current().contains(to));
+    await(
+        volume,
+        it -> !it.staying().contains(to) || (it.leaving().isEmpty() && it.current().contains(to)));
+    if (!storage.volume(name).copies().staying().contains(to)) {
+      throw VolumeException.unavailable(
+          "the move of %s to node %s was undone, or that copy has failed; see 'mycelium volume list'"
+              .formatted(name, to));
+    }
     if (from.isEmpty()) {
       handOver(storage.volume(name), to);
     }
@@ -135,6 +143,7 @@ record Moves(Storage storage, ReplicationManager replication, TaskContext task) 
       throw new VolumeException(Reason.CONFLICT, volume.copies().notes().difference());
     }
     health.requireReady(volume.copies().primary(), 0);
+    health.requireUpdated(volume);
     return volume;
   }
 
@@ -213,7 +222,10 @@ record Moves(Storage storage, ReplicationManager replication, TaskContext task) 
       storage.trash(to).remove(List.of(snapshot.id()));
     }
     try {
-      replication.fetch(snapshot, task);
+      // After a restore, the only file may be here already.
+      if (!new SnapshotFiles(storage.files()).isWhole(snapshot)) {
+        replication.fetch(snapshot, task);
+      }
     } catch (VolumeException e) {
       storage.files().delete(snapshot.id());
       throw e;

@@ -51,6 +51,7 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
     }
     VolumeRecord volume = storage.volume(name).requireReady();
     volume.claim().requireFree(name);
+    replication.health(name).requireUpdated(volume);
     Optional<VolumeRecord> snapshot =
         input.has("from")
             ? Optional.empty()
@@ -122,7 +123,7 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
   /** A clean label that is newer than the record and the present file. */
   private Label next(VolumeRecord volume, long contentBytes) {
     long present = storage.files().stored(volume.id()).map(Label::generation).orElse(0L);
-    long generation = (Math.max(present, volume.copies().history().floor()) | 1) + 3;
+    long generation = Label.cleanAfter(Math.max(present, volume.copies().history().floor()));
     long size = Math.max(volume.sizeBytes(), contentBytes);
     return new Label(volume.id(), size, History.newBranch(), generation);
   }

@@ -10,6 +10,7 @@ import io.mycelium.storage.csi.MyceliumCSIDriver;
 import io.mycelium.storage.longhorn.LonghornIntegration;
 import io.mycelium.storage.replication.Health;
 import io.mycelium.storage.replication.ReplicationManager;
+import io.mycelium.storage.replication.Trash;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.NodeVolumes;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** The component {@code storage-management}: wires its parts, and dispatches its operations. */
 public final class StorageManagement implements Component {
   private static final Duration ADOPTION_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration TRASH_INTERVAL = Duration.ofSeconds(30);
 
   private @Nullable Storage storage;
   private @Nullable ReplicationManager replication;
@@ -48,7 +50,9 @@ public final class StorageManagement implements Component {
     var _ = context.timers().every(ADOPTION_INTERVAL, replication::adopt);
     var _ = context.http().route("GET", "/volumes", _ -> listed(opened));
     new Transfers(opened).register(context.http());
-    var _ = context.keyValue().watch(opened.trash(context.node()).key(), _ -> opened.emptyTrash());
+    Trash trash = replication.trash();
+    var _ = context.keyValue().watch(opened.trash(context.node()).key(), _ -> trash.empty());
+    var _ = context.timers().every(TRASH_INTERVAL, trash::retry);
   }
 
   @Override
@@ -175,7 +179,7 @@ public final class StorageManagement implements Component {
     return switch (operation) {
       case "capacity" -> Map.of("bytes", opened.files().freeBytes());
       case "empty-trash" -> {
-        opened.emptyTrash();
+        Objects.requireNonNull(replication).trash().empty();
         yield Map.of();
       }
       default -> own(opened, task, operation, input);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.json.Json;
 import io.mycelium.kit.harness.ComponentHarness;
 import io.mycelium.kit.harness.HarnessSlot;
 import io.mycelium.kit.harness.HarnessTask;
@@ -199,6 +200,52 @@ class ReplicaFaultsTest {
         "healthy", oldCopyIsWrittenFirst ? "has set aside" : "the copy on %s is up".formatted(A));
     assertHolds(oldCopyIsWrittenFirst ? files(B, ".aside").getFirst() : file(A), 2);
     assertHolds(file(B), oldCopyIsWrittenFirst ? 3 : 2);
+  }
+
+  @Test
+  void restore_ofAMarkForDeletion_keepsTheOnlyFile() throws Exception {
+    run(A, "create", "{'name':'one','size':'1MiB'}");
+    run(A, "snapshot", "{'name':'one','snapshot':'s'}");
+    List<KeyValueStore.Entry> backup = fleet.store().list("");
+    start(C);
+    run(A, "move", "{'name':'one','to':'%s'}".formatted(C.value()));
+    String move = "{'name':'s','snapshot':true,'to':'%s'}".formatted(C.value());
+    run(C, "move", move);
+    await().atMost(Duration.ofSeconds(10)).until(() -> files(A, "").size() == 1);
+    List<String> ids =
+        files(C, "").stream().map(it -> it.toFile().getName().substring(0, 32)).toList();
+    stop(A, B, C);
+
+    restore(backup);
+    fleet.store().set("trash/" + C, Json.bytes(Map.of("ids", ids)));
+    start(A, B, C);
+    run(C, "forwarded", "{'operation':'empty-trash'}");
+
+    assertThat(run(C, "move", move)).contains(C.value());
+    assertThat(run(C, "recover", "{'name':'one','from':'%s'}".formatted(C.value())))
+        .contains("healthy");
+    assertThat(run(C, "create", "{'name':'two','from-snapshot':'s'}")).contains("healthy");
+  }
+
+  @Test
+  void file_fromTheMiddleOfARunOfWrites_isOlderAfterAStop() throws Exception {
+    Process client = client(A).start();
+    try (Writer commands = client.outputWriter(UTF_8);
+        BufferedReader answers = client.inputReader(UTF_8)) {
+      commands.append("write -P 2 0 2M\n").flush();
+      assertThat(answers.readLine() + answers.readLine()).contains("wrote");
+      byte[] older = Files.readAllBytes(file(A));
+      commands.append("write -P 3 0 2M\n").flush();
+      assertThat(answers.readLine()).contains("wrote");
+      stop(A);
+      stop(B);
+      Files.write(file(A), older);
+    }
+
+    start(B, A);
+
+    awaitList("healthy", "the copy on %s is up to date".formatted(A));
+    assertHolds(file(A), 3);
   }
 
   @Test

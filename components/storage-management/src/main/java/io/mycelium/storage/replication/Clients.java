@@ -118,6 +118,9 @@ final class Clients {
         session.drop();
       }
     }
+    if (!keepers.haveTried()) {
+      grace = Deadline.after(GRACE);
+    }
     if (sessions.isEmpty() && grace.isOver()) {
       grace = Deadline.after(GRACE);
       if (storage

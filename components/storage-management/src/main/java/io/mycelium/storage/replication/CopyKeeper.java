@@ -57,6 +57,10 @@ final class CopyKeeper implements Runnable {
     var _ = tried.await(ANSWER_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
   }
 
+  boolean hasTried() {
+    return tried.getCount() == 0;
+  }
+
   /** Returns when the epoch is over, or the node is to have no copy any more. */
   @Override
   public void run() {

@@ -4,6 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.json.Json;
 import io.mycelium.storage.volume.Copies;
 import io.mycelium.storage.volume.Fields;
+import io.mycelium.storage.volume.SnapshotFiles;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.Volume;
 import io.mycelium.storage.volume.VolumeException;
@@ -36,11 +37,13 @@ public final class Health {
   static Map<String, Object> report(Storage storage, @Nullable Primaries primaries, String only) {
     Map<String, String> faults = new HashMap<>();
     List<String> unlinked = new ArrayList<>();
-    for (VolumeRecord volume : storage.volumes().known()) {
+    // The watch may be behind, and the answer about one volume can decide a deletion.
+    for (VolumeRecord volume :
+        only.isEmpty()
+            ? storage.volumes().known()
+            : storage.volumes().load(only).stream().toList()) {
       Copies copies = volume.copies();
-      if (volume.ready()
-          && (only.isEmpty() || only.equals(volume.name()))
-          && copies.current().contains(storage.self())) {
+      if (volume.ready() && copies.current().contains(storage.self())) {
         try {
           var _ = storage.files().usable(volume);
         } catch (VolumeException e) {
@@ -58,7 +61,30 @@ public final class Health {
         "bytes", storage.files().freeBytes(),
         "faults", faults,
         "unlinked", unlinked,
-        "aside", aside);
+        "aside", aside,
+        "snapshot", only.isEmpty() ? "" : snapshotHere(storage, only));
+  }
+
+  /** The id of the snapshot of this name, if this node has its file. */
+  private static String snapshotHere(Storage storage, String name) {
+    return storage
+        .snapshots()
+        .load(name)
+        .map(VolumeRecord::id)
+        .filter(new SnapshotFiles(storage.files())::exists)
+        .orElse("");
+  }
+
+  /** Whether a snapshot's node confirms that it has the file. */
+  boolean hasSnapshot(VolumeRecord snapshot) {
+    return reportOf(snapshot.copies().primary())
+        .filter(it -> it.text("snapshot").equals(snapshot.id()))
+        .isPresent();
+  }
+
+  /** Throws if a copy is served by a version that neither moves copies nor sets them aside. */
+  public void requireUpdated(VolumeRecord volume) {
+    volume.copies().nodes().stream().filter(this::serves).forEach(node -> requireReady(node, 0));
   }
 
   private Optional<Fields> reportOf(NodeId node) {

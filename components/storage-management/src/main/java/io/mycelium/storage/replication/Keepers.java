@@ -38,6 +38,12 @@ final class Keepers {
     }
   }
 
+  /** Whether clients can be admitted without a wait. */
+  boolean haveTried() {
+    return keepers.entrySet().stream()
+        .allMatch(it -> !primary.isCurrent(it.getKey()) || it.getValue().hasTried());
+  }
+
   /** Starts what is due; never waits. */
   void check() {
     if (!primary.isOpen()) {

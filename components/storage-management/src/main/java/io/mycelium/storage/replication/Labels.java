@@ -9,6 +9,10 @@ import java.time.Duration;
 /** The label of a primary's current copies, which changes when writes begin and pause. */
 final class Labels {
   private static final Duration IDLE = Duration.ofSeconds(2);
+
+  /** Also without a pause the generation grows, so that an older file can be told. */
+  private static final Duration MAX_AGE = Duration.ofSeconds(15);
+
   private static final Reply DONE = Reply.of(0);
 
   /** Writes a label to every current copy. */
@@ -21,6 +25,7 @@ final class Labels {
   private volatile long branch;
   private volatile long written;
   private volatile Deadline idle = Deadline.after(IDLE);
+  private volatile Deadline old = Deadline.after(MAX_AGE);
 
   Labels(Label label, long branch, Writer writer) {
     this.label = label;
@@ -46,10 +51,10 @@ final class Labels {
     branch = next;
   }
 
-  /** Returns when the copies have the present branch, and before a write an odd generation. */
+  /** Returns when the copies have the present branch, and before a write a writable generation. */
   Reply update(boolean beforeWrite) throws IOException, InterruptedException {
     if (beforeWrite) {
-      postpone();
+      idle = Deadline.after(IDLE);
     }
     if (!isOutdated(beforeWrite)) {
       return DONE;
@@ -57,7 +62,7 @@ final class Labels {
     synchronized (this) {
       Reply reply = DONE;
       while (reply.error() == 0 && isOutdated(beforeWrite)) {
-        reply = write(label.writing(branch));
+        reply = write(label.towardsWriting(branch));
       }
       return reply;
     }
@@ -65,13 +70,13 @@ final class Labels {
 
   private boolean isOutdated(boolean beforeWrite) {
     Label now = label;
-    return now.branch() != branch || (beforeWrite && now.isClean());
+    return now.branch() != branch || (beforeWrite && !now.isWritable());
   }
 
   /** The caller has flushed every copy, and holds back writes. */
   synchronized void clean() throws IOException, InterruptedException {
-    if (!label.isClean()) {
-      var _ = write(label.at(label.branch(), label.generation() + 1));
+    for (int error = 0; error == 0 && !label.isClean(); ) {
+      error = write(label.at(label.branch(), label.generation() + 1)).error();
     }
   }
 
@@ -80,15 +85,18 @@ final class Labels {
     if (reply.error() == 0) {
       label = next;
       written = next.generation();
+      old = Deadline.after(MAX_AGE);
     }
     return reply;
   }
 
+  /** Keeps a cleaning that fails from being repeated at once. */
   void postpone() {
     idle = Deadline.after(IDLE);
+    old = Deadline.after(MAX_AGE);
   }
 
-  boolean isIdle() {
-    return idle.isOver();
+  boolean isDue() {
+    return idle.isOver() || old.isOver();
   }
 }

@@ -20,6 +20,7 @@ final class LocalCopies {
 
   private final Storage storage;
   private final StorageDaemon daemon;
+  private final Deadline headStart;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
 
   /** The exports that are not removed yet, by the id of their volume. */
@@ -27,7 +28,8 @@ final class LocalCopies {
 
   private long count;
 
-  LocalCopies(Storage storage, StorageDaemon daemon) {
+  LocalCopies(Storage storage, StorageDaemon daemon, Deadline headStart) {
+    this.headStart = headStart;
     this.storage = storage;
     this.daemon = daemon;
   }
@@ -83,6 +85,12 @@ final class LocalCopies {
       label = storage.files().usable(volume);
     } catch (VolumeException e) {
       throw new VolumeException(VolumeException.Reason.CONFLICT, Wire.textOf(e));
+    }
+    if (!label.isClean()
+        && !headStart.isOver()
+        && !volume.copies().primary().equals(storage.self())) {
+      throw new VolumeException(
+          VolumeException.Reason.CONFLICT, "its machine has rebooted before the last flush");
     }
     if (label.sizeBytes() > volume.sizeBytes()) {
       // The record was restored from before an expansion. The change ends the epoch.

@@ -89,7 +89,8 @@ record PeerStreams(Storage storage, LocalCopies copies, Primaries primaries)
     // A gateway of 0.1.0 only closes the stream, both for a client that leaves and when it stops.
     new Connection(stream, session, storage.context().executor())
         .serve(
-            sizeBytes -> Wire.send(stream, Map.of("size", sizeBytes)),
+            sizeBytes ->
+                Wire.send(stream, Map.of("size", sizeBytes, "uptime-ms", Reboots.uptimeMillis())),
             e ->
                 !request.flag("disconnects")
                     && e instanceof EOFException

@@ -10,10 +10,15 @@ import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 
 /** Starts the epochs of the volumes that this node serves, and takes over those of lost nodes. */
 final class Primaries {
@@ -23,6 +28,7 @@ final class Primaries {
   /** Longer than that, so that another copy takes over from one that can't start. */
   private static final Duration RETRY = Duration.ofSeconds(8);
 
+  private static final Duration CLEANING_LIMIT = Duration.ofSeconds(1);
   private static final int MAX_DOUBLINGS = 6;
 
   private record Orphan(long epoch, Deadline due) {}
@@ -37,10 +43,10 @@ final class Primaries {
   private final Deadline headStart;
   private volatile boolean closed;
 
-  Primaries(Storage storage, LocalCopies copies) throws IOException {
+  Primaries(Storage storage, LocalCopies copies, Deadline headStart) {
     var _ = CopyKeeper.replaceAfter(storage);
     var _ = Scrub.interval(storage);
-    this.headStart = Reboots.headStart(storage.context());
+    this.headStart = headStart;
     this.storage = storage;
     this.copies = copies;
   }
@@ -203,7 +209,33 @@ final class Primaries {
     }
   }
 
-  void close() {
+  /** Labels what was written last, if that is quick, and ends all epochs. */
+  void cleanAndClose() {
+    closed = true;
+    var _ = Thread.interrupted();
+    List<Callable<Boolean>> cleanings = new ArrayList<>();
+    for (Clients clients : served.values()) {
+      cleanings.add(
+          () -> {
+            clients.primary().clean();
+            return true;
+          });
+    }
+    try {
+      Deadline limit = Deadline.after(CLEANING_LIMIT);
+      List<Future<Boolean>> all =
+          cleanings.stream().map(storage.context().executor()::submit).toList();
+      while (!all.stream().allMatch(Future::isDone) && !limit.isOver()) {
+        Deadline.pause(CLEANING_LIMIT.dividedBy(100));
+      }
+    } catch (InterruptedException | RejectedExecutionException e) {
+      storage.context().log().debug("the next epoch compares the copies: " + e);
+    } finally {
+      close();
+    }
+  }
+
+  private void close() {
     closed = true;
     for (Clients clients : served.values()) {
       clients.primary().close("its node has stopped serving volumes");

@@ -118,8 +118,10 @@ final class Primary {
           }
         });
     if (own.join().error() != 0) {
-      compared.clear();
-      return failedLocally(own.join(), written);
+      Reply failure = failedLocally(own.join(), written);
+      // The request may have had a part of its effect, so the copies must be compared again.
+      targets.values().forEach(link -> link.close(failure.problem()));
+      return failure;
     }
     targets.forEach(
         (node, link) -> {
@@ -140,9 +142,9 @@ final class Primary {
     return link == null || link.isOpen() ? "it is not connected" : link.whyClosed();
   }
 
-  /** Whether writes have paused, and {@link #clean} can succeed. */
+  /** Whether writes have paused or lasted long, and {@link #clean} can succeed. */
   boolean isDueForCleaning() {
-    return labels.isIdle() && canClean();
+    return labels.isDue() && canClean();
   }
 
   private boolean canClean() {
@@ -284,7 +286,11 @@ final class Primary {
         markStale(node, link.whyClosed());
         throw new IOException(link.whyClosed());
       }
-      settle(it -> (unlabelled.isEmpty() ? it : withFloor(it)).withCurrent(node).noting(note));
+      settle(
+          it ->
+              (unlabelled.isEmpty() ? it : it.with(it.history().unlabelled()))
+                  .withCurrent(node)
+                  .noting(note));
       compared.add(node);
     }
   }

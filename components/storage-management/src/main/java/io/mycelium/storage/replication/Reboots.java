@@ -12,6 +12,12 @@ final class Reboots {
 
   private Reboots() {}
 
+  /** How long this machine has been running, in milliseconds. */
+  static long uptimeMillis() throws IOException {
+    String seconds = Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0];
+    return (long) (Double.parseDouble(seconds) * 1000);
+  }
+
   /** Until when this node leaves its volumes to other current copies. */
   static Deadline headStart(ComponentContext context) throws IOException {
     String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));

@@ -47,6 +47,7 @@ public final class ReplicationManager {
   private final ComponentContext context;
   private final Peers peers;
   private final FileExports exports;
+  private final Trash trash;
   private final AtomicBoolean taken = new AtomicBoolean();
   private volatile @Nullable Primaries primaries;
   private volatile @Nullable LocalCopies localCopies;
@@ -57,6 +58,11 @@ public final class ReplicationManager {
     this.context = storage.context();
     this.peers = new Peers(storage);
     this.exports = new FileExports(context);
+    this.trash = new Trash(storage);
+  }
+
+  public Trash trash() {
+    return trash;
   }
 
   /** Takes over the attached volumes of the previous version; call it every few seconds. */
@@ -88,8 +94,9 @@ public final class ReplicationManager {
 
   private void serve(TaskContext task, Sockets sockets, StorageDaemon daemon)
       throws IOException, InterruptedException {
-    LocalCopies copies = new LocalCopies(storage, daemon);
-    Primaries served = new Primaries(storage, copies);
+    Deadline headStart = Reboots.headStart(context);
+    LocalCopies copies = new LocalCopies(storage, daemon, headStart);
+    Primaries served = new Primaries(storage, copies, headStart);
     Gateway gateway = new Gateway(storage, served, sockets);
     try (Registration _ = storage.volumes().watch();
         Registration _ =
@@ -111,8 +118,8 @@ public final class ReplicationManager {
     } finally {
       primaries = null;
       localCopies = null;
-      served.close();
       gateway.close();
+      served.cleanAndClose();
       copies.close();
     }
   }

@@ -3,6 +3,7 @@ package io.mycelium.storage.replication;
 import io.mycelium.api.NodeId;
 import io.mycelium.storage.replication.Nbd.Reply;
 import io.mycelium.storage.replication.Nbd.Request;
+import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
@@ -37,6 +38,7 @@ final class Upstream implements Session {
   private final Client client;
   private final ByteChannel socket;
   private final AtomicBoolean isResuming = new AtomicBoolean();
+  private final Unflushed unflushed = new Unflushed();
   private volatile boolean resumes;
   private volatile @Nullable Session session;
   private volatile @Nullable Dialled dialled;
@@ -80,8 +82,12 @@ final class Upstream implements Session {
           new Peers(storage).open(primary, Peers.CLIENT, request, Peers.NO_TIMEOUT);
       dialled = new Dialled(primary, stream);
       try {
-        long sizeBytes = Wire.receive(stream).number("size");
-        return new Remote(Link.over(stream, storage.context().executor()), sizeBytes);
+        Fields greeting = Wire.receive(stream);
+        if (greeting.has("uptime-ms")
+            && unflushed.isOlderThan(Duration.ofMillis(greeting.number("uptime-ms")))) {
+          throw new VolumeException(Reason.CONFLICT, "a reboot may have lost unflushed writes");
+        }
+        return new Remote(Link.over(stream, storage.context().executor()), greeting.number("size"));
       } catch (IOException | VolumeException e) {
         Wire.close(stream);
         throw e;
@@ -107,7 +113,12 @@ final class Upstream implements Session {
     while (true) {
       Session used = session();
       try {
-        return used.execute(request);
+        long before = unflushed.count();
+        Reply reply = used.execute(request);
+        if (reply.error() == 0) {
+          unflushed.acknowledged(request, before);
+        }
+        return reply;
       } catch (IOException e) {
         resume(used);
       }

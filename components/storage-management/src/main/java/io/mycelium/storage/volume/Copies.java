@@ -42,7 +42,7 @@ public record Copies(
         Stream.concat(Stream.of(primary), others.stream()).toList(),
         List.of(primary),
         List.of(),
-        History.beginningAt(2),
+        History.beginningAt(Label.cleanAfter(0)),
         new Notes("", "", ""));
   }
 

@@ -11,7 +11,8 @@ import java.util.zip.CRC32C;
  * 0 and generation 0.
  *
  * @param branch see {@link History}
- * @param generation odd from a first write until all copies have flushed the last one
+ * @param generation goes round three steps: clean, about to be written, and writable. So a copy
+ *     that is one step ahead of a clean one holds no further data.
  */
 public record Label(String id, long sizeBytes, long branch, long generation) {
   public static final int BYTES = 4096;
@@ -22,17 +23,28 @@ public record Label(String id, long sizeBytes, long branch, long generation) {
   /** "MYCELVOL". */
   private static final long MAGIC = 0x4d5943454c564f4cL;
 
+  private static final int STEPS = 3;
   private static final int ID_BYTES = 32;
   private static final int CHECKED_BYTES = 4 * Long.BYTES + ID_BYTES;
 
-  /** Whether all copies with this label have the same content. */
-  public boolean isClean() {
-    return generation % 2 == 0;
+  /** A clean generation that is clearly later than another. */
+  public static long cleanAfter(long generation) {
+    return (generation / STEPS + 2) * STEPS;
   }
 
-  /** The label before a write. */
-  public Label writing(long next) {
-    return at(next, generation + (isClean() ? 1 : 2));
+  /** Whether all copies with this label have the same content. */
+  public boolean isClean() {
+    return generation % STEPS == 0;
+  }
+
+  /** Whether data may be written under this label. */
+  public boolean isWritable() {
+    return generation % STEPS == STEPS - 1;
+  }
+
+  /** The next label on the way to a writable one of this branch. */
+  public Label towardsWriting(long next) {
+    return at(next, generation + (isWritable() ? STEPS : 1));
   }
 
   public Label at(long nextBranch, long nextGeneration) {

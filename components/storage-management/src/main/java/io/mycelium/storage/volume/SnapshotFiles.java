@@ -16,6 +16,20 @@ public record SnapshotFiles(VolumeFiles files) {
     return files.path(id, "blocks");
   }
 
+  public boolean exists(String id) {
+    return Files.exists(of(id)) || Files.exists(files.of(id));
+  }
+
+  /** Whether this node has an undamaged file of a snapshot. */
+  public boolean isWhole(VolumeRecord snapshot) {
+    try {
+      content(snapshot).readInto((_, _) -> {});
+      return true;
+    } catch (IOException | VolumeException e) {
+      return false;
+    }
+  }
+
   /** The content. Version 0.1.0 has stored a raw image that ends after its last data. */
   public Blocks.Content content(VolumeRecord snapshot) {
     boolean isPacked = Files.exists(of(snapshot.id()));

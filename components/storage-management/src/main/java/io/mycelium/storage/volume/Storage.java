@@ -3,8 +3,6 @@ package io.mycelium.storage.volume;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.NodeId;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 
 /** The records and files that the parts of one slot share. */
 public record Storage(
@@ -71,38 +69,5 @@ public record Storage(
                     VolumeException.Reason.NOT_FOUND,
                     "there is no snapshot '%s'; see 'mycelium volume list --snapshots'"
                         .formatted(name)));
-  }
-
-  /** Deletes this node's marked files that no record lists any more. */
-  public void emptyTrash() {
-    List<String> ids = new ArrayList<>(trash(self()).load());
-    if (ids.isEmpty()) {
-      return;
-    }
-    // A replica is opened under the same lock, so its file can't be deleted after it was listed.
-    synchronized (files) {
-      snapshots.loadAll().stream()
-          .filter(it -> it.copies().nodes().contains(self()))
-          .forEach(it -> ids.remove(it.id()));
-      List<String> ofDeleted = new ArrayList<>(ids);
-      for (VolumeRecord volume : volumes.loadAll()) {
-        if (ofDeleted.remove(volume.id())) {
-          // While the volume is away, a replaced copy may be all that is left of it.
-          if (volume.copies().nodes().contains(self()) || !isAvailable(volume.copies())) {
-            ids.remove(volume.id());
-          } else {
-            files.discard(volume);
-          }
-        }
-      }
-      ofDeleted.forEach(files::delete);
-    }
-    if (!ids.isEmpty()) {
-      trash(self()).remove(ids);
-    }
-  }
-
-  private boolean isAvailable(Copies copies) {
-    return isUp(copies.primary()) && copies.notes().fault().isEmpty();
   }
 }

@@ -82,7 +82,9 @@ public final class VolumeFiles {
           volume,
           label.generation() == Label.INCOMPLETE
               ? "is incomplete"
-              : "is older than the last recorded write");
+              : label.generation() == 0
+                  ? "has no label, as after use by CSI"
+                  : "is older than the last recorded write");
     }
     return label;
   }
@@ -230,7 +232,7 @@ public final class VolumeFiles {
   }
 
   /** Removes the copy of a volume that has gone to other nodes. */
-  synchronized void discard(VolumeRecord volume) {
+  public synchronized void discard(VolumeRecord volume) {
     if (isDispensable(volume, Long.MAX_VALUE)) {
       remove(List.of(of(volume.id())));
     } else {

@@ -37,7 +37,7 @@ class PrimaryTest {
           true,
           Copies.of(HERE, List.of(THERE)).withCurrent(THERE),
           Claim.NONE);
-  private static final Label LABEL = new Label("id", 8, VOLUME.copies().history().last().id(), 2);
+  private static final Label LABEL = new Label("id", 8, VOLUME.copies().history().last().id(), 6);
 
   /** It has no watch, so a primary learns of a change only by writing. */
   private static final class Store implements KeyValueStore {
@@ -105,13 +105,13 @@ class PrimaryTest {
   }
 
   @Test
-  void generation_isOddFromAWriteUntilTheCleaning_andThenTheFloor() throws Exception {
+  void generation_isWritableFromAWriteUntilTheCleaning_andThenTheFloor() throws Exception {
     var _ = write();
-    assertThat(remote.content).endsWith(LABEL.at(LABEL.branch(), 3).bytes().array());
+    assertThat(remote.content).endsWith(LABEL.at(LABEL.branch(), 8).bytes().array());
 
     primary.clean();
-    assertThat(remote.content).endsWith(LABEL.at(LABEL.branch(), 4).bytes().array());
-    assertThat(primary.withFloor(stored()).history().floor()).isEqualTo(4);
+    assertThat(remote.content).endsWith(LABEL.at(LABEL.branch(), 9).bytes().array());
+    assertThat(primary.withFloor(stored()).history().floor()).isEqualTo(9);
   }
 
   @Test
@@ -121,14 +121,14 @@ class PrimaryTest {
 
     assertThat(write()).isZero();
     assertThat(local.content).endsWith(primary.label().bytes().array());
-    assertThat(stored().history().covers(LABEL, 3)).isTrue();
-    assertThat(stored().history().covers(LABEL.at(LABEL.branch(), 4), 9)).isFalse();
-    assertThat(VOLUME.copies().history().covers(primary.label(), 9)).isFalse();
+    assertThat(stored().history().covers(LABEL, 8)).isTrue();
+    assertThat(stored().history().covers(LABEL.at(LABEL.branch(), 8), 99)).isFalse();
+    assertThat(VOLUME.copies().history().covers(primary.label(), 99)).isFalse();
   }
 
   @Test
   void join_ofANewerCopy_handsOver() {
-    Optional<Label> newer = Optional.of(LABEL.at(7, 6));
+    Optional<Label> newer = Optional.of(LABEL.at(7, 9));
 
     assertThatThrownBy(() -> primary.join(THERE, remote.link, newer)).hasMessageContaining("newer");
     assertThat(stored().primary()).isEqualTo(THERE);
@@ -187,6 +187,7 @@ class PrimaryTest {
     remote.error = Nbd.ENOSPC;
 
     assertThat(write()).isEqualTo(Nbd.ENOSPC);
+    assertThat(remote.link.isOpen()).as("the link, whose keeper must compare again").isFalse();
     assertThat(stored()).isEqualTo(VOLUME.copies());
   }
 }

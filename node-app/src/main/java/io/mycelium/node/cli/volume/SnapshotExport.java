@@ -16,6 +16,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 
 /** Saves a snapshot as a sparse raw image, which gets its name only when it is whole. */
@@ -27,9 +28,9 @@ record SnapshotExport(VolumeTasks tasks) {
     JsonNode snapshot = tasks.run("export", Map.of("name", name));
     // The resident keeps the component loaded during the transfer.
     tasks.ensureResident();
-    Path draft = Path.of(file.toAbsolutePath() + ".partial");
+    Path draft = Path.of("%s.%s.partial".formatted(file.toAbsolutePath(), UUID.randomUUID()));
+    draft.toFile().deleteOnExit();
     try {
-      Files.deleteIfExists(draft);
       try {
         download(snapshot, draft);
         Files.move(draft, file);
