@@ -18,6 +18,7 @@ final class ImageFiles {
 
   private static final int SAMPLE_BYTES = 1 << 20;
 
+  private final String setting;
   private final List<Path> folders;
   private final CRC32C fingerprint = new CRC32C();
 
@@ -25,7 +26,7 @@ final class ImageFiles {
     void of(Path file) throws IOException;
   }
 
-  /** The setting lists absolute paths, separated by colons. */
+  /** The setting lists absolute paths, separated by colons. A machine without files needs none. */
   ImageFiles(String setting) {
     folders =
         Stream.of(setting.split(":"))
@@ -33,11 +34,7 @@ final class ImageFiles {
             .filter(it -> !it.isEmpty())
             .map(Path::of)
             .toList();
-    if (folders.isEmpty() || !folders.stream().allMatch(Path::isAbsolute)) {
-      throw new MachineException(
-          "%s is '%s' on this node; set it in mycelium.conf to the absolute path of the folder with the images, and restart the node"
-              .formatted(SETTING, setting));
-    }
+    this.setting = setting;
   }
 
   Path kernel(String name) {
@@ -77,6 +74,11 @@ final class ImageFiles {
 
   /** A file outside the folders gets the same answer as a missing one. */
   private Path find(String name) throws IOException {
+    if (folders.isEmpty() || !folders.stream().allMatch(Path::isAbsolute)) {
+      throw new MachineException(
+          "%s is '%s' on this node; set it in mycelium.conf to the absolute path of the folder with the images, and restart the node"
+              .formatted(SETTING, setting));
+    }
     List<Path> allowed = new ArrayList<>();
     for (Path folder : folders) {
       if (Files.isDirectory(folder)) {

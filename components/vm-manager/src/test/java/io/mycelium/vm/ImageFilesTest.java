@@ -117,4 +117,12 @@ class ImageFilesTest {
         .startsWith("{")
         .contains("/a,cache=none\"");
   }
+
+  @Test
+  void folders_thatAreNotSet_areMissedOnlyByAMachineWithFiles() {
+    ImageFiles none = new ImageFiles("");
+
+    assertThatThrownBy(() -> none.kernel("vmlinuz"))
+        .hasMessageContaining("set it in mycelium.conf");
+  }
 }
