@@ -3,11 +3,16 @@ package io.mycelium.node.backup;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.operator.WardenException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * What a backup holds: the last entry of its file, by which the others are checked.
@@ -44,6 +49,9 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
   // People name the keys of groups, with spaces and letters of their own.
   private static final Pattern SEGMENT =
       Pattern.compile("[^./:\\\\\\p{Cntrl}][^/:\\\\\\p{Cntrl}]*");
+
+  private static final Pattern ARCHIVE =
+      Pattern.compile("nodes/([^/]+)/" + ComponentArchives.WAITING + "/([^/]+)\\.zip");
 
   /** Copies the entries. */
   BackupContents {
@@ -97,6 +105,23 @@ record BackupContents(int format, int layout, String fleet, String createdAt, Li
           "entry '%s' is not a plain path of at most %d letters, digits and '._@+=-'"
               .formatted(name, MAX_NAME_CHARS));
     }
+  }
+
+  /** A clause that names the components whose files are among the entries; empty for none. */
+  static String components(List<Entry> entries) {
+    Map<String, List<String>> nodes = new TreeMap<>();
+    for (Entry entry : entries) {
+      Matcher archive = ARCHIVE.matcher(entry.name());
+      if (archive.matches()) {
+        nodes.computeIfAbsent(archive.group(2), _ -> new ArrayList<>()).add(archive.group(1));
+      }
+    }
+    return nodes.entrySet().stream()
+        .map(
+            each ->
+                "; with the files of %s on %s"
+                    .formatted(each.getKey(), String.join(", ", each.getValue())))
+        .collect(Collectors.joining());
   }
 
   long bytes() {

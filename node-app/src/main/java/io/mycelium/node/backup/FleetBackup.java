@@ -21,6 +21,7 @@ import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,8 +30,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Writes what a fleet needs to live on elsewhere into one file: its identity, its journal and its
- * bundles. The file is as secret as the fleet directory.
+ * Writes what a fleet needs to live on elsewhere into one file: its identity, its journal, its
+ * bundles, and the files that {@link ComponentBackup} has collected. The file is as secret as the
+ * fleet directory.
  */
 public final class FleetBackup {
   private static final InstantSource CLOCK = InstantSource.system();
@@ -117,6 +119,9 @@ public final class FleetBackup {
         add(zip, name(file), file);
       }
       add(zip, BackupContents.JOURNAL, copy);
+      for (Map.Entry<String, Path> archive : ComponentBackup.collected(fleet).entrySet()) {
+        add(zip, archive.getKey(), archive.getValue());
+      }
       // INVARIANT: after the journal too, which names an archive only once it is written.
       for (Path archive : archives()) {
         add(zip, name(archive), archive);
@@ -139,9 +144,14 @@ public final class FleetBackup {
     try (FileChannel channel = FileChannel.open(target, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
-    return "fleet %s with %d nodes in %s, %d KiB%s"
+    return "fleet %s with %d nodes in %s, %d KiB%s%s"
         .formatted(
-            fleet.fleet(), fleet.nodeNames().size(), target, Files.size(target) >> 10, missing());
+            fleet.fleet(),
+            fleet.nodeNames().size(),
+            target,
+            Files.size(target) >> 10,
+            BackupContents.components(entries),
+            missing());
   }
 
   private String missing() {

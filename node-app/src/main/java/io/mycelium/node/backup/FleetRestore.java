@@ -65,7 +65,7 @@ public final class FleetRestore {
         String restored = new FleetRestore(staging, progress).fill(zip, contents);
         // Moving replaces an empty directory and no other.
         AtomicFile.rename(staging, root);
-        return restored + " in " + root;
+        return restored + " in " + root + BackupContents.components(contents.entries());
       } finally {
         FileTree.delete(staging);
       }

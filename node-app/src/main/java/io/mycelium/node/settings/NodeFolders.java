@@ -61,12 +61,13 @@ public record NodeFolders(Path root) {
     return root.resolve(FleetDirectory.SECRET_KEYS);
   }
 
+  /** The data directories of the components, each under its component's name. */
+  public Path data() {
+    return root.resolve("data");
+  }
+
   public RuntimeSlots.Folders slots(StorageQuotas quotas) {
     return new RuntimeSlots.Folders(
-        root.resolve("unpacked"),
-        root.resolve("scratch"),
-        root.resolve("data"),
-        root.resolve("groups"),
-        quotas);
+        root.resolve("unpacked"), root.resolve("scratch"), data(), root.resolve("groups"), quotas);
   }
 }

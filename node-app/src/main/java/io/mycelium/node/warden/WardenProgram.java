@@ -1,5 +1,6 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.backup.ComponentArchives;
 import io.mycelium.node.backup.FleetBackup;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.FleetLock;
@@ -67,6 +68,7 @@ public final class WardenProgram {
       // What is wrong with the nodes that are there is said before one is added.
       fleet.nodeIds();
       FleetTrust.endorseIn(fleet);
+      ComponentArchives.handOver(fleet);
       names.forEach(name -> fleet.admit(name, CLOCK, random));
       keep(fleet, names, settings.ports(), random, changes, finished);
     } finally {

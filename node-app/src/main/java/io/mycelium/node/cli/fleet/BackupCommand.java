@@ -3,14 +3,23 @@ package io.mycelium.node.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.http.Json;
+import io.mycelium.node.backup.ComponentBackup;
 import io.mycelium.node.backup.FleetBackup;
 import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.SecondsConverter;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.Machine;
 import io.mycelium.node.operator.Ticker;
+import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.WardenClient;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -18,6 +27,7 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -25,8 +35,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description =
-        "Saves the fleet's journal, keys and bundles to one file. Keep it as secret as the"
-            + " fleet directory.",
+        "Saves the fleet's journal, keys, bundles and the files that components offer to one file."
+            + " Keep it as secret as the fleet directory.",
     mixinStandardHelpOptions = true)
 public final class BackupCommand implements Callable<Integer> {
   @Spec
@@ -42,9 +52,47 @@ public final class BackupCommand implements Callable<Integer> {
       description = "The file to create; an existing file is never overwritten.")
   private Path file = Path.of("");
 
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description =
+          "How long the components may take to provide their files (default: ${DEFAULT-VALUE}).",
+      converter = SecondsConverter.class,
+      defaultValue = "60")
+  private Duration limit = Duration.ZERO;
+
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     Path target = file.toAbsolutePath().normalize();
+    FleetDirectory directory =
+        FleetDirectory.open(fleet.data())
+            .orElseThrow(() -> new WardenException("there is no fleet in " + fleet.data()));
+    List<String> leftOut = new ArrayList<>();
+    String done;
+    // INVARIANT: the components before the journal, which must know what their files refer to.
+    try (ComponentBackup components = new ComponentBackup(directory)) {
+      leftOut.addAll(components.collect(new BackupTasks(fleet, directory, limit, spec)));
+      done = write(target);
+    } catch (IOException e) {
+      throw new WardenException(
+          "the fleet in %s can't be backed up to %s: %s".formatted(fleet.data(), target, e), e);
+    }
+    if (Machine.of(fleet.data()).isPresent()) {
+      leftOut.add(
+          "the keys and the components' files of other machines: run 'mycelium backup' on each");
+    }
+    leftOut.add(
+        "the data of volumes: save a snapshot of each with 'mycelium volume export SNAPSHOT FILE'");
+    JsonNode made =
+        Json.MAPPER.valueToTree(
+            new Resource(target.toString(), Map.of("holds", done, "left-out", leftOut)));
+    String text =
+        "backed up %s\nleft out: %s".formatted(done, String.join("\nleft out: ", leftOut));
+    spec.commandLine().getOut().println(output.done(made, text));
+    return ExitCodes.DONE;
+  }
+
+  private String write(Path target) {
     PrintWriter err = spec.commandLine().getErr();
     Consumer<String> progress =
         text -> {
@@ -52,13 +100,8 @@ public final class BackupCommand implements Callable<Integer> {
           err.flush();
         };
     Optional<WardenClient> warden = WardenClient.find(fleet.data());
-    String done =
-        warden.isPresent()
-            ? warden.get().order("backup", target.toString(), progress)
-            : Ticker.during(
-                status -> FleetBackup.ofStopped(fleet.data(), target, status), progress);
-    JsonNode made = Json.MAPPER.valueToTree(new Resource(target.toString(), Map.of("holds", done)));
-    spec.commandLine().getOut().println(output.done(made, "backed up " + done));
-    return ExitCodes.DONE;
+    return warden.isPresent()
+        ? warden.get().order("backup", target.toString(), progress)
+        : Ticker.during(status -> FleetBackup.ofStopped(fleet.data(), target, status), progress);
   }
 }
