@@ -56,6 +56,7 @@
             <bft.status>Shows the members of the BFT group, and how many faults it tolerates.</bft.status>
             <trust.scores>Shows the trust score of each node, with the committed evidence.</trust.scores>
             <serve>Runs this node's members of the consensus groups until it is cancelled.</serve>
+            <mycelium.backup>Provides this node's Raft and BFT files to 'mycelium backup'.</mycelium.backup>
             <raft.put>Sets a key.</raft.put>
             <raft.get>Reads a key.</raft.get>
             <raft.delete>Removes a key.</raft.delete>
@@ -72,6 +73,7 @@
             <bft.status/>
             <trust.scores/>
             <serve/>
+            <mycelium.backup/>
             <raft.put>key:text value:text</raft.put>
             <raft.get>key:text</raft.get>
             <raft.delete>key:text</raft.delete>

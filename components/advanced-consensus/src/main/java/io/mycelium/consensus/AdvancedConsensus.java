@@ -1,5 +1,7 @@
 package io.mycelium.consensus;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
@@ -12,11 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** The component: passes operations to its parts, and runs their members in {@code serve}. */
 public final class AdvancedConsensus implements Component {
   private final List<Part> parts = new ArrayList<>();
   private final AtomicBoolean serving = new AtomicBoolean();
+  private @Nullable BackupFiles backup;
 
   /** For the node. */
   public AdvancedConsensus() {}
@@ -25,12 +29,17 @@ public final class AdvancedConsensus implements Component {
   public void start(ComponentContext context) throws Exception {
     parts.add(new BFTConsensusEngine(context));
     parts.add(new RaftCoordinator(context));
+    backup = new BackupFiles(context.data().path(), parts);
   }
 
   @Override
   public byte[] run(TaskContext task) throws Exception {
     if (task.operation().equals("serve")) {
       return serve(task);
+    }
+    if (task.operation().equals("mycelium.backup")) {
+      requireNonNull(backup).write();
+      return Json.bytes(Map.of());
     }
     for (Part part : parts) {
       if (part.handles(task.operation())) {
@@ -53,6 +62,7 @@ public final class AdvancedConsensus implements Component {
           "another task already runs 'serve' on this node; keep one resident of advanced-consensus");
     }
     try {
+      requireNonNull(backup).restore();
       serve(task, parts);
       return Json.bytes(Map.of());
     } finally {

@@ -5,6 +5,8 @@ import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
 import io.mycelium.consensus.part.Part;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations {@code bft.*} and {@code trust.scores}; they work on members and other nodes. */
 public final class BFTConsensusEngine implements Part {
+  static final String FOLDER = "bft";
+
   private static final Set<String> OPERATIONS =
       Set.of("bft.submit", "bft.verify", "bft.status", "trust.scores");
 
@@ -69,6 +73,19 @@ public final class BFTConsensusEngine implements Part {
     }
     local.serving(true);
     return () -> local.serving(false);
+  }
+
+  @Override
+  public String folder() {
+    return FOLDER;
+  }
+
+  @Override
+  public void restore(Path backup) throws IOException {
+    for (Path group : ReplicaFile.list(backup)) {
+      ReplicaFile.restore(
+          group, context.data().path().resolve(FOLDER).resolve(backup.relativize(group)));
+    }
   }
 
   /** Ends the connections of the other members, so that they connect to the next version. */
@@ -136,7 +153,8 @@ public final class BFTConsensusEngine implements Part {
     Epoch epoch = awaitGroup(task, configured());
     Ledger ledger =
         Results.newest(calls.statuses(epoch))
-            .orElseThrow(() -> new IllegalStateException("no BFT member answers; see bft.status"));
+            .orElseThrow(
+                () -> new IllegalStateException("no BFT member answers; bft.status shows why"));
     return Results.scores(epoch, ledger);
   }
 

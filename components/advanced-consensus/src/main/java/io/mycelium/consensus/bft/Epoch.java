@@ -3,6 +3,7 @@ package io.mycelium.consensus.bft;
 import static io.mycelium.consensus.bft.InvalidDataException.require;
 
 import io.mycelium.api.NodeId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -34,6 +35,20 @@ record Epoch(
     require(!successors.isEmpty(), "no quorum has named the next members");
     Bytes nextId = new Encoder().fixed(id).add(last.ledger()).toBytes().digest();
     return new Epoch(group, number + 1, nextId, successors, last.ledger().withoutReports(), scheme);
+  }
+
+  /** The next epoch after a restore, with the members that have consented. */
+  Epoch after(Restart restart) {
+    restart.verify(this);
+    requireQuorum(restart.consents().stream().map(Restart.Consent::member).toList());
+    List<Member> successors =
+        restart.consents().stream()
+            .map(each -> new Member(node(each.member()), each.key()))
+            .sorted(Comparator.comparing(Member::node))
+            .toList();
+    Ledger ledger = restart.last().ledger();
+    Bytes nextId = new Encoder().fixed(id).add(ledger).list(successors).toBytes().digest();
+    return new Epoch(group, number + 1, nextId, successors, ledger.withoutReports(), scheme);
   }
 
   int size() {

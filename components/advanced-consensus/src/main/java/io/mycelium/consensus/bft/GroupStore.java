@@ -5,6 +5,7 @@ import static io.mycelium.consensus.bft.InvalidDataException.require;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupStore {
   private static final int FORMAT = 1;
+
+  /** The format of an epoch's entry that holds a {@link Restart}. */
+  private static final int RESTART_FORMAT = 2;
 
   private final ComponentContext context;
   private final String group;
@@ -76,6 +80,40 @@ final class GroupStore {
   void end(Epoch epoch, Checkpoint last) {
     Bytes entry = new Encoder().small(FORMAT).add(last).toBytes();
     var _ = context.keyValue().put(epochKey(epoch.number() + 1), entry.array(), 0);
+  }
+
+  /** Stores this node's consent to a restart. */
+  void consent(Restart own) {
+    String key = consentPrefix() + context.node();
+    Bytes entry = new Encoder().small(FORMAT).add(own).toBytes();
+    Optional<KeyValueStore.Entry> known = context.keyValue().get(key);
+    if (known.filter(each -> entry.equals(new Bytes(each.value()))).isEmpty()) {
+      var _ =
+          context
+              .keyValue()
+              .put(key, entry.array(), known.map(KeyValueStore.Entry::version).orElse(0L));
+    }
+  }
+
+  /** Ends an epoch if at least so many members have consented, unless another node was first. */
+  void restart(Epoch epoch, int members) {
+    List<Restart> consents = new ArrayList<>();
+    for (KeyValueStore.Entry entry : context.keyValue().list(consentPrefix())) {
+      try {
+        Restart one = Decoder.decode(entry.value(), in -> Restart.read(in.format(FORMAT)));
+        one.verify(epoch);
+        consents.add(one);
+      } catch (InvalidDataException _) {
+        // It is from an earlier restore, or forged.
+      }
+    }
+    Restart.merge(consents)
+        .filter(all -> all.consents().size() >= members)
+        .map(all -> new Encoder().small(RESTART_FORMAT).add(all).toBytes())
+        .ifPresent(
+            entry -> {
+              var _ = context.keyValue().put(epochKey(epoch.number() + 1), entry.array(), 0);
+            });
   }
 
   /** Stores this node's voting key, signed with the node's own key. */
@@ -147,13 +185,23 @@ final class GroupStore {
           in ->
               before == null
                   ? Epoch.first(group, Member.readAll(in.format(FORMAT)), scheme)
-                  : before.next(Checkpoint.read(in.format(FORMAT))));
+                  : next(before, in));
     } catch (InvalidDataException e) {
       throw new IllegalStateException(
           "the entry %s of the fleet's store is not valid: %s; start a new group with the setting bft.group"
               .formatted(entry.key(), e.getMessage()),
           e);
     }
+  }
+
+  private static Epoch next(Epoch before, Decoder in) {
+    int format = in.small();
+    require(format == FORMAT || format == RESTART_FORMAT, "its format is unknown");
+    return format == FORMAT ? before.next(Checkpoint.read(in)) : before.after(Restart.read(in));
+  }
+
+  private String consentPrefix() {
+    return "bft/%s/restart/".formatted(group);
   }
 
   private String epochKey(long number) {

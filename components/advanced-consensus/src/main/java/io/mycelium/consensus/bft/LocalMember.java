@@ -26,6 +26,9 @@ final class LocalMember implements AutoCloseable {
 
   static final Duration COMMIT_LIMIT = Duration.ofSeconds(20);
 
+  static final String SEE_RESIDENT =
+      "'mycelium describe resident consensus' shows why a member does not run";
+
   private static final Duration REVIEW_EVERY = Duration.ofSeconds(1);
   private static final Duration RESUBMIT_AFTER = Duration.ofSeconds(1);
 
@@ -48,6 +51,7 @@ final class LocalMember implements AutoCloseable {
   private @Nullable ReplicaFile file;
   private String group = "";
   private int reviewsSinceServing;
+  private int reviewsSinceConsent;
 
   LocalMember(ComponentContext context, Supplier<GroupStore> configured, Runnable whileIdle) {
     this.context = context;
@@ -74,7 +78,7 @@ final class LocalMember implements AutoCloseable {
 
   /** Why no replica runs here. */
   String whyAbsent() {
-    return problem.isEmpty() ? "it runs no replica; see 'mycelium get residents'" : problem;
+    return problem.isEmpty() ? "it runs no replica; " + SEE_RESIDENT : problem;
   }
 
   void receive(NodeId from, byte[] frame) {
@@ -135,10 +139,13 @@ final class LocalMember implements AutoCloseable {
       } else if (isLate) {
         throw new IllegalStateException(
             ("no quorum: %d of %d BFT members answer, and %d are needed, so the value was not"
-                    + " submitted; start the members that bft.status shows as silent, and promote"
+                    + " submitted; bft.status shows the silent members, and %s. Promote"
                     + " those that have lost their role")
                 .formatted(
-                    current.status().heard(), current.epoch().size(), current.epoch().quorum()));
+                    current.status().heard(),
+                    current.epoch().size(),
+                    current.epoch().quorum(),
+                    SEE_RESIDENT));
       }
     } while (!closing.await(Replica.TICK.toMillis(), TimeUnit.MILLISECONDS));
     return false;
@@ -192,6 +199,26 @@ final class LocalMember implements AutoCloseable {
     } else if (current != null) {
       current.observe(new FleetView(next, FleetView.ratingsOf(fleet)));
       scores.publish(current.epoch(), current.status().committed().ledger());
+    } else if (latest.isPresent()) {
+      restartIfRestored(store, opened, latest.get());
+    }
+  }
+
+  /** Waits a while for all members, since one of them may have committed more than a quorum. */
+  private void restartIfRestored(GroupStore store, ReplicaFile opened, Epoch epoch)
+      throws IOException {
+    Optional<Restart> consent = opened.consent(epoch, context.node());
+    reviewsSinceConsent = consent.isPresent() ? reviewsSinceConsent + 1 : 0;
+    if (consent.isPresent()) {
+      store.consent(consent.get());
+      boolean isLate = reviewsSinceConsent > MemberChoice.PATIENT_REVIEWS;
+      store.restart(epoch, isLate ? epoch.quorum() : epoch.size());
+      if (isLate) {
+        throw new IllegalStateException(
+            ("its files come from a backup, and it waits for %d of the %d members to be restored or to run;"
+                    + " if they can't, start a new group with the setting bft.group")
+                .formatted(epoch.quorum(), epoch.size()));
+      }
     }
   }
 
@@ -206,7 +233,9 @@ final class LocalMember implements AutoCloseable {
     ReplicaFile opened = file;
     if (opened == null || !store.group().equals(group)) {
       release();
-      opened = ReplicaFile.open(context.data().path().resolve("bft").resolve(store.group()));
+      opened =
+          ReplicaFile.open(
+              context.data().path().resolve(BFTConsensusEngine.FOLDER).resolve(store.group()));
       file = opened;
       store.register(store.publicKey(opened.secret()));
       group = store.group();

@@ -134,6 +134,8 @@ final class MemberCalls {
       try (ByteChannel stream = context.messaging().open(member, name, limit)) {
         write(stream, request);
         reply = read(stream);
+      } catch (IOException e) {
+        throw new IOException("%s (%s)".formatted(whySilent(member), e.getMessage()), e);
       }
     }
     Map.Entry<Boolean, Bytes> result =
@@ -142,6 +144,18 @@ final class MemberCalls {
       throw new IOException("%.300s".formatted(result.getValue().text()));
     }
     return result.getValue().array();
+  }
+
+  private String whySilent(NodeId member) {
+    return context.members().all().stream()
+        .filter(node -> node.node().equals(member) && node.reachable())
+        .findAny()
+        .map(
+            node ->
+                MemberChoice.isSclerotium(node)
+                    ? "its node is up; " + LocalMember.SEE_RESIDENT
+                    : "its node is no sclerotium; promote it again")
+        .orElse("its node is down or unreachable");
   }
 
   /** Answers one call of another node. */

@@ -1,5 +1,6 @@
 package io.mycelium.consensus.bft;
 
+import io.mycelium.api.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,7 +11,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaFile implements AutoCloseable {
   private static final int FORMAT = 1;
+  private static final String NAME = "replica";
+
+  /** The folder of the files whose keys must not vote any more. */
+  private static final String FORMER = "former";
 
   /** The state of the last epoch in which the member has taken part. */
   private record Saved(long epoch, Bytes epochId, DurableState state) implements Encodable {
@@ -46,13 +57,8 @@ final class ReplicaFile implements AutoCloseable {
 
   /** Locks the directory against a second version of the component, and makes a key if needed. */
   static ReplicaFile open(Path directory) throws IOException {
-    Files.createDirectories(
-        directory,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    Path file = directory.resolve("replica");
-    FileChannel lock =
-        FileChannel.open(
-            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    Path file = directory.resolve(NAME);
+    FileChannel lock = lockFile(directory);
     try {
       acquire(lock, directory);
       if (!Files.exists(file)) {
@@ -65,6 +71,61 @@ final class ReplicaFile implements AutoCloseable {
       lock.close();
       throw e;
     }
+  }
+
+  /**
+   * Takes in a backup's files. Their keys may have voted since, so they only consent to a {@link
+   * Restart}. So does the node's own key, which lets the node count towards that quorum.
+   */
+  static void restore(Path backup, Path directory) throws IOException {
+    try (FileChannel lock = lockFile(directory)) {
+      acquire(lock, directory);
+      Path former = Files.createDirectories(directory.resolve(FORMER));
+      List<Path> files = new ArrayList<>(List.of(directory.resolve(NAME), backup.resolve(NAME)));
+      files.addAll(list(backup.resolve(FORMER)));
+      for (Path file : files) {
+        if (Files.exists(file)) {
+          Files.move(file, former.resolve(UUID.randomUUID().toString()));
+        }
+      }
+    }
+  }
+
+  /** This node's consent to a restart, if a former key of it is a member of the epoch. */
+  Optional<Restart> consent(Epoch epoch, NodeId node) throws IOException {
+    List<Restart> found = new ArrayList<>();
+    for (Path former : list(file.resolveSibling(FORMER))) {
+      try {
+        Content content = read(former);
+        int member =
+            epoch.members().indexOf(new Member(node, epoch.scheme().publicKey(content.secret())));
+        if (member >= 0) {
+          Checkpoint last = stateOf(former, content, epoch).committed();
+          found.add(
+              Restart.of(epoch, member, content.secret(), epoch.scheme().publicKey(secret), last));
+        }
+      } catch (IOException _) {
+        // A file that is damaged, or newer than the restored fleet, can't continue this epoch.
+      }
+    }
+    return found.stream().max(Comparator.comparingLong(Restart::height));
+  }
+
+  static List<Path> list(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.sorted().toList();
+    }
+  }
+
+  private static FileChannel lockFile(Path directory) throws IOException {
+    Files.createDirectories(
+        directory,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    return FileChannel.open(
+        directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   }
 
   private static void acquire(FileChannel lock, Path directory) throws IOException {
@@ -84,7 +145,11 @@ final class ReplicaFile implements AutoCloseable {
 
   /** The state with which the member starts or resumes an epoch. */
   DurableState load(Epoch epoch) throws IOException {
-    Saved saved = read(file).saved();
+    return stateOf(file, read(file), epoch);
+  }
+
+  private static DurableState stateOf(Path file, Content content, Epoch epoch) throws IOException {
+    Saved saved = content.saved();
     if (saved == null || saved.epoch() < epoch.number()) {
       return DurableState.genesis(epoch);
     }

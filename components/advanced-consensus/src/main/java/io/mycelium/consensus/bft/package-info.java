@@ -10,7 +10,8 @@
  * far behind therefore needs only a {@code Checkpoint}, and no member keeps the history of values.
  *
  * <p>An {@code Epoch} has fixed members. It ends when a quorum of committed reports names the same
- * next members; its last checkpoint proves the next epoch to any node.
+ * next members; its last checkpoint proves the next epoch to any node. After a restore, a {@code
+ * Restart} ends it instead.
  *
  * <p>{@code Replica} is the state machine, without I/O, threads or a clock. {@code ReplicaRunner}
  * drives it, {@code LocalMember} starts a runner for each epoch, and {@code BFTConsensusEngine}

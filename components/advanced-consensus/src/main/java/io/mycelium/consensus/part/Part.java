@@ -1,6 +1,8 @@
 package io.mycelium.consensus.part;
 
 import io.mycelium.api.TaskContext;
+import java.io.IOException;
+import java.nio.file.Path;
 
 /** One service of the component. It exists on every node that loads the component. */
 public interface Part {
@@ -15,6 +17,15 @@ public interface Part {
    * which may be a demotion, an update or a shutdown.
    */
   AutoCloseable serve(TaskContext resident) throws Exception;
+
+  /** The name of the part's folder in the data directory. */
+  String folder();
+
+  /**
+   * Takes over a backup's copy of that folder, which may be missing, before the member starts. A
+   * crash can make it run again with the files that are left.
+   */
+  void restore(Path backup) throws IOException;
 
   /** Releases what the part holds when the component unloads. */
   default void stop() throws Exception {}

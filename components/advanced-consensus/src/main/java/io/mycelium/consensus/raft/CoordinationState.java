@@ -23,7 +23,6 @@ final class CoordinationState {
   /** Counted for each key, so that the size limit also bounds the heap. */
   private static final int KEY_OVERHEAD_BYTES = 128;
 
-  private static final long TOKENS_PER_EPOCH = 1_000_000_000_000L;
   private static final int FORMAT = 1;
 
   private record Lock(String owner, long token, long expiresMs) {}
@@ -61,9 +60,9 @@ final class CoordinationState {
     return !locks.isEmpty();
   }
 
-  /** Prepares the state for a recovered group, whose tokens exceed any that were lost. */
-  void beginEpoch(long epoch) {
-    lastToken = Math.max(lastToken, epoch * TOKENS_PER_EPOCH);
+  /** Prepares the state for a new group, whose tokens exceed the given one. */
+  void beginGroup(long tokenFloor) {
+    lastToken = Math.max(lastToken, tokenFloor);
     leaderTerm = 0;
   }
 

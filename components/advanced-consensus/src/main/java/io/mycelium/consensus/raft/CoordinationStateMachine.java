@@ -59,15 +59,18 @@ final class CoordinationStateMachine extends BaseStateMachine {
     if (snapshot == null) {
       return;
     }
-    Path file = snapshot.getFile().getPath();
+    state = readSnapshot(snapshot.getFile().getPath());
+    setLastAppliedTermIndex(snapshot.getTermIndex());
+  }
+
+  static CoordinationState readSnapshot(Path file) throws IOException {
     // A crash may have come between the snapshot and its digest.
-    if (snapshot.getFile().getFileDigest() != null) {
+    if (MD5FileUtil.readStoredMd5ForFile(file.toFile()) != null) {
       MD5FileUtil.verifySavedMD5(file.toFile(), MD5FileUtil.computeMd5ForFile(file.toFile()));
     }
     try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-      state = CoordinationState.read(in);
+      return CoordinationState.read(in);
     }
-    setLastAppliedTermIndex(snapshot.getTermIndex());
   }
 
   /** Runs on the leader, and puts its time in front of the command. */
@@ -91,9 +94,7 @@ final class CoordinationStateMachine extends BaseStateMachine {
   public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
     try {
-      var in = new DataInputStream(entry.getStateMachineLogEntry().getLogData().newInput());
-      long acceptedMs = in.readLong();
-      Outcome outcome = state.apply(Command.read(in), entry.getTerm(), acceptedMs);
+      Outcome outcome = apply(entry, state);
       updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
       ByteString.Output reply = ByteString.newOutput();
       outcome.write(new DataOutputStream(reply));
@@ -103,17 +104,24 @@ final class CoordinationStateMachine extends BaseStateMachine {
     }
   }
 
+  static Outcome apply(LogEntryProto entry, CoordinationState state) throws IOException {
+    var in = new DataInputStream(entry.getStateMachineLogEntry().getLogData().newInput());
+    long acceptedMs = in.readLong();
+    return state.apply(Command.read(in), entry.getTerm(), acceptedMs);
+  }
+
   @Override
   public synchronized long takeSnapshot() throws IOException {
     TermIndex applied = getLastAppliedTermIndex();
-    FileInfo file = save(snapshots.getSnapshotFile(applied.getTerm(), applied.getIndex()));
+    FileInfo file = save(state, snapshots.getSnapshotFile(applied.getTerm(), applied.getIndex()));
     snapshots.updateLatestSnapshot(new SingleFileSnapshotInfo(file, applied));
     return applied.getIndex();
   }
 
-  /** Writes the state as the first snapshot of a recovered group, into that group's directory. */
-  synchronized void seed(Path groupDirectory, long epoch) throws IOException {
-    state.beginEpoch(epoch);
+  /** Writes a state as the first snapshot of a new group, into that group's directory. */
+  static void seed(CoordinationState state, Path groupDirectory, long tokenFloor)
+      throws IOException {
+    state.beginGroup(tokenFloor);
     // Ratis deletes the snapshots of a directory that it finds unformatted.
     try (RaftStorage storage =
         RaftStorage.newBuilder()
@@ -123,11 +131,11 @@ final class CoordinationStateMachine extends BaseStateMachine {
             .build()) {
       storage.initialize();
       File folder = storage.getStorageDir().getStateMachineDir();
-      var _ = save(new File(folder, SimpleStateMachineStorage.getSnapshotFileName(1, 1)));
+      var _ = save(state, new File(folder, SimpleStateMachineStorage.getSnapshotFileName(1, 1)));
     }
   }
 
-  private FileInfo save(File file) throws IOException {
+  private static FileInfo save(CoordinationState state, File file) throws IOException {
     var target = new AtomicFileOutputStream(file);
     try {
       var out = new DataOutputStream(new BufferedOutputStream(target));
@@ -139,6 +147,18 @@ final class CoordinationStateMachine extends BaseStateMachine {
     }
     target.close();
     return new FileInfo(file.toPath(), MD5FileUtil.computeAndSaveMd5ForFile(file));
+  }
+
+  /** The state, for use after the server has closed. */
+  synchronized CoordinationState state() {
+    return state;
+  }
+
+  Position position() {
+    TermIndex applied = getLastAppliedTermIndex();
+    return applied == null
+        ? Position.NONE
+        : Position.of(true, applied.getTerm(), applied.getIndex());
   }
 
   synchronized boolean hasLocks() {

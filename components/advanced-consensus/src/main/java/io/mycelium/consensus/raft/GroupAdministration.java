@@ -2,13 +2,13 @@ package io.mycelium.consensus.raft;
 
 import io.mycelium.consensus.raft.Roster.Candidate;
 import io.mycelium.consensus.raft.Roster.Charter;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -18,7 +18,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations {@code raft.status} and {@code raft.recover}, which need no quorum. */
 record GroupAdministration(Roster roster, GroupClient client, ExecutorService executor) {
-  private record Answer(Peer peer, GroupInfoReply info) {
+  private record Answer(Candidate candidate, GroupInfoReply info) {
+    Peer peer() {
+      return candidate.peer();
+    }
+
+    /** What a recovery would continue with on this node. */
+    Position most() {
+      return Position.of(true, info.getLogInfoProto().getApplied().getTerm(), applied())
+          .max(candidate.condition().setAside());
+    }
+
     long applied() {
       return info.getLogInfoProto().hasApplied()
           ? info.getLogInfoProto().getApplied().getIndex()
@@ -59,10 +69,13 @@ record GroupAdministration(Roster roster, GroupClient client, ExecutorService ex
             .toList());
     status.put("group", charter.group());
     status.put("recoveries", charter.epoch());
+    if (!quorum) {
+      status.put("problem", client.diagnosis().explain());
+    }
     return status;
   }
 
-  /** Founds a new group with the state of the running member that has applied the most. */
+  /** Founds a new group with the state of the running member that has the most data. */
   Map<String, @Nullable Object> recover(boolean confirmed)
       throws InterruptedException, ExecutionException {
     Charter old = client.awaitCharter();
@@ -71,34 +84,51 @@ record GroupAdministration(Roster roster, GroupClient client, ExecutorService ex
     }
     Answer seed =
         askAll().values().stream()
-            .max(Comparator.comparingLong(Answer::applied))
+            .max(Comparator.comparing(Answer::most))
             .orElseThrow(
                 () ->
                     new IllegalStateException(
-                        "no Raft member answers; check 'mycelium get residents'"));
+                        "a recovery needs a running Raft member, but none answers: "
+                            + client.diagnosis().causes()));
     if (!confirmed) {
       throw new IllegalArgumentException(
           ("a recovery would continue with %s on node %s and lose all later writes; if the missing"
                   + " members can't return, repeat with confirm=true")
-              .formatted(
-                  seed.applied() < 0 ? "an empty store" : "the log up to entry " + seed.applied(),
-                  seed.peer().node()));
+              .formatted(seed.most().describe(), seed.peer().node()));
     }
-    Peer founder = new Peer(Peer.newId(seed.peer().node()), seed.peer().address());
-    roster.replace(
-        Optional.of(old),
-        new Charter(
-            UUID.randomUUID().toString(), old.epoch() + 1, List.of(founder), seed.peer().id()));
+    recover(old, seed);
     var _ = client.hasQuorum(GroupClient.QUORUM_LIMIT);
     return status();
   }
 
+  private void recover(Charter old, Answer seed) {
+    roster.replace(Optional.of(old), old.next(seed.peer(), InstantSource.system().millis()));
+  }
+
+  /** Recovers once every candidate runs with restored files, since none can have newer ones. */
+  void resumeRestored(Charter old) {
+    List<Candidate> candidates = roster.candidates();
+    if (candidates.stream().allMatch(each -> each.condition().restored())) {
+      List<Answer> answers =
+          candidates.stream()
+              .flatMap(each -> ask(each).stream())
+              .filter(answer -> answer.applied() < 0)
+              .toList();
+      if (answers.size() == candidates.size()) {
+        answers.stream()
+            .max(Comparator.comparing(Answer::most))
+            .ifPresent(seed -> recover(old, seed));
+      }
+    }
+  }
+
+  private Optional<Answer> ask(Candidate candidate) {
+    return client.ask(candidate.peer()).map(info -> new Answer(candidate, info));
+  }
+
   private Map<String, Answer> askAll() throws InterruptedException, ExecutionException {
     List<Future<Optional<Answer>>> asked =
-        roster.candidates().stream()
-            .map(Candidate::peer)
-            .map(peer -> executor.submit(() -> client.ask(peer).map(it -> new Answer(peer, it))))
-            .toList();
+        roster.candidates().stream().map(each -> executor.submit(() -> ask(each))).toList();
     Map<String, Answer> answers = new LinkedHashMap<>();
     for (Future<Optional<Answer>> future : asked) {
       future.get().ifPresent(answer -> answers.put(answer.peer().id(), answer));

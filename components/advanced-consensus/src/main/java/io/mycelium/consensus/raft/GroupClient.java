@@ -7,9 +7,12 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +40,7 @@ final class GroupClient {
   private final Roster roster;
   private final GrpcFactory transport;
   private final Map<Peer, RaftClientRpc> connections = new ConcurrentHashMap<>();
+  private final Set<String> answering = ConcurrentHashMap.newKeySet();
   private final ClientId id = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final AtomicInteger turn = new AtomicInteger();
@@ -57,14 +61,10 @@ final class GroupClient {
     if (writes && recentlyCommitted.hasPassed() && !hasQuorum(QUORUM_LIMIT)) {
       throw noQuorum("this call changed nothing");
     }
-    Outcome outcome =
-        send(command, QUORUM_LIMIT)
-            .orElseThrow(
-                () ->
-                    noQuorum(
-                        writes
-                            ? "the write may or may not take effect"
-                            : "this call changed nothing"));
+    Outcome outcome = send(command, QUORUM_LIMIT).orElse(null);
+    if (outcome == null) {
+      throw noQuorum(writes ? "the write may or may not take effect" : "this call changed nothing");
+    }
     if (outcome.status() == Outcome.Status.REFUSED) {
       throw new IllegalStateException(outcome.text());
     }
@@ -86,7 +86,7 @@ final class GroupClient {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    ("no Raft group has formed within %d s; check 'mycelium get residents', or start"
+                    ("no Raft group has formed within %d s; 'mycelium get residents' shows why its members do not run. Without a resident, add"
                             + " one with 'mycelium resident add consensus --component"
                             + " advanced-consensus --operation serve --on sclerotia'")
                         .formatted(FORMATION_LIMIT.toSeconds())));
@@ -167,8 +167,11 @@ final class GroupClient {
   private Optional<RaftClientReply> exchange(Peer peer, RaftClientRequest request) {
     RaftClientRpc connection = connections.computeIfAbsent(peer, this::connect);
     try {
-      return Optional.of(connection.sendRequest(request));
+      RaftClientReply reply = connection.sendRequest(request);
+      answering.add(peer.id());
+      return Optional.of(reply);
     } catch (IOException | StatusRuntimeException e) {
+      answering.remove(peer.id());
       context.log().debug("%s did not answer: %s".formatted(peer, e));
       // gRPC would wait for a dead connection, or back off for up to two minutes.
       if (!Thread.currentThread().isInterrupted() && connections.remove(peer, connection)) {
@@ -199,10 +202,18 @@ final class GroupClient {
     }
   }
 
-  private static IllegalStateException noQuorum(String effect) {
+  Diagnosis diagnosis() {
+    return new Diagnosis(
+        roster.candidates(), context.members().all(), peer -> answering.contains(peer.id()));
+  }
+
+  private IllegalStateException noQuorum(String effect) throws InterruptedException {
+    // A member that refuses a write for want of a leader is not silent.
+    List<Callable<Optional<GroupInfoReply>>> questions = new ArrayList<>();
+    roster.candidates().forEach(each -> questions.add(() -> ask(each.peer())));
+    var _ = context.executor().invokeAll(questions);
     return new IllegalStateException(
-        ("no quorum: a majority of the Raft members did not answer within %d s, and %s;"
-                + " raft.status shows the members to start again")
-            .formatted(QUORUM_LIMIT.toSeconds(), effect));
+        "no quorum of Raft members within %d s, and %s: %s"
+            .formatted(QUORUM_LIMIT.toSeconds(), effect, diagnosis().explain()));
   }
 }

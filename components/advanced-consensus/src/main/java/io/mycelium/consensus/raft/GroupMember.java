@@ -3,14 +3,17 @@ package io.mycelium.consensus.raft;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Endpoints;
 import io.mycelium.api.TaskContext;
+import io.mycelium.consensus.raft.MemberFiles.SetAside;
 import io.mycelium.consensus.raft.MembershipDecisions.Change;
 import io.mycelium.consensus.raft.Roster.Candidate;
 import io.mycelium.consensus.raft.Roster.Charter;
+import io.mycelium.consensus.raft.Roster.Condition;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -39,6 +42,11 @@ final class GroupMember {
   private final CountDownLatch cancelled = new CountDownLatch(1);
   private @Nullable MemberServer server;
   private String reported = "";
+  private String startFailure = "";
+
+  // The files are read once for each id and group.
+  private Position setAside = Position.NONE;
+  private String setAsideFor = "";
 
   private interface Step {
     void run() throws IOException, InterruptedException;
@@ -60,7 +68,7 @@ final class GroupMember {
     String host = context.endpoints().host(context.node()).orElse(bind.host());
     address =
         (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + bind.port();
-    files = new MemberFiles(context.data().path().resolve("raft"), context.node());
+    files = new MemberFiles(context.data().path().resolve(RaftCoordinator.FOLDER), context.node());
   }
 
   /** Starts the member. Closing the result waits until it has stopped, or left if demoted. */
@@ -118,10 +126,10 @@ final class GroupMember {
       closeServer();
     }
     if (!files.isIntact()) {
-      files.become(Peer.newId(context.node()));
+      files.setAsideIncomplete();
     }
-    roster.announce(new Candidate(self(), false));
     Optional<Charter> charter = roster.charter();
+    roster.announce(new Candidate(self(), false, condition(charter)));
     if (charter.isEmpty()) {
       found();
       return;
@@ -129,25 +137,46 @@ final class GroupMember {
     MemberServer running = server == null ? open(charter.get()) : server;
     if (!files.group().equals(Optional.of(charter.get().group()))) {
       switchTo(charter.get(), running);
-      return;
+    } else if (running.isMember()) {
+      files.joined();
+      report("member of the group, with its data in " + files.storage(files.id()));
+      lead();
+    } else {
+      report("waiting for the leader to add this node: " + files.reason());
+      if (files.isRestored()) {
+        new GroupAdministration(roster, client, context.executor()).resumeRestored(charter.get());
+      }
     }
-    report(
-        running.isMember()
-            ? "member of the group, with its data in " + files.storage(files.id())
-            : "waiting for the leader to add this node");
-    lead();
   }
 
-  private void found() {
+  private Condition condition(Optional<Charter> charter) throws IOException {
+    if (files.reason().isEmpty()) {
+      return new Condition(startFailure, false, Position.NONE);
+    }
+    String group = charter.map(Charter::group).orElse("");
+    if (!setAsideFor.equals(files.id() + group)) {
+      setAside = files.bestSetAside(group).map(SetAside::position).orElse(Position.NONE);
+      setAsideFor = files.id() + group;
+    }
+    return new Condition(
+        startFailure.isEmpty() ? files.reason() : startFailure, files.isRestored(), setAside);
+  }
+
+  private void found() throws IOException {
     report("waiting for the other sclerotia");
-    if (files.group().isPresent()) {
+    Optional<String> stored =
+        files.group().isPresent()
+            ? files.group()
+            : files.bestSetAside("").map(each -> String.valueOf(each.directory().getFileName()));
+    if (stored.isPresent()) {
       // The fleet's store is older than this member's data, or its copy has not arrived yet.
-      roster.replace(Optional.empty(), new Charter(files.group().get(), 0, List.of(), ""));
+      roster.replace(Optional.empty(), new Charter(stored.get(), 0, List.of(), "", 0));
       return;
     }
     List<Peer> founders = decisions().founders(founding.hasPassed());
     if (!founders.isEmpty()) {
-      roster.replace(Optional.empty(), new Charter(UUID.randomUUID().toString(), 0, founders, ""));
+      long nowMs = roster.hasOldCandidate() ? 0 : InstantSource.system().millis();
+      roster.replace(Optional.empty(), Charter.first(founders, nowMs));
     }
   }
 
@@ -155,27 +184,50 @@ final class GroupMember {
     String id = files.id();
     String group = files.group().orElse(charter.group());
     boolean isFounder = charter.founders().stream().anyMatch(peer -> peer.id().equals(id));
-    MemberServer opened =
-        new MemberServer(
-            id,
-            group,
-            isFounder ? charter.founders().stream().map(roster::located).toList() : List.of(),
-            RatisSettings.server(bind, files.storage(id), snapshotEntries),
-            context.identity().tls());
-    server = opened;
+    prepare(
+        files.storage(id).resolve(group),
+        isFounder && charter.seed().isEmpty() ? charter.tokenFloor() : 0);
     try {
+      MemberServer opened =
+          new MemberServer(
+              id,
+              group,
+              isFounder ? charter.founders().stream().map(roster::located).toList() : List.of(),
+              RatisSettings.server(bind, files.storage(id), snapshotEntries),
+              context.identity().tls());
+      server = opened;
       var _ = opened.locate(peers());
       opened.start();
       files.started(group);
+      startFailure = "";
       return opened;
     } catch (IOException | RuntimeException e) {
       closeServer();
-      // Damaged storage. A quorum without this member has all that was committed.
+      if (startFailure.isEmpty()) {
+        startFailure =
+            "it can't start (%.200s); if its files are the cause, rename %s"
+                .formatted(e, files.storage(id));
+      }
+      // The cause may pass. But a quorum without this member has all that was committed.
       if (files.group().isPresent() && client.hasQuorum(QUORUM_CHECK)) {
         context.log().error(files.storage(id) + " can't be opened; joining as a new member", e);
-        files.become(Peer.newId(context.node()));
+        files.setAside("the member could not open " + files.storage(id));
       }
       throw e;
+    }
+  }
+
+  /** Keeps damaged files away from Ratis, and gives a first group's founder its token floor. */
+  private void prepare(Path directory, long tokenFloor) throws IOException {
+    StoredState stored = new StoredState(directory);
+    Optional<String> damage = stored.damage();
+    if (damage.isPresent()) {
+      files.setAside(damage.get());
+      context.log().warn(damage.get() + "; keeping the files, and joining as a new member");
+      throw new IOException(damage.get());
+    }
+    if (tokenFloor > 0 && stored.isEmpty() && files.group().isEmpty()) {
+      CoordinationStateMachine.seed(stored.state(), directory, tokenFloor);
     }
   }
 
@@ -185,9 +237,20 @@ final class GroupMember {
     String next = Peer.newId(context.node());
     if (charter.seed().equals(files.id())) {
       next = charter.founders().getFirst().id();
-      old.machine().seed(files.storage(next).resolve(charter.group()), charter.epoch());
+      CoordinationStateMachine.seed(
+          mostData(old.machine()),
+          files.storage(next).resolve(charter.group()),
+          charter.lowestToken());
     }
-    files.become(next);
+    files.become(next, "the member has not yet joined the recovered group");
+  }
+
+  private CoordinationState mostData(CoordinationStateMachine applied) throws IOException {
+    Optional<SetAside> better =
+        files
+            .bestSetAside(files.group().orElseThrow())
+            .filter(each -> each.position().compareTo(applied.position()) > 0);
+    return better.isPresent() ? new StoredState(better.get().directory()).state() : applied.state();
   }
 
   private void lead() throws IOException, InterruptedException {

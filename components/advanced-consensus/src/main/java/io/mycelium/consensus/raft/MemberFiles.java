@@ -10,28 +10,40 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.UUID;
 import org.apache.ratis.util.AtomicFileOutputStream;
-import org.apache.ratis.util.FileUtils;
 
 /**
  * The member's id and its Raft storage.
  *
  * <p>INVARIANT: an id is used only with the storage that was created for it. A member that has
  * forgotten its votes or entries would break Raft's guarantees.
+ *
+ * <p>INVARIANT: the storage of an earlier id is never changed or deleted.
  */
 final class MemberFiles implements Closeable {
+  /** It is stored, and tells a restore from other reasons. */
+  private static final String RESTORED = "its files come from a backup";
+
   private final Path root;
+  private final NodeId node;
   private final FileChannel lock;
   private String id = "";
   private String group = "";
+  private String reason = "";
+
+  /** What could be read from a directory that an earlier id has used. */
+  record SetAside(Path directory, Position position) {}
 
   /** Reads the id, or makes a new one if its storage is gone or belongs to another node. */
   MemberFiles(Path root, NodeId node) throws IOException {
     this.root = Files.createDirectories(root);
+    this.node = node;
     lock = FileChannel.open(root.resolve("lock"), CREATE, WRITE);
     try {
       if (lock.tryLock() == null) {
@@ -39,8 +51,8 @@ final class MemberFiles implements Closeable {
             "%s is in use by another version; keep one resident of advanced-consensus"
                 .formatted(root));
       }
-      if (!load(node)) {
-        become(Peer.newId(node));
+      if (!load()) {
+        setAsideIncomplete();
       }
     } catch (IOException | RuntimeException e) {
       lock.close();
@@ -48,7 +60,7 @@ final class MemberFiles implements Closeable {
     }
   }
 
-  private boolean load(NodeId node) throws IOException {
+  private boolean load() throws IOException {
     if (!Files.exists(file())) {
       return false;
     }
@@ -56,10 +68,11 @@ final class MemberFiles implements Closeable {
       Fields fields = Fields.of(Files.readAllBytes(file()));
       id = fields.text("id");
       group = fields.text("group");
+      reason = fields.has("reason") ? fields.text("reason") : "";
+      return id.startsWith(node.value() + "-") && isIntact();
     } catch (IllegalArgumentException _) {
       return false;
     }
-    return id.startsWith(node.value() + "-") && isIntact();
   }
 
   /** Whether the storage that this id has used is still there. */
@@ -84,32 +97,78 @@ final class MemberFiles implements Closeable {
   /** Records that Ratis has created its storage for the group. */
   void started(String started) throws IOException {
     if (!group.equals(started)) {
-      save(id, started);
+      save(id, started, reason);
     }
   }
 
-  /** Takes a new id. The storage of the last id that had any is kept for the operator. */
-  void become(String next) throws IOException {
-    List<Path> kept = List.of(storage(id), storage(next));
-    boolean hadData = !group.isEmpty() && isIntact();
-    save(next, "");
-    if (hadData) {
-      try (Stream<Path> all = Files.list(root)) {
-        for (Path old :
-            all.filter(each -> Files.isDirectory(each) && !kept.contains(each)).toList()) {
-          FileUtils.deleteFully(old);
-        }
+  /** Why this id is new; empty once it has been a member. */
+  String reason() {
+    return reason;
+  }
+
+  boolean isRestored() {
+    return reason.equals(RESTORED);
+  }
+
+  /** Records that this id is a member. */
+  void joined() throws IOException {
+    if (!reason.isEmpty()) {
+      save(id, group, "");
+    }
+  }
+
+  /** Takes the given id. */
+  void become(String next, String why) throws IOException {
+    save(next, "", why);
+  }
+
+  /** Takes a new id, and leaves the storage of the last one as it is. */
+  void setAside(String why) throws IOException {
+    become(Peer.newId(node), why);
+  }
+
+  void setAsideIncomplete() throws IOException {
+    setAside(
+        "the member has started without data, since %s held no complete files of it"
+            .formatted(root));
+  }
+
+  /**
+   * Takes in the directories of a backup. No member may continue with them, or with its own: the
+   * others may have forgotten their votes.
+   */
+  void restore(Path backup) throws IOException {
+    setAside(RESTORED);
+    for (Path storage : StoredState.list(backup)) {
+      if (Files.isDirectory(storage)) {
+        Files.move(storage, root.resolve("restored-" + UUID.randomUUID().toString().substring(24)));
       }
     }
   }
 
-  private void save(String nextId, String nextGroup) throws IOException {
+  /** The directory with the most data among those that this id does not use. */
+  Optional<SetAside> bestSetAside(String currentGroup) throws IOException {
+    List<SetAside> found = new ArrayList<>();
+    for (Path storage : StoredState.list(root)) {
+      for (Path directory :
+          storage.equals(storage(id)) ? List.<Path>of() : StoredState.list(storage)) {
+        StoredState stored = new StoredState(directory);
+        if (!stored.isEmpty()) {
+          found.add(new SetAside(directory, stored.position(directory.endsWith(currentGroup))));
+        }
+      }
+    }
+    return found.stream().max(Comparator.comparing(SetAside::position));
+  }
+
+  private void save(String nextId, String nextGroup, String nextReason) throws IOException {
     Files.createDirectories(root);
     try (var out = new AtomicFileOutputStream(file().toFile())) {
-      out.write(Json.bytes(Map.of("id", nextId, "group", nextGroup)));
+      out.write(Json.bytes(Map.of("id", nextId, "group", nextGroup, "reason", nextReason)));
     }
     id = nextId;
     group = nextGroup;
+    reason = nextReason;
   }
 
   private Path file() {

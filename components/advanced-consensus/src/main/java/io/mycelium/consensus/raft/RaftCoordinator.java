@@ -9,6 +9,7 @@ import io.mycelium.consensus.api.Coordination;
 import io.mycelium.consensus.api.Coordination.Holder;
 import io.mycelium.consensus.part.Part;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations {@code raft.*} and the service {@link Coordination}. */
 public final class RaftCoordinator implements Part {
+  static final String FOLDER = "raft";
+
   private static final Duration DEFAULT_TTL = Duration.ofSeconds(30);
 
   private final ComponentContext context;
@@ -45,6 +48,18 @@ public final class RaftCoordinator implements Part {
   @Override
   public AutoCloseable serve(TaskContext resident) throws IOException {
     return new GroupMember(context, resident, roster.get(), client.get()).start();
+  }
+
+  @Override
+  public String folder() {
+    return FOLDER;
+  }
+
+  @Override
+  public void restore(Path backup) throws IOException {
+    try (var files = new MemberFiles(context.data().path().resolve(FOLDER), context.node())) {
+      files.restore(backup);
+    }
   }
 
   @Override

@@ -18,6 +18,9 @@ import org.apache.ratis.util.TimeDuration;
 
 /** The configuration of Ratis. Its default buffers would not fit the component's heap. */
 final class RatisSettings {
+  /** The largest entry of the log. */
+  static final SizeInBytes MAX_ENTRY = SizeInBytes.ONE_MB;
+
   private RatisSettings() {}
 
   /** Mutual TLS that accepts only this component on the nodes of this fleet. */
@@ -52,7 +55,7 @@ final class RatisSettings {
     Log.setSegmentSizeMax(p, SizeInBytes.valueOf("4MB"));
     Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf("8MB"));
     Log.setWriteBufferSize(p, SizeInBytes.valueOf("2MB"));
-    Log.Appender.setBufferByteLimit(p, SizeInBytes.ONE_MB);
+    Log.Appender.setBufferByteLimit(p, MAX_ENTRY);
     Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.ONE_MB);
 
     Snapshot.setAutoTriggerEnabled(p, true);

@@ -22,15 +22,59 @@ final class Roster {
    *
    * @param epoch the number of recoveries
    * @param seed the member whose state the founder of a recovered group takes over; else empty
+   * @param tokenFloor all fencing tokens of the group are greater; 0 if version 0.1.0 founded it
    */
-  record Charter(String group, long epoch, List<Peer> founders, String seed) {
+  record Charter(String group, long epoch, List<Peer> founders, String seed, long tokenFloor) {
+    /** More tokens than a group can grant. The tokens stay below 2^53, which JSON can hold. */
+    private static final long TOKENS_PER_MILLISECOND = 1000;
+
+    private static final long TOKENS_PER_GROUP = 1_000_000_000_000L;
+
+    /** A restore forgets groups and their tokens, so only the clock can give the floor. */
+    static Charter first(List<Peer> founders, long nowMs) {
+      return new Charter(
+          UUID.randomUUID().toString(), 0, founders, "", nowMs * TOKENS_PER_MILLISECOND);
+    }
+
+    /** The charter of a recovery. Its tokens are greater even if the clock has gone back. */
+    Charter next(Peer from, long nowMs) {
+      long known = lowestToken();
+      long byClock = nowMs * TOKENS_PER_MILLISECOND;
+      return new Charter(
+          UUID.randomUUID().toString(),
+          epoch + 1,
+          List.of(new Peer(Peer.newId(from.node()), from.address())),
+          from.id(),
+          byClock > known ? byClock : known + TOKENS_PER_GROUP);
+    }
+
+    /** The floor, also of a recovery by version 0.1.0. */
+    long lowestToken() {
+      return Math.max(tokenFloor, epoch * TOKENS_PER_GROUP);
+    }
+
     RaftGroupId ratisId() {
       return RaftGroupId.valueOf(UUID.fromString(group));
     }
   }
 
   /** A node's own statement that it wants to be a member, or no longer. */
-  record Candidate(Peer peer, boolean leaving) {}
+  record Candidate(Peer peer, boolean leaving, Condition condition) {
+    Candidate(Peer peer, boolean leaving) {
+      this(peer, leaving, Condition.SOUND);
+    }
+  }
+
+  /**
+   * What a candidate reports while it is no working member.
+   *
+   * @param problem why it is none
+   * @param restored whether the reason is a restore of the fleet
+   * @param setAside the most that a recovery could read from the files that it has set aside
+   */
+  record Condition(String problem, boolean restored, Position setAside) {
+    static final Condition SOUND = new Condition("", false, Position.NONE);
+  }
 
   private static final String CHARTER = "raft/charter";
   private static final String FORMED = "raft/formed";
@@ -76,6 +120,13 @@ final class Roster {
         .toList();
   }
 
+  /** Whether a candidate runs version 0.1.0, which ignores the token floor of a first group. */
+  boolean hasOldCandidate() {
+    return entries.values().stream()
+        .filter(entry -> entry.key().startsWith(CANDIDATES) && !entry.deleted())
+        .anyMatch(entry -> !Fields.of(entry.value()).has("problem"));
+  }
+
   /** The same peer with the address that it announced last. */
   Peer located(Peer peer) {
     return live(CANDIDATES + peer.node().value())
@@ -94,10 +145,16 @@ final class Roster {
       put(
           CHARTER,
           Map.of(
-              "group", next.group(),
-              "epoch", next.epoch(),
-              "founders", founders,
-              "seed", next.seed()),
+              "group",
+              next.group(),
+              "epoch",
+              next.epoch(),
+              "founders",
+              founders,
+              "seed",
+              next.seed(),
+              "tokenFloor",
+              next.tokenFloor()),
           stored);
     }
   }
@@ -106,10 +163,18 @@ final class Roster {
   void announce(Candidate self) {
     String key = CANDIDATES + self.peer().node().value();
     if (!live(key).map(Roster::readCandidate).equals(Optional.of(self))) {
+      Condition condition = self.condition();
       put(
           key,
           Map.of(
-              "id", self.peer().id(), "address", self.peer().address(), "leaving", self.leaving()),
+              "id", self.peer().id(),
+              "address", self.peer().address(),
+              "leaving", self.leaving(),
+              "problem", condition.problem(),
+              "restored", condition.restored(),
+              "current", condition.setAside().current(),
+              "term", condition.setAside().term(),
+              "index", condition.setAside().index()),
           store.get(key));
     }
   }
@@ -134,12 +199,21 @@ final class Roster {
         fields.text("group"),
         fields.number("epoch"),
         founders.values().keySet().stream().map(id -> new Peer(id, founders.text(id))).toList(),
-        fields.text("seed"));
+        fields.text("seed"),
+        fields.has("tokenFloor") ? fields.number("tokenFloor") : 0);
   }
 
   private static Candidate readCandidate(Entry entry) {
     Fields fields = Fields.of(entry.value());
+    Condition condition =
+        fields.has("problem")
+            ? new Condition(
+                fields.text("problem"),
+                fields.isTrue("restored"),
+                new Position(
+                    fields.isTrue("current"), fields.number("term"), fields.number("index")))
+            : Condition.SOUND;
     return new Candidate(
-        new Peer(fields.text("id"), fields.text("address")), fields.isTrue("leaving"));
+        new Peer(fields.text("id"), fields.text("address")), fields.isTrue("leaving"), condition);
   }
 }

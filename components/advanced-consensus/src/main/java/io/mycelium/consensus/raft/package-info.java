@@ -14,6 +14,9 @@
  * <p>A member's id is created with its data directory ({@code MemberFiles}). A node that lost its
  * data therefore joins as a new member, and {@code RecipientCheck} keeps it from answering for the
  * old one.
+ *
+ * <p>Damaged and restored files are never run. The node takes a new id, and reports how much {@code
+ * StoredState} can read from them, so that a recovery continues with the copy that has the most.
  */
 @NullMarked
 package io.mycelium.consensus.raft;

@@ -15,8 +15,8 @@ class CoordinationStateMachineTest {
   void seed_repeatedAfterACrash_isFoundWhenRatisOpensTheStorage(@TempDir Path folder)
       throws IOException {
     Path group = folder.resolve("member/group");
-    new CoordinationStateMachine().seed(group, 1);
-    new CoordinationStateMachine().seed(group, 1);
+    CoordinationStateMachine.seed(new CoordinationState(), group, 1);
+    CoordinationStateMachine.seed(new CoordinationState(), group, 1);
 
     try (RaftStorage storage =
         RaftStorage.newBuilder()

@@ -4,7 +4,9 @@ import static io.mycelium.consensus.api.Coordination.MAX_VALUE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.api.NodeId;
 import io.mycelium.consensus.raft.Outcome.Status;
+import io.mycelium.consensus.raft.Roster.Charter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -12,6 +14,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -86,8 +89,28 @@ class CoordinationStateTest {
 
   @Test
   void token_afterARecovery_exceedsThoseThatWereLost() {
-    state.beginEpoch(1);
-    assertThat(lock("a").token()).isEqualTo(1_000_000_000_001L);
+    state.beginGroup(1_000);
+    assertThat(lock("a").token()).isEqualTo(1_001);
+  }
+
+  @Test
+  void tokenFloor_growsAcrossRestores_andAcrossARecoveryWithAClockThatWentBack() {
+    Peer seed = new Peer("a".repeat(NodeId.LENGTH) + "-1", "host:1");
+    long now = 1_800_000_000_000L;
+    Charter backedUp = Charter.first(List.of(seed), now);
+    Charter restored = backedUp.next(seed, now + 1_000);
+
+    assertThat(
+            List.of(
+                backedUp,
+                restored,
+                backedUp.next(seed, now + 2_000),
+                Charter.first(List.of(seed), now + 3_000),
+                restored.next(seed, 0)))
+        .map(Charter::lowestToken)
+        .isSorted()
+        .doesNotHaveDuplicates()
+        .allMatch(token -> token < 1L << 53);
   }
 
   @Test

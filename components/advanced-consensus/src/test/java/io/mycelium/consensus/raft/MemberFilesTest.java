@@ -39,6 +39,45 @@ class MemberFilesTest {
     assertThat(idOn(other)).startsWith(other.value()).isNotEqualTo(id);
   }
 
+  @Test
+  void storage_ofEarlierIds_isKept_andTheCurrentGroupsIsOffered() throws IOException {
+    Path wanted;
+    try (var files = new MemberFiles(root, NODE)) {
+      wanted = store(files, "g");
+      files.setAside("damaged");
+      var _ = store(files, "earlier");
+      files.setAside("damaged");
+      var _ = store(files, "g");
+      assertThat(files.bestSetAside("g").orElseThrow().directory()).isEqualTo(wanted);
+    }
+    Files.writeString(root.resolve("member.json"), "{");
+    try (var files = new MemberFiles(root, NODE)) {
+      assertThat(files.bestSetAside("earlier").orElseThrow().position().current()).isTrue();
+      assertThat(wanted).isNotEmptyDirectory();
+    }
+  }
+
+  @Test
+  void restore_endsTheId_andOffersTheBackupsStorage(@TempDir Path backup) throws IOException {
+    String id = idOn(NODE);
+    CoordinationStateMachine.seed(new CoordinationState(), backup.resolve("storage/g"), 0);
+    try (var files = new MemberFiles(root, NODE)) {
+      files.restore(backup);
+    }
+    try (var files = new MemberFiles(root, NODE)) {
+      assertThat(files.id()).isNotEqualTo(id);
+      assertThat(files.isRestored()).isTrue();
+      assertThat(files.bestSetAside("g")).isPresent();
+    }
+  }
+
+  private static Path store(MemberFiles files, String group) throws IOException {
+    Path directory = files.storage(files.id()).resolve(group);
+    CoordinationStateMachine.seed(new CoordinationState(), directory, 0);
+    files.started(group);
+    return directory;
+  }
+
   private String idOn(NodeId node) throws IOException {
     try (var files = new MemberFiles(root, node)) {
       return files.id();

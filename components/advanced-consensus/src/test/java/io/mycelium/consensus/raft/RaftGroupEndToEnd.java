@@ -115,7 +115,8 @@ class RaftGroupEndToEnd {
     loseQuorumAndRecover();
 
     assertThat(store.unlock("lock", token)).isTrue();
-    assertThat(store.lock("lock", "next", Duration.ofSeconds(1)).token()).isGreaterThan(1L << 32);
+    assertThat(store.lock("lock", "next", Duration.ofSeconds(1)).token())
+        .isGreaterThan(token + 1000);
     await().atMost(LIMIT).until(() -> store.holder("lock").isEmpty());
   }
 
@@ -190,7 +191,7 @@ class RaftGroupEndToEnd {
     HarnessTask status = a.slot.submit("raft.status", "{}");
     HarnessTask unconfirmed = a.slot.submit("raft.recover", "{}");
     assertThat(c.slot.submit("raft.put", "{\"key\":\"k\",\"value\":\"refused\"}").failure())
-        .contains("no quorum", "changed nothing");
+        .contains("no quorum", "changed nothing", b.id + ", the member does not answer");
     assertThat(status.result()).contains("\"quorum\":false", "unreachable");
     assertThat(unconfirmed.failure()).contains("confirm=true", a.id.toString());
 
