@@ -2,12 +2,16 @@ package io.mycelium.node.cli.task;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.output.Display;
+import io.mycelium.node.operator.RefusedException;
 import java.io.PrintWriter;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Starts the consensus groups at their first use, since they take memory on every sclerotium. */
 final class ConsensusResident {
@@ -16,6 +20,35 @@ final class ConsensusResident {
   private static final String OPERATION = "serve";
 
   private ConsensusResident() {}
+
+  /** Why members do not run, as lines to append to a failure; the component can't see that. */
+  static String problems(String component, ApiClient client) {
+    if (!component.equals(COMPONENT)) {
+      return "";
+    }
+    try {
+      return problems(client.get(Names.path(ResourceKind.RESIDENTS)).path("items"));
+    } catch (RefusedException _) {
+      // The task's own failure is reported without them.
+      return "";
+    }
+  }
+
+  static String problems(JsonNode residents) {
+    return residents
+        .valueStream()
+        .filter(each -> Names.fact(each, "component").equals(COMPONENT))
+        .flatMap(each -> each.path("facts").path("tasks").valueStream())
+        .filter(task -> !task.path("state").asText().equals("running"))
+        .map(
+            task ->
+                "%nthe member on node %s is %s: %s"
+                    .formatted(
+                        task.path("node").asText(),
+                        task.path("state").asText(),
+                        Display.withoutFrames(task.path("reason").asText())))
+        .collect(Collectors.joining());
+  }
 
   /** Adds the resident that this operation needs, unless the component has one. */
   static void ensureFor(String component, String operation, ApiClient client, PrintWriter err) {

@@ -88,11 +88,12 @@ public final class RunCommand implements Callable<Integer> {
       spec.commandLine().getOut().println(TerminalText.block(result(ended), 0));
     } else {
       throw new RefusedException(
-          "task %s %s: %s"
+          "task %s %s: %s%s"
               .formatted(
                   task.id(),
                   Names.fact(ended, "state"),
-                  Display.withoutFrames(Names.fact(ended, "reason"))));
+                  Display.withoutFrames(Names.fact(ended, "reason")),
+                  ConsensusResident.problems(component, client)));
     }
     return succeeded ? ExitCodes.DONE : ExitCodes.FAILED;
   }
