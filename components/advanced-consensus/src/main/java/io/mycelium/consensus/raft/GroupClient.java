@@ -110,7 +110,19 @@ final class GroupClient {
     return Optional.ofNullable(leader).flatMap(this::ask);
   }
 
+  /** Tries once more while the group recovers, as it does by itself after a restore. */
   private Optional<Outcome> send(Command command, Duration limit) throws InterruptedException {
+    Optional<Charter> before = roster.charter();
+    Optional<Outcome> outcome = sendWithin(command, limit);
+    boolean recovers =
+        outcome.isEmpty()
+            && (!roster.charter().equals(before)
+                || roster.candidates().stream().anyMatch(each -> each.condition().restored()));
+    return recovers ? sendWithin(command, limit) : outcome;
+  }
+
+  private Optional<Outcome> sendWithin(Command command, Duration limit)
+      throws InterruptedException {
     Deadline deadline = Deadline.after(limit);
     Optional<Peer> target = Optional.ofNullable(leader).or(() -> other(Optional.empty()));
     while (!deadline.hasPassed()) {
