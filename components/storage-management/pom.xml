@@ -93,7 +93,7 @@
             <recover>Makes a node's copy or a snapshot the content of a volume.</recover>
             <export>Tells which node serves the content of a snapshot.</export>
             <import>Begins a snapshot, whose content is then sent to this node.</import>
-            <drain>Names the last copies on a node, and moves them away.</drain>
+            <mycelium.drain>Names the last copies on a node, and moves them away.</mycelium.drain>
             <release>Ends the claim of a volume's user that is gone.</release>
             <address>Tells where NBD clients on this node find a volume.</address>
             <serve>Serves volumes over NBD and replicates them; runs as a resident.</serve>
@@ -114,7 +114,7 @@
             <recover>name:text from?:text from-snapshot?:text</recover>
             <export>name:text</export>
             <import>name:text size:number</import>
-            <drain>node:text step:text</drain>
+            <mycelium.drain>node:text step:text</mycelium.drain>
             <release>name:text</release>
             <address>name:text</address>
             <serve/>

@@ -143,7 +143,7 @@ public record FleetView(
       long memoryBytes,
       boolean keepsData) {
     /** The operation by which a component says that it keeps data on nodes. */
-    public static final String DRAIN = "drain";
+    public static final String DRAIN = "mycelium.drain";
 
     /** A release that keeps no data on nodes. */
     public ReleaseFacts(

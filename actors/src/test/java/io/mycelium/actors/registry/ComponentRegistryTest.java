@@ -214,7 +214,7 @@ final class ComponentRegistryTest {
             List.of(),
             Declaration.DEFAULT_RETENTION,
             0,
-            Map.of("drain", "Moves data.")),
+            Map.of("mycelium.drain", "Moves data.")),
         "store");
     ComponentRegistry registry = new ComponentRegistry(published.log());
 

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The operation {@code drain}: what a node's drain, resumption or removal means for the data. */
+/**
+ * The operation {@code mycelium.drain}: what a node's drain, resumption or removal means for the
+ * data.
+ */
 record Drain(Storage storage, Moves moves, NodeId node) {
   private static final int MAX_NAMED = 200;
   private static final String REMEDY =

@@ -69,7 +69,7 @@ public final class StorageManagement implements Component {
           }
           case "release" -> release(opened, Operations.name(input.only("name"), "name"));
           case "address" -> replicas.address(Operations.name(input.only("name"), "name"));
-          case "drain" ->
+          case "mycelium.drain" ->
               new Drain(
                       opened,
                       new Moves(opened, replicas, task),

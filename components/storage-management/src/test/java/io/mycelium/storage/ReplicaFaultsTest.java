@@ -304,11 +304,12 @@ class ReplicaFaultsTest {
     run(A, "create", "{'name':'single','size':'1MiB'}");
     String step = "{'node':'" + A.value() + "','step':'%s'}";
 
-    assertThat(run(B, "drain", step.formatted("drain"))).contains("\"last\":[\"volume single\"]");
-    assertThat(run(B, "drain", step.formatted("move"))).contains("\"last\":[]");
+    assertThat(run(B, "mycelium.drain", step.formatted("drain")))
+        .contains("\"last\":[\"volume single\"]");
+    assertThat(run(B, "mycelium.drain", step.formatted("move"))).contains("\"last\":[]");
     await().atMost(Duration.ofSeconds(10)).until(() -> files(A, ".raw").size() == 1);
     stop(A);
-    run(B, "drain", step.formatted("removed"));
+    run(B, "mycelium.drain", step.formatted("removed"));
 
     await()
         .atMost(Duration.ofSeconds(20))

@@ -136,7 +136,7 @@ class VolumeOperationsTest {
     assertThat(node.http().as(HttpRoutes.Role.VIEWER).get("/snapshots/s/content").status())
         .isEqualTo(403);
     String check = "{'node':'%s','step':'check'}".formatted(node.members().self().node().value());
-    assertThat(run("drain", check)).contains("'last':['volume data','snapshot s']");
+    assertThat(run("mycelium.drain", check)).contains("'last':['volume data','snapshot s']");
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 
 /**
  * Collects the files of the components on this machine's nodes, where {@link FleetBackup} finds
@@ -85,6 +86,13 @@ public final class ComponentBackup implements Closeable {
       }
     }
     return archives;
+  }
+
+  /** Whether a backup has all that was collected. */
+  public boolean areIn(Path backup) throws IOException {
+    try (ZipFile zip = new ZipFile(backup.toFile())) {
+      return collected(fleet).keySet().stream().allMatch(name -> zip.getEntry(name) != null);
+    }
   }
 
   /** Collects the files, and returns what is left out and why. */

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The verbs of a node, in a fleet whose component {@code store} declares {@code drain}. */
+/**
+ * The verbs of a node, in a fleet whose component {@code store} declares {@code mycelium.drain}.
+ */
 final class NodeDataTest {
   private static final String NODE = "a".repeat(64);
   private static final String OTHER = "b".repeat(64);
@@ -79,7 +81,7 @@ final class NodeDataTest {
                   "store",
                   Map.of(
                       "operations",
-                      Map.of("drain", ""),
+                      Map.of("mycelium.drain", ""),
                       "instances",
                       store.equals("unused") ? 0 : 1)));
       case "/v1/residents" -> items();

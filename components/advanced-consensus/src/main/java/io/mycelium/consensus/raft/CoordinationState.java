@@ -60,9 +60,17 @@ final class CoordinationState {
     return !locks.isEmpty();
   }
 
-  /** Prepares the state for a new group, whose tokens exceed the given one. */
+  long lastToken() {
+    return lastToken;
+  }
+
+  /**
+   * Prepares the state for a new group, whose tokens exceed the given one. A held lock gets a new
+   * token, since a holder that this state does not know may have had a later one.
+   */
   void beginGroup(long tokenFloor) {
     lastToken = Math.max(lastToken, tokenFloor);
+    locks.replaceAll((_, lock) -> new Lock(lock.owner(), ++lastToken, lock.expiresMs()));
     leaderTerm = 0;
   }
 

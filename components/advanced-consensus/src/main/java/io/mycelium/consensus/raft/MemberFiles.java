@@ -154,7 +154,11 @@ final class MemberFiles implements Closeable {
           storage.equals(storage(id)) ? List.<Path>of() : StoredState.list(storage)) {
         StoredState stored = new StoredState(directory);
         if (!stored.isEmpty()) {
-          found.add(new SetAside(directory, stored.position(directory.endsWith(currentGroup))));
+          Position position =
+              stored
+                  .position(directory.endsWith(currentGroup))
+                  .in(String.valueOf(directory.getFileName()), stored.state().lastToken());
+          found.add(new SetAside(directory, position));
         }
       }
     }

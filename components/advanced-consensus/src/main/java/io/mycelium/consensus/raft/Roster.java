@@ -127,6 +127,13 @@ final class Roster {
         .anyMatch(entry -> !Fields.of(entry.value()).has("problem"));
   }
 
+  /** Whether this node's candidate runs version 0.1.0. */
+  boolean isOld(NodeId node) {
+    return live(CANDIDATES + node.value())
+        .filter(it -> !Fields.of(it.value()).has("problem"))
+        .isPresent();
+  }
+
   /** The same peer with the address that it announced last. */
   Peer located(Peer peer) {
     return live(CANDIDATES + peer.node().value())
@@ -167,14 +174,26 @@ final class Roster {
       put(
           key,
           Map.of(
-              "id", self.peer().id(),
-              "address", self.peer().address(),
-              "leaving", self.leaving(),
-              "problem", condition.problem(),
-              "restored", condition.restored(),
-              "current", condition.setAside().current(),
-              "term", condition.setAside().term(),
-              "index", condition.setAside().index()),
+              "id",
+              self.peer().id(),
+              "address",
+              self.peer().address(),
+              "leaving",
+              self.leaving(),
+              "problem",
+              condition.problem(),
+              "restored",
+              condition.restored(),
+              "current",
+              condition.setAside().current(),
+              "term",
+              condition.setAside().term(),
+              "index",
+              condition.setAside().index(),
+              "group",
+              condition.setAside().group(),
+              "lastToken",
+              condition.setAside().lastToken()),
           store.get(key));
     }
   }
@@ -211,7 +230,11 @@ final class Roster {
                 fields.text("problem"),
                 fields.isTrue("restored"),
                 new Position(
-                    fields.isTrue("current"), fields.number("term"), fields.number("index")))
+                    fields.isTrue("current"),
+                    fields.number("term"),
+                    fields.number("index"),
+                    fields.text("group"),
+                    fields.number("lastToken")))
             : Condition.SOUND;
     return new Candidate(
         new Peer(fields.text("id"), fields.text("address")), fields.isTrue("leaving"), condition);

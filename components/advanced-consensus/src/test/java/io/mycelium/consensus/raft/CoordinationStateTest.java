@@ -94,6 +94,13 @@ class CoordinationStateTest {
   }
 
   @Test
+  void lock_thatIsHeldAtARecovery_keepsItsOwnerUnderANewToken() {
+    var _ = lock("a");
+    state.beginGroup(1_000);
+    assertThat(lock("b")).isEqualTo(held("a", 1_001));
+  }
+
+  @Test
   void tokenFloor_growsAcrossRestores_andAcrossARecoveryWithAClockThatWentBack() {
     Peer seed = new Peer("a".repeat(NodeId.LENGTH) + "-1", "host:1");
     long now = 1_800_000_000_000L;

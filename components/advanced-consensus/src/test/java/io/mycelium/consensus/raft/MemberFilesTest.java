@@ -58,6 +58,17 @@ class MemberFilesTest {
   }
 
   @Test
+  void storage_ofALaterGroup_isOfferedBeforeThatOfARestoredCharter() throws IOException {
+    try (var files = new MemberFiles(root, NODE)) {
+      var _ = store(files, "restored");
+      Path later = root.resolve("kept/later");
+      CoordinationStateMachine.seed(new CoordinationState(), later, 1_000);
+      files.setAside("a restore");
+      assertThat(files.bestSetAside("restored").orElseThrow().directory()).isEqualTo(later);
+    }
+  }
+
+  @Test
   void restore_endsTheId_andOffersTheBackupsStorage(@TempDir Path backup) throws IOException {
     String id = idOn(NODE);
     CoordinationStateMachine.seed(new CoordinationState(), backup.resolve("storage/g"), 0);

@@ -114,9 +114,12 @@ class RaftGroupEndToEnd {
     moveTheOnlyMember();
     loseQuorumAndRecover();
 
-    assertThat(store.unlock("lock", token)).isTrue();
+    Coordination.Holder kept = store.holder("lock").orElseThrow();
+    assertThat(kept.owner()).isEqualTo("first");
+    assertThat(kept.token()).isGreaterThan(token + 1000);
+    assertThat(store.unlock("lock", kept.token())).isTrue();
     assertThat(store.lock("lock", "next", Duration.ofSeconds(1)).token())
-        .isGreaterThan(token + 1000);
+        .isGreaterThan(kept.token());
     await().atMost(LIMIT).until(() -> store.holder("lock").isEmpty());
   }
 

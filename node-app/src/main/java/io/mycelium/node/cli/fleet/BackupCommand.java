@@ -73,6 +73,10 @@ public final class BackupCommand implements Callable<Integer> {
     try (ComponentBackup components = new ComponentBackup(directory)) {
       leftOut.addAll(components.collect(new BackupTasks(fleet, directory, limit, spec)));
       done = write(target);
+      if (!components.areIn(target)) {
+        leftOut.add(
+            "the components' files, since the warden is of an older version: restart it with 'mycelium down' and 'up', and repeat the backup");
+      }
     } catch (IOException e) {
       throw new WardenException(
           "the fleet in %s can't be backed up to %s: %s".formatted(fleet.data(), target, e), e);

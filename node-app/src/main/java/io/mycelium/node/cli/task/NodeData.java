@@ -28,7 +28,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The data that components keep on one node, reached through their operation {@code drain}. */
+/**
+ * The data that components keep on one node, reached through their operation {@code
+ * mycelium.drain}.
+ */
 public final class NodeData {
   /** The limit of the steps that copy nothing. It includes loading the component. */
   public static final Duration STEP_LIMIT = Duration.ofSeconds(60);
