@@ -13,7 +13,6 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
-import org.eclipse.jetty.server.handler.StatisticsHandler;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
@@ -69,7 +68,7 @@ public final class HttpApi implements AutoCloseable {
       listen(secure(server, http, tls), tls.bind(), tls.port());
     }
     server.setErrorHandler(new JsonErrors(MAX_HEADER_BYTES));
-    server.setHandler(new StatisticsHandler(new Gatekeeper(settings, tokens, routes, refusals)));
+    server.setHandler(new OpenRequests(new Gatekeeper(settings, tokens, routes, refusals)));
     HttpApi api = new HttpApi(server, connector, settings);
     api.open();
     return api;
@@ -138,7 +137,7 @@ public final class HttpApi implements AutoCloseable {
   @Override
   public void close() {
     // Jetty would also wait for connections that are only kept open.
-    if (server.getDescendant(StatisticsHandler.class).getRequestsActive() == 0) {
+    if (server.getDescendant(OpenRequests.class).count() == 0) {
       server.setStopTimeout(0);
     }
     try {
