@@ -46,7 +46,7 @@ final class NodeDataTest {
           remove               | failed | 1 | check              | no answer.*--force
           remove               | other  | 1 | check              | no list 'last'.*--force
           remove               | none   | 0 | check ORDER removed |
-          remove               | unused | 0 | ORDER              |
+          remove               | unused | 0 | check ORDER        |
           remove --force       | last   | 0 | ORDER removed      | had the last copy of volume a
           """)
   void command_runsItsSteps_andTakesNoLastCopyUnasked(

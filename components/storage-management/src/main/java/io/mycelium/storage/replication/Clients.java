@@ -61,7 +61,7 @@ final class Clients {
   }
 
   /** The requests of a replaced session end first, so that none overwrites a later one. */
-  private synchronized Session add(Admitted session) throws InterruptedException {
+  private synchronized Session add(Admitted session) {
     Client client = session.client;
     if (client.user().isEmpty()) {
       sessions.forEach(other -> other.client.claim().requireFree(client.volume()));
@@ -70,8 +70,7 @@ final class Clients {
     for (Admitted other : sessions) {
       if (!client.mayShareWith(other.client)) {
         other.drop();
-        other.requests.writeLock().lockInterruptibly();
-        other.requests.writeLock().unlock();
+        other.awaitRequests();
       }
     }
     sessions.add(session);
@@ -176,15 +175,22 @@ final class Clients {
       onDrop.run();
     }
 
+    /** Until its requests have ended, the next session must find this one and wait for them. */
+    void awaitRequests() {
+      requests.writeLock().lock();
+      try {
+        grace = Deadline.after(GRACE);
+        sessions.remove(this);
+      } finally {
+        requests.writeLock().unlock();
+      }
+    }
+
     @Override
     public void close(boolean hasLeft) {
       boolean releases = hasLeft && !dropped;
       dropped = true;
-      // Until its requests have ended, the next session must find this one and wait for them.
-      requests.writeLock().lock();
-      requests.writeLock().unlock();
-      grace = Deadline.after(GRACE);
-      sessions.remove(this);
+      awaitRequests();
       if (releases) {
         release();
       }

@@ -64,7 +64,10 @@ public final class NodeRemoveCommand implements Callable<Integer> {
     String other = anotherNode(id);
     NodeData data = new NodeData(fleet.client(), id.value(), spec);
     if (!force) {
-      data.requireNoLastCopy("removes the node, and its data is lost");
+      // Files outlast the instances of their component, and a removal can't be undone.
+      new NodeData(fleet.client(), id.value(), spec)
+          .includingUnused()
+          .requireNoLastCopy("removes the node, and its data is lost");
     }
     // The node that is asked now may be the one that is removed.
     Optional<ApiClient> survivor =

@@ -62,6 +62,7 @@ public final class NodeData {
   private final ApiClient client;
   private final String node;
   private final CommandSpec command;
+  private boolean includesUnused;
   private @Nullable List<String> components;
 
   /** The data on the node with this id. Progress and notes go to the command's standard error. */
@@ -69,6 +70,13 @@ public final class NodeData {
     this.client = client;
     this.node = node;
     this.command = command;
+  }
+
+  /** From now on, also asks the components that have neither an instance nor a resident. */
+  public NodeData includingUnused() {
+    includesUnused = true;
+    components = null;
+    return this;
   }
 
   /** The components that declare the operation, and have an instance or a resident. */
@@ -80,7 +88,11 @@ public final class NodeData {
               .path("items")
               .valueStream()
               .filter(each -> each.at("/facts/operations").has(ReleaseFacts.DRAIN))
-              .filter(each -> each.at("/facts/instances").asInt() > 0 || hasResident(each))
+              .filter(
+                  each ->
+                      includesUnused
+                          || each.at("/facts/instances").asInt() > 0
+                          || hasResident(each))
               .map(each -> each.path("name").asText())
               .toList();
     }
