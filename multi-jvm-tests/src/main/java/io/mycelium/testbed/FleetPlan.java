@@ -1,5 +1,10 @@
 package io.mycelium.testbed;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -82,7 +87,14 @@ public record FleetPlan(int nodes, Map<String, String> settings, Map<String, Str
     List<String> lines = new ArrayList<>();
     settings.forEach((key, value) -> lines.add(key + " = " + value));
     try {
-      Files.write(Files.createDirectories(data).resolve("mycelium.conf"), lines);
+      // Forced, since a host may lose power.
+      Files.write(
+          Files.createDirectories(data).resolve("mycelium.conf"),
+          lines,
+          CREATE,
+          TRUNCATE_EXISTING,
+          WRITE,
+          SYNC);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
