@@ -130,7 +130,7 @@ public record FleetView(
   }
 
   /**
-   * What placing needs to know of a release.
+   * The facts of a release that placement needs.
    *
    * @param keepsData whether it declares the operation {@value #DRAIN}, and so serves its data also
    *     on a drained node

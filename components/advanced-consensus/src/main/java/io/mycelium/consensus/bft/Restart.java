@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 record Restart(Checkpoint last, List<Consent> consents) implements Encodable {
   /**
-   * What a member has signed with its old key.
+   * The statement that a member has signed with its old key.
    *
    * @param key its new key
    * @param height that of its own checkpoint

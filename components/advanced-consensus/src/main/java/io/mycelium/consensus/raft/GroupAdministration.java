@@ -23,7 +23,7 @@ record GroupAdministration(Roster roster, GroupClient client, ExecutorService ex
       return candidate.peer();
     }
 
-    /** What a recovery would continue with on this node. */
+    /** The position from which a recovery would continue on this node. */
     Position most() {
       return Position.of(true, info.getLogInfoProto().getApplied().getTerm(), applied())
           .max(candidate.condition().setAside());

@@ -27,7 +27,7 @@ import org.apache.ratis.util.AtomicFileOutputStream;
  * <p>INVARIANT: the storage of an earlier id is never changed or deleted.
  */
 final class MemberFiles implements Closeable {
-  /** It is stored, and tells a restore from other reasons. */
+  /** This stored text tells a restore from other reasons for a new id. */
   private static final String RESTORED = "its files come from a backup";
 
   private final Path root;
@@ -37,7 +37,7 @@ final class MemberFiles implements Closeable {
   private String group = "";
   private String reason = "";
 
-  /** What could be read from a directory that an earlier id has used. */
+  /** A directory that an earlier id has used, and its last readable entry. */
   record SetAside(Path directory, Position position) {}
 
   /** Reads the id, or makes a new one if its storage is gone or belongs to another node. */

@@ -66,7 +66,7 @@ final class Roster {
   }
 
   /**
-   * What a candidate reports while it is no working member.
+   * A candidate's report while it is no working member.
    *
    * @param problem why it is none
    * @param restored whether the reason is a restore of the fleet

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the nodes say of their copies now. It asks each node once, and is for one thread. */
+/** The nodes' reports on their copies, each fetched once. Not thread-safe. */
 public final class Health {
   private final Storage storage;
   private final @Nullable Primaries primaries;

@@ -41,7 +41,7 @@ public final class NodeData {
 
   private static final int MAX_NAMED = 20;
 
-  /** What a component is asked to do about the node. */
+  /** The steps of a component's operation for a drained or removed node. */
   public enum Step {
     /** Change nothing. */
     CHECK,
