@@ -111,7 +111,7 @@
             <move>name:text to:text from?:text snapshot?:boolean</move>
             <replicate>name:text replicas:number</replicate>
             <verify>name:text</verify>
-            <recover>name:text from?:text from-snapshot?:text</recover>
+            <recover>name:text from?:text from-snapshot?:text put-back?:number</recover>
             <export>name:text</export>
             <import>name:text size:number</import>
             <mycelium.drain>node:text step:text</mycelium.drain>

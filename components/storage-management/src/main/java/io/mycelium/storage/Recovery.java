@@ -4,11 +4,13 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
 import io.mycelium.storage.replication.ReplicationManager;
+import io.mycelium.storage.volume.Blocks;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Copies;
 import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.History;
 import io.mycelium.storage.volume.Label;
+import io.mycelium.storage.volume.ReplacedBlocks;
 import io.mycelium.storage.volume.Sizes;
 import io.mycelium.storage.volume.SnapshotFiles;
 import io.mycelium.storage.volume.Storage;
@@ -44,10 +46,13 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
 
   /** Makes a node's copy, or a snapshot, the content of a volume. */
   Map<?, ?> recover(Fields input) throws InterruptedException {
-    String name = Operations.name(input.only("name", "from", "from-snapshot"), "name");
+    String name = Operations.name(input.only("name", "from", "from-snapshot", "put-back"), "name");
     if (input.has("from") == input.has("from-snapshot")) {
       throw new VolumeException(
           Reason.INVALID, "a recovery has one source; give from or from-snapshot");
+    }
+    if (input.has("put-back") && !input.has("from")) {
+      throw new VolumeException(Reason.INVALID, "put-back needs the node of its file; give from");
     }
     VolumeRecord volume = storage.volume(name).requireReady();
     volume.claim().requireFree(name);
@@ -60,11 +65,17 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
         snapshot.map(it -> it.copies().primary()).orElseGet(() -> new NodeId(input.text("from")));
     if (!node.equals(storage.self())) {
       String key = snapshot.isEmpty() ? "from" : "from-snapshot";
-      return forward(node, "recover", Map.of("name", name, key, input.text(key)));
+      Map<String, Object> same = new HashMap<>(Map.of("name", name, key, input.text(key)));
+      if (input.has("put-back")) {
+        same.put("put-back", input.number("put-back"));
+      }
+      return forward(node, "recover", same);
     }
     try (Registration _ = storage.locks().lock(name)) {
       if (snapshot.isPresent()) {
         fromSnapshot(storage.volume(name), snapshot.get());
+      } else if (input.has("put-back")) {
+        putBack(storage.volume(name), input.number("put-back"));
       } else {
         replication.exclusively(volume, () -> fromFile(storage.volume(name)));
       }
@@ -79,14 +90,43 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
 
   private void fromSnapshot(VolumeRecord volume, VolumeRecord snapshot)
       throws InterruptedException {
-    VolumeFiles files = storage.files();
-    Label label = next(volume, snapshot.sizeBytes());
-    files.prepare(label, new SnapshotFiles(files).content(snapshot).reporting(snapshot, task));
+    install(
+        volume,
+        next(volume, snapshot.sizeBytes()),
+        new SnapshotFiles(storage.files()).content(snapshot).reporting(snapshot, task),
+        "recovered from snapshot " + snapshot.name());
+  }
+
+  private void putBack(VolumeRecord volume, long number) throws InterruptedException {
+    Blocks.Content replaced =
+        new ReplacedBlocks(storage.files(), volume)
+            .content(
+                number, () -> task.log("the file is damaged; its blocks up to there are used"));
+    if (!volume.copies().current().contains(storage.self())) {
+      throw new VolumeException(
+          Reason.CONFLICT,
+          "node %s has no current copy of %s; wait for its rebuild, or use 'mycelium volume move'"
+              .formatted(storage.self(), volume.name()));
+    }
+    Blocks.Content present = storage.files().content(volume).reporting(volume, task);
+    install(
+        volume,
+        next(volume, volume.sizeBytes()),
+        sink -> {
+          present.readInto(sink);
+          replaced.readInto(sink);
+        },
+        "recovered with the replaced blocks of file " + number);
+  }
+
+  private void install(VolumeRecord volume, Label label, Blocks.Content content, String note)
+      throws InterruptedException {
+    storage.files().prepare(label, content);
     replication.exclusively(
         volume,
         () -> {
-          begin(volume, label, "recovered from snapshot " + snapshot.name());
-          files.install(volume.id());
+          begin(volume, label, note);
+          storage.files().install(volume.id());
         });
   }
 

@@ -170,6 +170,23 @@ class ReplicaFaultsTest {
   }
 
   @Test
+  void rebuild_fromADamagedFile_keepsTheGoodBlocks() throws Exception {
+    stop(B);
+    assertThat(io(A, "write -P 2 0 1M")).isTrue();
+    try (FileChannel channel = FileChannel.open(file(A), WRITE)) {
+      channel.write(ByteBuffer.allocate(1), SIZE - 1);
+    }
+
+    start(B);
+    awaitList("healthy", "--put-back 1");
+
+    assertThat(run(A, "recover", "{'name':'data','from':'%s','put-back':1}".formatted(A.value())))
+        .contains("healthy");
+    assertThat(io(B, "read -P 2 0 1M")).isTrue();
+    assertThat(io(B, "read -P 1 1M 1M")).isTrue();
+  }
+
+  @Test
   void scrub_findsADifferenceWhileTheVolumeIsServed() throws Exception {
     stop(A, B);
     fleet.settings().set("scrub-interval", "1s");

@@ -4,6 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.Copies;
 import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.Label;
+import io.mycelium.storage.volume.ReplacedBlocks;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
@@ -116,9 +117,13 @@ final class CopyKeeper implements Runnable {
       boolean shouldBeEqual = primary.join(node, link, label);
       tried.countDown();
       boolean differs = !known().notes().difference().isEmpty();
+      ReplacedBlocks replaced = new ReplacedBlocks(storage.files(), volume);
       // Either copy may be the damaged one, so neither is written over.
-      long moved = shouldBeEqual || (differs && primary.isCurrent(node)) ? 0 : rebuild(link);
-      String note = "the copy on %s is up to date; %d bytes were moved".formatted(node, moved);
+      long moved =
+          shouldBeEqual || (differs && primary.isCurrent(node)) ? 0 : rebuild(link, replaced);
+      String note =
+          "the copy on %s is up to date; %d bytes were moved%s"
+              .formatted(node, moved, hint(replaced));
       primary.markCurrent(node, link, note);
       noted = note;
       if (shouldBeEqual || differs) {
@@ -129,20 +134,36 @@ final class CopyKeeper implements Runnable {
     }
   }
 
-  private long rebuild(Link link) throws IOException, InterruptedException {
+  private String hint(ReplacedBlocks replaced) {
+    return replaced
+        .number()
+        .map(
+            number ->
+                "; it had other data in some blocks, which 'mycelium volume recover %s --from %s --put-back %d' restores"
+                    .formatted(volume.name(), storage.self(), number))
+        .orElse("");
+  }
+
+  private long rebuild(Link link, ReplacedBlocks replaced)
+      throws IOException, InterruptedException {
     nextNote = Deadline.after(RETRY.multipliedBy(2));
     LongConsumer progress =
         done ->
             note(
                 "rebuilding the copy on %s: %d %%"
                     .formatted(node, 100 * done / volume.sizeBytes()));
+    var safeguard = new Rebuild.Safeguard(primary.missedBy(node), replaced::keep);
     try {
-      return scrub.comparing(node, link, it -> it.run(volume.sizeBytes(), progress));
+      return scrub.comparing(node, link, it -> it.run(volume.sizeBytes(), safeguard, progress));
     } catch (IOException e) {
       link.close(Wire.textOf(e));
       // A full disk would otherwise have the whole volume read again every second.
       Deadline.pause(REBUILD_RETRY);
       throw new IOException(link.whyClosed(), e);
+    } finally {
+      if (replaced.number().isPresent()) {
+        storage.context().log().warn("a rebuild has changed the copy on " + node + hint(replaced));
+      }
     }
   }
 

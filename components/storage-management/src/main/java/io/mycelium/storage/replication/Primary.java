@@ -44,6 +44,8 @@ final class Primary {
   /** The nodes whose version keeps no labels. */
   private final Set<NodeId> unlabelled = ConcurrentHashMap.newKeySet();
 
+  private final Map<NodeId, MissedWrites> missed = new ConcurrentHashMap<>();
+
   private final Labels labels;
 
   /** The record is the one that has started the epoch, and the label that of the local copy. */
@@ -55,6 +57,14 @@ final class Primary {
     this.labels = new Labels(label, volume.copies().history().last().id(), this::writeLabel);
     current.addAll(volume.copies().current());
     current.remove(self);
+    volume.copies().nodes().stream()
+        .filter(node -> !node.equals(self))
+        .forEach(node -> missed.put(node, new MissedWrites()));
+  }
+
+  /** The writes of this epoch that a copy has missed since it was last made equal. */
+  MissedWrites missedBy(NodeId node) {
+    return missed.computeIfAbsent(node, _ -> new MissedWrites());
   }
 
   Label label() {
@@ -123,6 +133,12 @@ final class Primary {
       targets.values().forEach(link -> link.close(failure.problem()));
       return failure;
     }
+    missed.forEach(
+        (node, pages) -> {
+          if (!written.contains(node) && request.offset() < volume.sizeBytes()) {
+            pages.add(request.offset(), request.length());
+          }
+        });
     targets.forEach(
         (node, link) -> {
           if (!written.contains(node)) {
@@ -280,6 +296,7 @@ final class Primary {
         // A failed write closes the link and then reads the set, so one of the two sees the other.
         current.add(node);
       }
+      missedBy(node).clear();
     }
     synchronized (this) {
       if (!link.isOpen()) {

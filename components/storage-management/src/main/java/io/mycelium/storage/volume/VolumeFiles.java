@@ -70,8 +70,8 @@ public final class VolumeFiles {
   VolumeException noRoom(long free, String needed) {
     return new VolumeException(
         Reason.NO_SPACE,
-        "node %s has room for %s, not %s; delete volumes, snapshots or files that were set aside, free its disk, or raise the quota in mycelium.storage.components"
-            .formatted(node, Sizes.text(free), needed));
+        "node %s has room for %s, not %s; delete volumes, snapshots or the files *.aside and *.replaced in %s, free its disk, or raise the quota in mycelium.storage.components"
+            .formatted(node, Sizes.text(free), needed, folder));
   }
 
   /** The label of a file that can be served; throws otherwise. */

@@ -69,6 +69,11 @@ final class FakeCopy {
       int offset = (int) header.getLong(16);
       int length = header.getInt(24);
       ByteBuffer payload = Wire.read(channel, type == Nbd.WRITE ? length : 0);
+      if (error == 0 && type == Nbd.READ) {
+        Wire.write(channel, Nbd.Reply.of(0).header(header.getLong(8)));
+        Wire.write(channel, ByteBuffer.wrap(content, offset, length));
+        continue;
+      }
       if (error == 0) {
         Arrays.fill(content, offset, offset + length, (byte) 0);
         payload.get(content, offset, payload.remaining());

@@ -42,15 +42,22 @@ final class VolumeRecoverCommand implements Callable<Integer> {
       description = "A raw image or a copy that was set aside, on this machine.")
   private @Nullable Path file;
 
+  @Option(
+      names = "--put-back",
+      paramLabel = "N",
+      description = "With --from: adds the blocks that a rebuild has kept there as ID.N.replaced.")
+  private @Nullable Integer putBack;
+
   @Option(names = "--on", paramLabel = "NODE", description = "The node to which the file is sent.")
   private @Nullable String on;
 
   @Override
   public Integer call() throws InterruptedException {
     if (Stream.of(node, snapshot, file).filter(Objects::nonNull).count() != 1
-        || (on != null && file == null)) {
+        || (on != null && file == null)
+        || (putBack != null && node == null)) {
       throw new RefusedException(
-          "give one of --from NODE, --from-snapshot NAME and --from-file FILE [--on NODE]");
+          "give one of --from NODE [--put-back N], --from-snapshot NAME and --from-file FILE [--on NODE]");
     }
     tasks.ensureResident();
     return tasks.doneVolume(
@@ -62,7 +69,11 @@ final class VolumeRecoverCommand implements Callable<Integer> {
   }
 
   private JsonNode recover(String key, String source) throws InterruptedException {
-    return tasks.run("recover", Map.of("name", name, key, source));
+    return tasks.run(
+        "recover",
+        putBack == null
+            ? Map.of("name", name, key, source)
+            : Map.of("name", name, key, source, "put-back", putBack));
   }
 
   private JsonNode fromFile(Path image) throws InterruptedException {
