@@ -383,14 +383,15 @@ public final class FleetDirectory {
 
   /**
    * Puts a new node into the place of one that does not run. It has another key, so it is another
-   * node to all others; bundles and data of the old one are gone, its log and group keys stay.
+   * node to all others; its bundles are gone, its log and group keys stay, and the data of its
+   * components moves to {@link #retired}.
    */
   public void replace(String name, InstantSource clock, SecureRandom random) {
     Path old = root.resolve("replaced-" + name);
     try {
       // Where its key is kept elsewhere, nobody can be admitted: the old node must not go then.
       var _ = IdentityFiles.loadAuthority(fleet.fleet(), authority());
-      FileTree.delete(old);
+      retire(old, name);
       // At once, so that no crash leaves half a node in its place.
       AtomicFile.rename(node(name), old);
       admit(name, clock, random);
@@ -399,13 +400,31 @@ public final class FleetDirectory {
           Files.move(old.resolve(kept), node(name).resolve(kept));
         }
       }
-      FileTree.delete(old);
+      retire(old, name);
     } catch (IOException e) {
       throw new WardenException(
           "node %s can't be replaced: %s; its files are in %s"
               .formatted(name, e, Files.exists(old) ? old : node(name)),
           e);
     }
+  }
+
+  /** The folder with the components' data of the earlier nodes of a name, numbered from 1. */
+  public static Path retired(Path root, String name) {
+    return root.resolve("retired").resolve(name);
+  }
+
+  /** Deletes a replaced node's folder, except for its data, which may be a last copy. */
+  private void retire(Path old, String name) throws IOException {
+    if (Files.exists(old.resolve("data"))) {
+      Path folder = Files.createDirectories(retired(root, name));
+      int number = 1;
+      while (Files.exists(folder.resolve(Integer.toString(number)))) {
+        number++;
+      }
+      AtomicFile.rename(old.resolve("data"), folder.resolve(Integer.toString(number)));
+    }
+    FileTree.delete(old);
   }
 
   private String freeAddress() {

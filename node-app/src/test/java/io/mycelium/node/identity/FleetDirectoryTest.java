@@ -118,6 +118,7 @@ final class FleetDirectoryTest {
     Files.writeString(directory.resolve("groups/edge.key"), "key");
     Files.writeString(NodeLog.of(directory), "what it did");
     Files.createDirectories(directory.resolve("cache"));
+    Files.writeString(Files.createDirectories(directory.resolve("data")).resolve("v"), "last copy");
 
     fleet.replace("node-1", CLOCK, RANDOM);
 
@@ -126,6 +127,7 @@ final class FleetDirectoryTest {
     assertThat(directory.resolve("groups/edge.key")).hasContent("key");
     assertThat(NodeLog.of(directory)).hasContent("what it did");
     assertThat(directory.resolve("cache")).doesNotExist();
+    assertThat(fleet.root().resolve("retired/node-1/1/v")).hasContent("last copy");
     assertThat(fleet.nodeNames()).containsExactly("node-1", "node-2");
     assertThat(fleet.root().resolve("replaced-node-1")).doesNotExist();
 

@@ -174,8 +174,8 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
       name = "renew",
       description =
           "Gives a node on this machine a new key: the node stops, and a new node with the"
-              + " same name replaces it. Data that components stored on it is lost; the other"
-              + " nodes keep running.",
+              + " same name replaces it. The data of its components moves to the folder"
+              + " 'retired'; the other nodes keep running.",
       mixinStandardHelpOptions = true)
   int renew(
       @Mixin FleetOptions fleet,
@@ -198,6 +198,15 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
       if (now.isReady() && !now.node().equals(old)) {
         WitnessAppointments.handOver(fleet, keys, old, now.node(), limit)
             .ifPresent(spec.commandLine().getErr()::println);
+        Path retired = FleetDirectory.retired(fleet.data(), name);
+        if (Files.exists(retired)) {
+          spec.commandLine()
+              .getErr()
+              .printf(
+                  "note: the old node's data is in %s; 'mycelium volume recover --from-file' takes a volume from there%n",
+                  retired)
+              .flush();
+        }
         JsonNode renewed =
             Json.MAPPER.valueToTree(
                 new Resource(name, Map.of("node", name, "key", now.node(), "old-key", old)));
