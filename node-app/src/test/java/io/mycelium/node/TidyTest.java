@@ -85,7 +85,7 @@ class TidyTest {
   void sources_callNothingThatIsBanned() {
     List<String> wrong = new ArrayList<>();
     for (Path file : allSources()) {
-      if (file.endsWith("TidyTest.java")) {
+      if (file.endsWith("TidyTest.java") || file.endsWith("cli/client/Polling.java")) {
         continue;
       }
       List<String> lines = lines(file).toList();
@@ -100,6 +100,15 @@ class TidyTest {
           });
     }
     assertThat(wrong).isEmpty();
+  }
+
+  @Test
+  void commands_doNotSleepByOtherMeans() {
+    Pattern sleep = Pattern.compile("parkNanos\\(|new CountDownLatch\\(1\\)\\.await\\(\\w");
+    assertThat(sources("node-app", "src/main/java/io/mycelium/node/cli"))
+        .filteredOn(file -> lines(file).anyMatch(sleep.asPredicate()))
+        .as("use Polling.pause")
+        .isEmpty();
   }
 
   // Components see only the API, so they can't use the class.

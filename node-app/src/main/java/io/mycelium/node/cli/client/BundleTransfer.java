@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Carries the bundles of releases to and from a fleet through its API. */
@@ -145,7 +144,7 @@ public final class BundleTransfer {
         throw new RefusedException("no copy after %d s (%s)".formatted(limit.toSeconds(), state));
       }
       status.accept("copying the bundle within the fleet: " + state);
-      LockSupport.parkNanos(POLL.toNanos());
+      Polling.pause(POLL);
     }
   }
 

@@ -2,6 +2,7 @@ package io.mycelium.node.cli.fleet;
 
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.client.Polling;
 import io.mycelium.node.cli.client.SecondsConverter;
 import io.mycelium.node.cli.task.NodeData;
 import io.mycelium.node.cli.vm.MachineDrain;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -116,7 +116,7 @@ final class DrainOptions {
               "/v1/nodes/%s/move/%s".formatted(node, Names.part(task)), new byte[0]);
         }
       }
-      LockSupport.parkNanos(POLL.toNanos());
+      Polling.pause(POLL);
     }
   }
 

@@ -5,6 +5,7 @@ import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.client.Polling;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.cli.task.NodeData;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -111,7 +111,7 @@ public final class NodeRemoveCommand implements Callable<Integer> {
   private static void awaitLeft(ApiClient client, NodeId removed) {
     long end = System.nanoTime() + NodeData.STEP_LIMIT.toNanos();
     while (isMember(client, removed) && System.nanoTime() - end < 0) {
-      LockSupport.parkNanos(POLL.toNanos());
+      Polling.pause(POLL);
     }
   }
 

@@ -10,6 +10,7 @@ import io.mycelium.node.api.http.Json;
 import io.mycelium.node.api.http.TaskJson;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.client.Polling;
 import io.mycelium.node.cli.output.Display;
 import io.mycelium.node.cli.output.TerminalText;
 import io.mycelium.node.operator.RefusedException;
@@ -21,8 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -182,6 +181,6 @@ record MachineTasks(ApiClient client, Display display, PrintWriter err) {
   }
 
   static void pause() throws InterruptedException {
-    var _ = new CountDownLatch(1).await(POLL.toMillis(), TimeUnit.MILLISECONDS);
+    Polling.pause(POLL);
   }
 }

@@ -13,6 +13,7 @@ import io.mycelium.node.api.http.TaskJson;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
+import io.mycelium.node.cli.client.Polling;
 import io.mycelium.node.cli.client.SecondsConverter;
 import io.mycelium.node.cli.output.Display;
 import io.mycelium.node.cli.output.ExitCodes;
@@ -26,8 +27,6 @@ import java.io.Writer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Mixin;
@@ -133,7 +132,7 @@ final class VolumeTasks {
       if (state.equals("running") || (!state.equals("starting") && poll >= MAX_WAITING_POLLS)) {
         return;
       }
-      var _ = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
+      Polling.pause(Duration.ofMillis(POLL_MS));
     }
   }
 
