@@ -108,7 +108,9 @@ record Recovery(Storage storage, ReplicationManager replication, TaskContext tas
           "node %s has no current copy of %s; wait for its rebuild, or use 'mycelium volume move'"
               .formatted(storage.self(), volume.name()));
     }
-    Blocks.Content present = storage.files().content(volume).reporting(volume, task);
+    // After an interrupted recovery the file is older than the record.
+    Label label = storage.files().whole(volume);
+    Blocks.Content present = storage.files().content(volume, label).reporting(volume, task);
     install(
         volume,
         next(volume, volume.sizeBytes()),

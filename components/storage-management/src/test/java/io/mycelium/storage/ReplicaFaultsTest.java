@@ -178,7 +178,7 @@ class ReplicaFaultsTest {
     }
 
     start(B);
-    awaitList("healthy", "--put-back 1");
+    awaitList("healthy", "--put-back' with the numbers [1]");
 
     assertThat(run(A, "recover", "{'name':'data','from':'%s','put-back':1}".formatted(A.value())))
         .contains("healthy");

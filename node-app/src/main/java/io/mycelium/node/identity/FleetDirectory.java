@@ -276,7 +276,7 @@ public final class FleetDirectory {
                       id.shortForm(),
                       Files.readString(reason),
                       Machine.of(root).isPresent() && !IdentityFiles.hasAuthority(authority())
-                          ? "to add this machine again, delete its directory and join with a new token"
+                          ? "to add this machine again, move its directory away, which may hold volumes, and join with a new token"
                           : "'mycelium keys renew %s' replaces it with a new node".formatted(name)))
           : Optional.empty();
     } catch (WardenException | IOException e) {

@@ -77,7 +77,7 @@ public final class Roster {
         boolean free = isRemoved(known) || known.warden().equals(self.warden());
         if (same ? known.removed() : !free) {
           throw new WardenException(
-              "%s was removed from the fleet%s; to add this machine again, delete its directory and join with a new token"
+              "%s was removed from the fleet%s; to add this machine again, move its directory away, which may hold volumes, and join with a new token"
                   .formatted(self.name(), same ? "" : ", and another node has its name"));
         }
         if (known.equals(self)) {
@@ -96,7 +96,7 @@ public final class Roster {
     if (own.filter(FleetMember::removed).isPresent()) {
       throw new ApiException(
           ApiError.FORBIDDEN,
-          "this machine's key was removed from the fleet; delete its directory and join again");
+          "this machine's key was removed from the fleet; move its directory away, which may hold volumes, and join again");
     }
     if (own.isPresent()) {
       return own.get().name();

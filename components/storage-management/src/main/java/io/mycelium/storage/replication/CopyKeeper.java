@@ -39,6 +39,9 @@ final class CopyKeeper implements Runnable {
   private Deadline nextNote = Deadline.after(Duration.ZERO);
   private String noted = "";
 
+  /** Whether the copy has blocks that can't be kept elsewhere, so that it must not be replaced. */
+  private boolean lacksRoom;
+
   CopyKeeper(Storage storage, Primary primary, Scrub scrub, NodeId node) {
     this.storage = storage;
     this.peers = new Peers(storage);
@@ -135,13 +138,11 @@ final class CopyKeeper implements Runnable {
   }
 
   private String hint(ReplacedBlocks replaced) {
-    return replaced
-        .number()
-        .map(
-            number ->
-                "; it had other data in some blocks, which 'mycelium volume recover %s --from %s --put-back %d' restores"
-                    .formatted(volume.name(), storage.self(), number))
-        .orElse("");
+    List<Integer> numbers = replaced.numbers();
+    return numbers.isEmpty()
+        ? ""
+        : "; rebuilds have kept replaced blocks on %s, for 'mycelium volume recover --put-back' with the numbers %s"
+            .formatted(storage.self(), numbers);
   }
 
   private long rebuild(Link link, ReplacedBlocks replaced)
@@ -161,9 +162,7 @@ final class CopyKeeper implements Runnable {
       Deadline.pause(REBUILD_RETRY);
       throw new IOException(link.whyClosed(), e);
     } finally {
-      if (replaced.number().isPresent()) {
-        storage.context().log().warn("a rebuild has changed the copy on " + node + hint(replaced));
-      }
+      lacksRoom = replaced.hasFailed();
     }
   }
 
@@ -181,7 +180,7 @@ final class CopyKeeper implements Runnable {
   }
 
   private void replaceIfDue() throws IOException, InterruptedException {
-    if (!replacement.isOver() || !primary.isOpen()) {
+    if (!replacement.isOver() || !primary.isOpen() || (lacksRoom && storage.isUp(node))) {
       return;
     }
     replacement = Deadline.after(NOTE_INTERVAL);

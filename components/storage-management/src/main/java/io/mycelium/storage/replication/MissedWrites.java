@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The pages that a primary has written without one other copy. It may forget a page, which makes a
- * rebuild keep more than it needs to, but it never names one that was not written.
+ * The pages that a primary has written whole without one other copy. It may forget a page, which
+ * makes a rebuild keep more than it needs to, but it never names one that was not written.
  */
 final class MissedWrites {
   /** The pages of one bit set: 128 MiB of a volume. */
@@ -18,8 +18,8 @@ final class MissedWrites {
   private final Map<Long, BitSet> regions = new HashMap<>();
 
   synchronized void add(long offset, long length) {
-    for (long page = offset / Rebuild.PAGE_BYTES;
-        page * Rebuild.PAGE_BYTES < offset + length;
+    for (long page = Math.ceilDiv(offset, Rebuild.PAGE_BYTES);
+        (page + 1) * Rebuild.PAGE_BYTES <= offset + length;
         page++) {
       if (regions.size() < MAX_REGIONS || regions.containsKey(page / REGION_PAGES)) {
         regions

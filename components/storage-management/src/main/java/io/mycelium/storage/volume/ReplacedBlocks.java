@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +21,7 @@ public final class ReplacedBlocks {
   private final VolumeFiles files;
   private final VolumeRecord volume;
   private @Nullable Integer number;
+  private boolean hasFailed;
 
   /** Makes no file before the first block. */
   public ReplacedBlocks(VolumeFiles files, VolumeRecord volume) {
@@ -32,13 +33,24 @@ public final class ReplacedBlocks {
     return files.path(volume.id(), number + ".replaced");
   }
 
-  /** The number of the file, if a block was kept. */
-  public Optional<Integer> number() {
-    return Optional.ofNullable(number);
+  /** The numbers of the volume's files on this node, also those of earlier rebuilds. */
+  public List<Integer> numbers() {
+    return files.matching(volume.id() + ".*.replaced").stream()
+        .map(file -> file.toFile().getName().split("\\.", -1)[1])
+        .filter(text -> text.matches("\\d{1,9}"))
+        .map(Integer::valueOf)
+        .sorted()
+        .toList();
+  }
+
+  /** Whether the last blocks that were offered could not be kept. */
+  public boolean hasFailed() {
+    return hasFailed;
   }
 
   /** Returns when the blocks, given by their offsets, are on disk. */
   public void keep(Map<Long, byte[]> blocks) throws IOException {
+    hasFailed = true;
     try {
       files.requireRoom(blocks.values().stream().mapToLong(it -> it.length).sum());
     } catch (VolumeException e) {
@@ -55,14 +67,12 @@ public final class ReplacedBlocks {
       write(file, Blocks.end());
       file.force(true);
     }
+    hasFailed = false;
   }
 
   private int begin() throws IOException {
     synchronized (files) {
-      int free = 1;
-      while (Files.exists(path(free))) {
-        free++;
-      }
+      int free = numbers().stream().mapToInt(it -> it).max().orElse(0) + 1;
       try (FileChannel file = files.create(path(free))) {
         write(file, Blocks.beginning(volume.id()));
         write(file, Blocks.end());

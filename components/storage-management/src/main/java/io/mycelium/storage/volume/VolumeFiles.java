@@ -70,7 +70,7 @@ public final class VolumeFiles {
   VolumeException noRoom(long free, String needed) {
     return new VolumeException(
         Reason.NO_SPACE,
-        "node %s has room for %s, not %s; delete volumes, snapshots or the files *.aside and *.replaced in %s, free its disk, or raise the quota in mycelium.storage.components"
+        "node %s has room for %s, not %s; delete volumes or snapshots, free its disk, or raise the quota in mycelium.storage.components; the files *.aside and *.replaced in %s can go once their volume's content is known to be good"
             .formatted(node, Sizes.text(free), needed, folder));
   }
 
@@ -182,7 +182,12 @@ public final class VolumeFiles {
 
   /** The content of a usable file. */
   public Blocks.Content content(VolumeRecord volume) {
-    long length = Math.min(usable(volume).sizeBytes(), volume.sizeBytes());
+    return content(volume, usable(volume));
+  }
+
+  /** The content of the file that has this label. */
+  public Blocks.Content content(VolumeRecord volume, Label label) {
+    long length = Math.min(label.sizeBytes(), volume.sizeBytes());
     return sink -> {
       try (InputStream in = Files.newInputStream(of(volume.id()))) {
         Blocks.ofImage(in, 0, length).readInto(sink);
@@ -273,7 +278,7 @@ public final class VolumeFiles {
     }
   }
 
-  private List<Path> matching(String glob) {
+  List<Path> matching(String glob) {
     try (var files = Files.newDirectoryStream(folder, glob)) {
       List<Path> all = new ArrayList<>();
       files.forEach(all::add);

@@ -29,7 +29,7 @@ class RebuildTest {
     MissedWrites missed = new MissedWrites();
     missed.add(3 * MIB, MIB);
     for (int offset : changed) {
-      missed.add(offset + PAGE - 1, 1);
+      missed.add(offset, PAGE);
       now[offset + PAGE - 1] = 2;
     }
     Arrays.fill(now, 3 * MIB, 4 * MIB, (byte) 0);
@@ -50,7 +50,7 @@ class RebuildTest {
     Arrays.fill(now, 0, 2 * PAGE, (byte) 2);
     Arrays.fill(now, MIB, 2 * MIB, (byte) 0);
     MissedWrites missed = new MissedWrites();
-    missed.add(0, PAGE);
+    missed.add(0, PAGE + 512);
     Map<Long, byte[]> kept = new HashMap<>();
 
     var _ = rebuild(folder, now, new FakeCopy(old), new Safeguard(missed, kept::putAll));

@@ -21,6 +21,7 @@ record SnapshotImport(VolumeTasks tasks) {
   private static final String BYTES = "application/octet-stream";
   private static final int PART_BYTES = 4 << 20;
   private static final byte[] LABEL = "MYCELVOL".getBytes(US_ASCII);
+  private static final byte[] BLOCKS = "MYCELSN1".getBytes(US_ASCII);
   private static final int LABEL_BYTES = 4096;
 
   JsonNode load(String name, Path file, @Nullable String on) throws InterruptedException {
@@ -32,6 +33,11 @@ record SnapshotImport(VolumeTasks tasks) {
       long size = Files.isDirectory(file) ? 0 : contentBytes(image);
       if (size == 0) {
         throw new RefusedException("%s is empty or no file; name a raw image".formatted(file));
+      }
+      if (hasAt(image, 0, BLOCKS)) {
+        throw new RefusedException(
+            "%s is no raw image. Copy an ID.blocks file into the same folder of a running node, and run 'mycelium volume move --snapshot NAME --to NODE'; an ID.N.replaced file is for 'mycelium volume recover --put-back'"
+                .formatted(file));
       }
       Map<String, String> options = on == null ? Map.of() : Map.of("node", tasks.fleet.nodeId(on));
       // The resident keeps the component loaded during the transfer.
@@ -58,13 +64,13 @@ record SnapshotImport(VolumeTasks tasks) {
   /** The file of a copy ends with a label, which is not content. */
   static long contentBytes(FileChannel image) throws IOException {
     long size = image.size();
-    boolean hasLabel =
-        size % (1 << 20) == LABEL_BYTES
-            && Arrays.equals(
-                Channels.newInputStream(image.position(size - LABEL_BYTES))
-                    .readNBytes(LABEL.length),
-                LABEL);
+    boolean hasLabel = size % (1 << 20) == LABEL_BYTES && hasAt(image, size - LABEL_BYTES, LABEL);
     return hasLabel ? size - LABEL_BYTES : size;
+  }
+
+  private static boolean hasAt(FileChannel file, long offset, byte[] bytes) throws IOException {
+    return Arrays.equals(
+        Channels.newInputStream(file.position(offset)).readNBytes(bytes.length), bytes);
   }
 
   private JsonNode send(InputStream image, long size, JsonNode snapshot) throws IOException {
