@@ -37,7 +37,13 @@ public final class CassandraServer implements AutoCloseable {
       Files.writeString(folder.resolve("extra.yaml"), extraYaml);
       process =
           new ProcessBuilder(
-                  script().toString(), folder.toString(), host, Integer.toString(port), seed)
+                  "env",
+                  "CASSANDRA_FLUSH_SCHEMA=false",
+                  script().toString(),
+                  folder.toString(),
+                  host,
+                  Integer.toString(port),
+                  seed)
               .redirectErrorStream(true)
               .redirectOutput(folder.resolve("log").toFile())
               .start();
