@@ -3,11 +3,13 @@ package io.mycelium.node.warden;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The command that runs this program again in another process: the same Java, flags, class path and
@@ -25,7 +27,7 @@ public final class OwnProgram {
 
   private static final String CACHE_MAKER = "node-1";
   private static final String CACHE = "-XX:AOTCache=";
-  private static final String MAIN = "io.mycelium.node.Mycelium";
+  static final String MAIN = "io.mycelium.node.Mycelium";
 
   /** What people give to verbs; a component in a node could read it, and the keys it opens. */
   private static final Set<String> SECRETS =
@@ -43,6 +45,18 @@ public final class OwnProgram {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().keySet().removeAll(SECRETS);
     return builder;
+  }
+
+  /**
+   * The command as the leader of a new session, which the signals of the caller's terminal and
+   * process group do not reach. Without {@code setsid}, as on macOS, it is unchanged.
+   */
+  public static List<String> inOwnSession(List<String> command) {
+    Stream<String> setsid =
+        Stream.of("/usr/bin/setsid", "/bin/setsid")
+            .filter(program -> Files.isExecutable(Path.of(program)))
+            .limit(1);
+    return Stream.concat(setsid, command.stream()).toList();
   }
 
   /** The command with these arguments. */

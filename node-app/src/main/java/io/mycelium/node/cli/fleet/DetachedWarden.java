@@ -52,15 +52,16 @@ final class DetachedWarden {
       log = log();
       process =
           OwnProgram.process(
-                  OwnProgram.command(
-                      List.of(
-                          "warden",
-                          "--data",
-                          data.toString(),
-                          "--nodes",
-                          Integer.toString(settings.nodes()),
-                          "--http-port",
-                          Integer.toString(settings.ports().first()))))
+                  OwnProgram.inOwnSession(
+                      OwnProgram.command(
+                          List.of(
+                              "warden",
+                              "--data",
+                              data.toString(),
+                              "--nodes",
+                              Integer.toString(settings.nodes()),
+                              "--http-port",
+                              Integer.toString(settings.ports().first())))))
               .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.file().toFile()))
               .redirectErrorStream(true)

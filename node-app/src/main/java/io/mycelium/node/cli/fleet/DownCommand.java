@@ -7,9 +7,11 @@ import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.operator.RefusedException;
+import io.mycelium.node.warden.FleetProcesses;
 import io.mycelium.node.warden.OrphanNodes;
 import io.mycelium.node.warden.WardenClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -36,12 +38,12 @@ public final class DownCommand implements Callable<Integer> {
   @Mixin private final OutputOptions output = new OutputOptions();
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     Optional<WardenClient> warden = WardenClient.find(fleet.data());
     if (warden.isPresent()) {
       stop(warden.get());
     } else {
-      endOrphans();
+      endWithoutWarden();
     }
     String data = fleet.data().toString();
     JsonNode stopped = Json.MAPPER.valueToTree(new Resource(data, Map.of("state", "down")));
@@ -60,11 +62,28 @@ public final class DownCommand implements Callable<Integer> {
     }
   }
 
-  private void endOrphans() {
+  private void endWithoutWarden() throws InterruptedException {
     OrphanNodes orphans = OrphanNodes.of(fleet.data());
-    if (orphans.nodes().isEmpty()) {
+    List<ProcessHandle> unlisted =
+        FleetProcesses.of(fleet.data()).stream()
+            .filter(it -> orphans.nodes().stream().noneMatch(node -> node.pid() == it.pid()))
+            .toList();
+    if (orphans.nodes().isEmpty() && unlisted.isEmpty()) {
       throw new RefusedException("no fleet runs in " + fleet.data());
     }
+    if (!unlisted.isEmpty()) {
+      spec.commandLine()
+          .getErr()
+          .printf("stopping the processes %s, which warden.json does not list%n", unlisted)
+          .flush();
+      FleetProcesses.end(unlisted);
+    }
+    if (!orphans.nodes().isEmpty()) {
+      end(orphans);
+    }
+  }
+
+  private void end(OrphanNodes orphans) {
     spec.commandLine()
         .getErr()
         .println(
