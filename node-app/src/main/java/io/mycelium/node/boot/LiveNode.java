@@ -27,6 +27,7 @@ import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.PolicyRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
+import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.openapi.OpenApi;
 import io.mycelium.node.join.JoinOperations;
 import io.mycelium.node.operator.WardenException;
@@ -90,7 +91,9 @@ final class LiveNode implements AutoCloseable {
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(
         NamedNodeRoutes.over(
-            remote.start(Routes.over(api)), setup.names(), new JournalCreationTimes(journal)));
+            remote.start(StartGate.over(Routes.over(api), () -> readiness)),
+            setup.names(),
+            new JournalCreationTimes(journal)));
     routes.add(security.loadingEngine(features.ports().componentRoute()));
     this.http =
         ApiWiring.start(

@@ -122,6 +122,12 @@ final class ActorFleetCommands implements FleetCommands {
         }
         reply = submit(task.id(), body, cause);
       }
+      if (isUnreleased(reply) && isReleasedHere(body)) {
+        return refused(
+            Outcome.Reason.UNAVAILABLE,
+            "the node that keeps task %s has not read the release yet; repeat the request"
+                .formatted(task.id()));
+      }
       return outcome(task.id(), repeated(task, reply, cause));
     } catch (UnavailableException e) {
       return unavailable(e);

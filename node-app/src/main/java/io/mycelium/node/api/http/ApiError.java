@@ -24,7 +24,9 @@ public enum ApiError {
   /** A fault of the node. */
   INTERNAL(500),
   /** The fleet can't do it now. */
-  UNAVAILABLE(503);
+  UNAVAILABLE(503),
+  /** The node is starting or stopping, and has done nothing. */
+  NOT_READY(503);
 
   private final int status;
 

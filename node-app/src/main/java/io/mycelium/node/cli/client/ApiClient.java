@@ -2,6 +2,7 @@ package io.mycelium.node.cli.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.http.ApiError;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.api.http.RelayRoutes;
 import io.mycelium.node.identity.AuthorityPin;
@@ -395,13 +396,17 @@ public final class ApiClient {
     }
   }
 
-  private static RefusedException refusal(int status, String body) {
+  private static RefusedException refusal(int status, String body) throws ConnectException {
     try {
       JsonNode answer = Json.MAPPER.readTree(body);
       if (answer.has("ready")) {
         return new UndecidedException("not ready: " + answer.path("reason").asText());
       }
       JsonNode error = answer.path("error");
+      if (error.path("code").asText().equals(ApiError.NOT_READY.code())) {
+        // Like a refused connection, it has had no effect.
+        throw new ConnectException(error.path("message").asText());
+      }
       if (error.has("message")) {
         String message =
             "%s (%s)".formatted(error.path("message").asText(), error.path("code").asText());

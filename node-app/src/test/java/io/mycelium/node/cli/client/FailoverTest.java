@@ -92,6 +92,28 @@ final class FailoverTest {
   }
 
   @Test
+  void requests_toAStartingNode_goToAnother() throws IOException {
+    URI starting =
+        node(
+            "starting",
+            exchange -> {
+              byte[] body =
+                  "{\"error\":{\"code\":\"not-ready\",\"message\":\"starting\"}}".getBytes(UTF_8);
+              exchange.sendResponseHeaders(503, body.length);
+              exchange.getResponseBody().write(body);
+              exchange.close();
+            });
+    List<URI> nodes = List.of(starting, healthy());
+
+    JsonNode done = ApiClient.ofAny(nodes, "t").post("/v1/drain", "text/plain", new byte[0]);
+    JsonNode read = ApiClient.ofAny(nodes, "t").get("/v1/nodes");
+
+    assertThat(done.path("from").asText()).isEqualTo("healthy");
+    assertThat(read.path("from").asText()).isEqualTo("healthy");
+    assertThat(received).contains("starting /v1/nodes");
+  }
+
+  @Test
   void follow_whoseNodeDies_continuesAfterTheLastEvent() throws IOException {
     URI first = node("first", exchange -> reply(exchange, "data: {\"name\":\"7\"}\n\n"));
     URI second =
