@@ -444,7 +444,7 @@ final class CommandLineTest {
     assertThat(temp.resolve("publisher.key")).exists();
     assertThat(run("keys", "generate", name)).isEqualTo(ExitCodes.FAILED);
     assertThat(runOnFleet("release", "delegate", "*", name + ".pub")).as(err.toString()).isZero();
-    assertThat(out.toString()).contains("index:");
+    assertThat(out.toString()).contains("may publish components named '*'", "This is entry ");
   }
 
   @Test

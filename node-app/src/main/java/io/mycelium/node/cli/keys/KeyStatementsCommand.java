@@ -84,7 +84,8 @@ public abstract sealed class KeyStatementsCommand permits KeysCommand {
           "%s needs more signatures: %s"
               .formatted(file, String.join("; ", StatementWords.missing(draft))));
     }
-    return print(output.one(Statements.send(fleet, draft.signed())));
+    return print(
+        SigningOptions.done(output, draft.statement(), Statements.send(fleet, draft.signed())));
   }
 
   @Command(

@@ -6,6 +6,7 @@ import io.mycelium.distribution.release.StatementDraft;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.node.api.Resource;
+import io.mycelium.node.api.StatementMeaning;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.output.OutputOptions;
@@ -68,12 +69,29 @@ public final class SigningOptions {
     }
     SigningKey signer = keys.read(signing);
     try {
-      return output.one(Statements.say(fleet, statement, signer));
+      return done(output, statement, Statements.say(fleet, statement, signer));
     } catch (UndecidedException e) {
       throw e;
     } catch (RefusedException e) {
       throw advised(fleet, statement, e);
     }
+  }
+
+  /** The release log's answer to a statement: what now holds for people, its facts for programs. */
+  static String done(OutputOptions output, ReleaseStatement statement, JsonNode answer) {
+    String entry =
+        answer.at("/facts/fresh").asBoolean(true)
+            ? "This is entry %s of the release log."
+            : "The release log had this already, as entry %s.";
+    return output.done(
+        answer,
+        output.display().named(StatementMeaning.of(statement))
+            + "\n"
+            + entry.formatted(answer.at("/facts/index").asText())
+            + (answer.at("/facts/known").asBoolean(true)
+                ? ""
+                : "\nThe node that answered does not follow it yet: "
+                    + answer.at("/facts/waits-for").asText()));
   }
 
   /** The refusal of one signature, in words that help where that one could not be enough. */
