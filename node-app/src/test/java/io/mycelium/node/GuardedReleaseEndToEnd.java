@@ -118,6 +118,7 @@ final class GuardedReleaseEndToEnd {
                 file("publisher.key"),
                 "--reason",
                 "it leaks"))
-        .containsPattern("known\\W+true");
+        .contains("is revoked", "This is entry ")
+        .doesNotContain("does not follow it yet");
   }
 }

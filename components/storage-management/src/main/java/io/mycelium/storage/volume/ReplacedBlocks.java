@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,10 +102,22 @@ public final class ReplacedBlocks {
               .formatted(path(number)));
     }
     return sink -> {
+      AtomicBoolean hasBlock = new AtomicBoolean();
       try (InputStream in = Files.newInputStream(path(number))) {
-        Blocks.unpacking(in, volume).readInto(sink);
+        Blocks.unpacking(in, volume)
+            .readInto(
+                (offset, data) -> {
+                  hasBlock.set(true);
+                  sink.accept(offset, data);
+                });
       } catch (VolumeException e) {
         onDamage.run();
+      }
+      if (!hasBlock.get()) {
+        throw new VolumeException(
+            VolumeException.Reason.INVALID,
+            "%s has no undamaged block of this volume; choose another number"
+                .formatted(path(number)));
       }
     };
   }

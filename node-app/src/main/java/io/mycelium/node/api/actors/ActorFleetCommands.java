@@ -122,7 +122,7 @@ final class ActorFleetCommands implements FleetCommands {
         }
         reply = submit(task.id(), body, cause);
       }
-      if (isUnreleased(reply) && isReleasedHere(body)) {
+      if (isBehind(reply, body)) {
         return refused(
             Outcome.Reason.UNAVAILABLE,
             "the node that keeps task %s has not read the release yet; repeat the request"
@@ -170,6 +170,19 @@ final class ActorFleetCommands implements FleetCommands {
   private static boolean isUnreleased(TaskReply reply) {
     return reply instanceof TaskReply.Refused refused
         && refused.reason() == TaskReply.Reason.NO_RELEASE;
+  }
+
+  /** Whether the task's node misses a release that is known here, as opposed to a provider. */
+  private boolean isBehind(TaskReply reply, NetworkTask body) {
+    return reply instanceof TaskReply.Refused refused
+        && isUnreleased(reply)
+        && isReleasedHere(body)
+        && body.loads().stream()
+            .anyMatch(
+                need ->
+                    refused
+                        .text()
+                        .startsWith("component %s has no release in ".formatted(need.component())));
   }
 
   private boolean isReleasedHere(NetworkTask body) {

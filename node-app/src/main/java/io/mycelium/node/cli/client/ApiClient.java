@@ -14,6 +14,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.Serial;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -219,6 +220,15 @@ public final class ApiClient {
         + Names.encode(index);
   }
 
+  /** The answer of a node that starts or stops. Like a refused connection, it has had no effect. */
+  private static final class NotReadyException extends ConnectException {
+    @Serial private static final long serialVersionUID = 1L;
+
+    NotReadyException(String message) {
+      super(message);
+    }
+  }
+
   private interface Attempt<T> {
     T on(URI node) throws IOException, InterruptedException;
   }
@@ -242,6 +252,9 @@ public final class ApiClient {
                   || e instanceof SSLHandshakeException
                   || e instanceof HttpConnectTimeoutException);
           if ((sent && !idempotent) || !nodes.giveUp(node)) {
+            if (e instanceof NotReadyException) {
+              throw new UndecidedException("%s (not-ready)".formatted(e.getMessage()), e);
+            }
             String message =
                 e instanceof SSLHandshakeException
                     ? "%s is not trusted: %s; see 'mycelium login --help'"
@@ -396,7 +409,7 @@ public final class ApiClient {
     }
   }
 
-  private static RefusedException refusal(int status, String body) throws ConnectException {
+  private static RefusedException refusal(int status, String body) throws NotReadyException {
     try {
       JsonNode answer = Json.MAPPER.readTree(body);
       if (answer.has("ready")) {
@@ -404,8 +417,7 @@ public final class ApiClient {
       }
       JsonNode error = answer.path("error");
       if (error.path("code").asText().equals(ApiError.NOT_READY.code())) {
-        // Like a refused connection, it has had no effect.
-        throw new ConnectException(error.path("message").asText());
+        throw new NotReadyException(error.path("message").asText());
       }
       if (error.has("message")) {
         String message =

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Starts a warden in a process of its own and waits until all its nodes are ready. */
 final class DetachedWarden {
@@ -72,10 +73,24 @@ final class DetachedWarden {
               .formatted(data, e),
           e);
     }
+    // The warden's session does not get the terminal's Ctrl-C.
+    AtomicBoolean isWaiting = new AtomicBoolean(true);
+    Runnable abort =
+        () -> {
+          if (isWaiting.getAndSet(false)) {
+            if (!adopting) {
+              process.destroy();
+            }
+            keep(log);
+          }
+        };
+    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(abort));
     try {
       awaitReady(process, log, report);
     } finally {
-      keep(log);
+      if (isWaiting.getAndSet(false)) {
+        keep(log);
+      }
     }
   }
 

@@ -203,7 +203,7 @@ public final class KeysCommand extends KeyStatementsCommand implements Runnable 
           spec.commandLine()
               .getErr()
               .printf(
-                  "note: the old node's data is in %s; 'mycelium volume recover --from-file' takes a volume from there%n",
+                  "note: the data of replaced nodes is in the numbered folders of %s, the latest last; 'mycelium volume recover --from-file' takes a volume from there%n",
                   retired)
               .flush();
         }
