@@ -29,7 +29,7 @@ final class Answer {
   }
 
   void error(ApiError error, String message) {
-    if (error == ApiError.OVERLOADED || error == ApiError.UNAVAILABLE) {
+    if (error == ApiError.OVERLOADED || error.status() == ApiError.UNAVAILABLE.status()) {
       response.getHeaders().put(HttpHeader.RETRY_AFTER, RETRY_AFTER_SECONDS);
     }
     if (error == ApiError.UNAUTHENTICATED) {

@@ -199,7 +199,7 @@ public final class OpenApi {
       case TOO_LARGE -> "the body is over the limit";
       case OVERLOADED -> "too many requests; Retry-After says when to retry";
       case INTERNAL -> "a fault of the node";
-      case UNAVAILABLE -> "temporarily unavailable; Retry-After says when to retry";
+      case UNAVAILABLE, NOT_READY -> "temporarily unavailable; Retry-After says when to retry";
     };
   }
 
