@@ -30,7 +30,7 @@ final class Rebuild {
     void keep(Map<Long, byte[]> blocks) throws IOException;
   }
 
-  /** What the copy is known to lack, and where its other differing pages go. */
+  /** The writes that the copy has missed, and the store for its other differing pages. */
   record Safeguard(MissedWrites missed, Keeper keeper) {}
 
   private final Digests local;
