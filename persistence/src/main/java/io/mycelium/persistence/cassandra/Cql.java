@@ -15,19 +15,18 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import io.mycelium.persistence.JournalUnavailableException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * Runs statements on one keyspace, which they call {@code mycelium}. It connects on first use,
@@ -40,10 +39,7 @@ public final class Cql implements AutoCloseable {
 
   private final CassandraSettings settings;
   private final Duration timeout;
-  private final Map<String, CompletableFuture<PreparedStatement>> prepared =
-      new ConcurrentHashMap<>();
-  private volatile @Nullable CqlSession session;
-  private boolean closed;
+  private final Connection connection;
 
   /** A statement and its values. */
   public record Query(String text, List<Object> values, boolean serial) {
@@ -60,6 +56,12 @@ public final class Cql implements AutoCloseable {
 
   /** The timeout is that of one statement. */
   public Cql(CassandraSettings settings, Duration timeout) {
+    this(settings, timeout, () -> Sessions.contactPoints(settings.address()));
+  }
+
+  /** The same; {@code resolver} gives the current addresses of the contact points. */
+  Cql(CassandraSettings settings, Duration timeout, Supplier<List<InetSocketAddress>> resolver) {
+    this.connection = new Connection(() -> Sessions.open(settings, timeout, resolver.get()));
     this.settings = settings;
     this.timeout = timeout;
   }
@@ -70,18 +72,7 @@ public final class Cql implements AutoCloseable {
 
   /** Blocks until the first connection is made. */
   CqlSession session() {
-    CqlSession known = session;
-    return known != null ? known : connect();
-  }
-
-  private synchronized CqlSession connect() {
-    if (closed) {
-      throw new JournalUnavailableException("journal client is closed");
-    }
-    if (session == null) {
-      session = Sessions.open(settings, timeout);
-    }
-    return session;
+    return connection.get().session();
   }
 
   /** The statement with the name of the keyspace. */
@@ -131,14 +122,16 @@ public final class Cql implements AutoCloseable {
   }
 
   private CompletableFuture<List<Row>> attempt(List<Query> batch, int attempt, long endNanos) {
-    CqlSession connected = session();
+    Connection.Open connected = connection.get();
     return all(batch.stream().map(query -> bind(connected, query)).toList())
         .thenCompose(
             bound ->
-                connected.executeAsync(
-                    bound.size() == 1
-                        ? bound.getFirst()
-                        : BatchStatement.newInstance(DefaultBatchType.UNLOGGED, bound)))
+                connected
+                    .session()
+                    .executeAsync(
+                        bound.size() == 1
+                            ? bound.getFirst()
+                            : BatchStatement.newInstance(DefaultBatchType.UNLOGGED, bound)))
         .thenCompose(first -> remaining(first, new ArrayList<>()))
         .exceptionallyCompose(
             failure -> {
@@ -150,6 +143,7 @@ public final class Cql implements AutoCloseable {
                 return CompletableFuture.runAsync(() -> {}, later)
                     .thenCompose(_ -> attempt(batch, attempt + 1, endNanos));
               }
+              connection.failed(connected);
               return CompletableFuture.failedFuture(unavailable(cause));
             });
   }
@@ -174,11 +168,11 @@ public final class Cql implements AutoCloseable {
     return new JournalUnavailableException("journal at %s %s".formatted(settings, why), cause);
   }
 
-  private CompletableFuture<BatchableStatement<?>> bind(CqlSession connected, Query query) {
-    CompletableFuture<PreparedStatement> statement = prepared.get(query.text());
+  private CompletableFuture<BatchableStatement<?>> bind(Connection.Open connected, Query query) {
+    CompletableFuture<PreparedStatement> statement = connected.prepared().get(query.text());
     if (statement == null || statement.isCompletedExceptionally()) {
-      statement = connected.prepareAsync(qualified(query.text())).toCompletableFuture();
-      prepared.put(query.text(), statement);
+      statement = connected.session().prepareAsync(qualified(query.text())).toCompletableFuture();
+      connected.prepared().put(query.text(), statement);
     }
     return statement.thenApply(
         ready -> {
@@ -211,10 +205,7 @@ public final class Cql implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (session != null) {
-      session.close();
-    }
+  public void close() {
+    connection.close();
   }
 }

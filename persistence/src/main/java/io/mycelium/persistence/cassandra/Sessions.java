@@ -11,6 +11,7 @@ import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.NETTY_
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.NETTY_DAEMON;
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD;
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.NETTY_IO_SIZE;
+import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.PREPARE_ON_ALL_NODES;
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.PROTOCOL_VERSION;
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.RECONNECTION_BASE_DELAY;
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.RECONNECTION_MAX_DELAY;
@@ -19,6 +20,9 @@ import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.REQUES
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.REQUEST_PAGE_SIZE;
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.REQUEST_SERIAL_CONSISTENCY;
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.REQUEST_TIMEOUT;
+import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.SPECULATIVE_EXECUTION_DELAY;
+import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.SPECULATIVE_EXECUTION_MAX;
+import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.SPECULATIVE_EXECUTION_POLICY_CLASS;
 import static com.datastax.oss.driver.api.core.config.DefaultDriverOption.TIMESTAMP_GENERATOR_FORCE_JAVA_CLOCK;
 
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
@@ -54,13 +58,20 @@ final class Sessions {
   private static final int PAGE_ROWS = 500;
   private static final int MAX_REQUESTS = 16_384;
 
+  /**
+   * A statement without an answer after this time also goes to a second coordinator. An append is
+   * up to five statements in a row, and the driver needs 10 s to give up a silent node.
+   */
+  private static final Duration SECOND_COORDINATOR_AFTER = Duration.ofMillis(200);
+
   private Sessions() {}
 
-  static CqlSession open(CassandraSettings settings, Duration timeout) {
+  static CqlSession open(
+      CassandraSettings settings, Duration timeout, List<InetSocketAddress> contactPoints) {
     CqlSessionBuilder builder =
         CqlSession.builder()
             .withConfigLoader(options(settings, timeout))
-            .addContactPoints(contactPoints(settings.address()));
+            .addContactPoints(contactPoints);
     if (!settings.datacenter().isEmpty()) {
       builder.withLocalDatacenter(settings.datacenter());
     }
@@ -90,6 +101,10 @@ final class Sessions {
         .withString(REQUEST_SERIAL_CONSISTENCY, "LOCAL_SERIAL")
         .withBoolean(REQUEST_DEFAULT_IDEMPOTENCE, true)
         .withDuration(REQUEST_TIMEOUT, timeout)
+        .withString(SPECULATIVE_EXECUTION_POLICY_CLASS, "ConstantSpeculativeExecutionPolicy")
+        .withInt(SPECULATIVE_EXECUTION_MAX, 2)
+        .withDuration(SPECULATIVE_EXECUTION_DELAY, SECOND_COORDINATOR_AFTER)
+        .withBoolean(PREPARE_ON_ALL_NODES, false)
         .withInt(REQUEST_PAGE_SIZE, PAGE_ROWS)
         .withInt(CONNECTION_MAX_REQUESTS, MAX_REQUESTS)
         .withDuration(CONNECTION_CONNECT_TIMEOUT, timeout)
@@ -108,7 +123,7 @@ final class Sessions {
   }
 
   /** The contact points whose names resolve; one is enough. */
-  private static List<InetSocketAddress> contactPoints(CassandraAddress address) {
+  static List<InetSocketAddress> contactPoints(CassandraAddress address) {
     List<InetSocketAddress> resolved = new ArrayList<>();
     for (String point : address.contactPoints()) {
       int colon = point.lastIndexOf(':');

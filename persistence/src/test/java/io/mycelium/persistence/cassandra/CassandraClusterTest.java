@@ -13,6 +13,7 @@ import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.StoreContract;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.plugin.JournalStores;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,10 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -38,11 +41,17 @@ class CassandraClusterTest {
   private static final int ENTITIES = 12;
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
+  /** Longer than the driver needs to give a silent node up. */
+  private static final Duration SILENCE = Duration.ofSeconds(15);
+
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
+  private final List<String> failed = new CopyOnWriteArrayList<>();
+  private final AtomicLong longestNanos = new AtomicLong();
   private final AtomicBoolean stop = new AtomicBoolean();
 
   @Test
-  void node_killedUnderLoad_losesNothingAcknowledged(@TempDir Path folder) {
+  void node_silentAndThenKilledUnderLoad_failsNoWriteAndLosesNothing(@TempDir Path folder)
+      throws Exception {
     int port = CassandraServer.freePort();
     Path connection = folder.resolve("connection");
     try (CassandraServer first =
@@ -82,7 +91,8 @@ class CassandraClusterTest {
     }
   }
 
-  private void writeAndKill(List<JournalStore> clients, CassandraServer victim) {
+  private void writeAndKill(List<JournalStore> clients, CassandraServer victim)
+      throws IOException, InterruptedException {
     JournalReader reader = clients.getFirst().reader();
     List<StoredRow> followed = new ArrayList<>();
     clients.forEach(client -> client.reader().check());
@@ -96,6 +106,13 @@ class CassandraClusterTest {
         }
         running.add(threads.submit(() -> repeat(() -> follow(reader, followed))));
         await().atMost(LIMIT).until(() -> acknowledged.size() >= 200);
+        failed.clear();
+        longestNanos.set(0);
+        victim.signal("STOP");
+        await().during(SILENCE).atMost(LIMIT).until(() -> true);
+        System.out.printf(
+            "the longest append beside a silent node took %d ms%n", longestNanos.get() / 1_000_000);
+        assertThat(failed).isEmpty();
         victim.kill();
         int before = acknowledged.size();
         await().atMost(LIMIT).until(() -> acknowledged.size() >= before + 200);
@@ -140,9 +157,13 @@ class CassandraClusterTest {
   private void write(EventStore store, String id) {
     for (long next = store.highest(id) + 1; !stop.get(); next++) {
       String content = UUID.randomUUID().toString();
-      if (!StoreContract.outcome(
-              store.append(StoreContract.events(id, next, next, content), Openness.UNCHANGED))
-          .equals("stored")) {
+      long start = System.nanoTime();
+      String outcome =
+          StoreContract.outcome(
+              store.append(StoreContract.events(id, next, next, content), Openness.UNCHANGED));
+      longestNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
+      if (!outcome.equals("stored")) {
+        failed.add(outcome);
         return;
       }
       assertThat(acknowledged.put(id + "#" + next, content)).isNull();

@@ -136,6 +136,15 @@ public final class CassandraServer implements AutoCloseable {
     return new Cql(settings(address), Duration.ofSeconds(30));
   }
 
+  /** Sends the node a signal; after STOP it is silent, and its sockets stay open. */
+  void signal(String name) throws IOException, InterruptedException {
+    assertThat(
+            new ProcessBuilder("sh", "-c", "kill -%s %d".formatted(name, process.pid()))
+                .start()
+                .waitFor())
+        .isZero();
+  }
+
   /** Ends the node as a power failure would. */
   public void kill() {
     process.destroyForcibly().onExit().join();
