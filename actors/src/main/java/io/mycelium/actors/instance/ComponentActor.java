@@ -21,9 +21,9 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
- * The brain of one instance: grants leases, orders loads and unloads of the hands, and remembers.
- * What it decides is in {@link LeaseDecisions}, {@link LoadDecisions} and {@link Reconciling}; what
- * follows once it is stored is in {@link InstanceEffects}.
+ * The event-sourced entity of one instance. It grants leases, and orders loads and unloads from the
+ * node agent. Its rules are in {@link LeaseDecisions}, {@link LoadDecisions} and {@link
+ * Reconciling}; the effects of stored events are in {@link InstanceEffects}.
  */
 public final class ComponentActor
     extends AuditedEntity<ComponentCommand, ComponentEvent, ComponentState> {
@@ -53,6 +53,7 @@ public final class ComponentActor
   private final boolean atHome;
   private final ReportDecisions reporting;
   private final EarlyRequests early;
+  private final Backlog backlog;
   private final LoadCauses loadCauses = new LoadCauses();
   private boolean reconciled;
   private long busyAtNanos;
@@ -72,6 +73,7 @@ public final class ComponentActor
     Deferring deferring = new Deferring(ports.clock()::millis, ports.nanos());
     this.leasing =
         new LeaseDecisions(id, ports.releases(), deferring, () -> ports.drains().holds(id.node()));
+    this.backlog = new Backlog(ports.nanos());
     this.early = new EarlyRequests(id.component());
     this.aftermath =
         new InstanceEffects(
@@ -95,10 +97,13 @@ public final class ComponentActor
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers ->
-                    new ComponentActor(id, settings, ports, context, shard)
-                        .repeating(
-                            timers, new ComponentCommand.Sweep(), settings.sweepInterval())));
+                timers -> {
+                  ComponentActor entity = new ComponentActor(id, settings, ports, context, shard);
+                  return Behaviors.intercept(
+                      () -> entity.backlog,
+                      entity.repeating(
+                          timers, new ComponentCommand.Sweep(), settings.sweepInterval()));
+                }));
   }
 
   @Override
@@ -140,6 +145,7 @@ public final class ComponentActor
   @Override
   protected void recovered(ComponentState state) {
     reconciled = false;
+    backlog.clear();
     aftermath.tellVoided(state);
     aftermath.startWatching(state);
     if (state.registered()) {
@@ -150,6 +156,7 @@ public final class ComponentActor
   @Override
   protected Decision<ComponentEvent, ComponentState> decide(
       ComponentState state, ComponentCommand command) {
+    backlog.taken(command);
     PendingEvents draft = new PendingEvents(state);
     return switch (command) {
       case ComponentCommand.Acquire acquire -> acquire(draft, acquire);
@@ -413,7 +420,7 @@ public final class ComponentActor
   }
 
   private Decision<ComponentEvent, ComponentState> sweep(PendingEvents draft) {
-    aftermath.expireSilent(draft);
+    aftermath.expireSilent(draft, backlog::renews);
     if (atHome && reconciled) {
       aftermath.replace(draft, release -> leasing.prepare(draft, release, ports.clock().millis()));
       aftermath.prove(draft);

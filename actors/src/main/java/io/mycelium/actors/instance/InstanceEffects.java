@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -292,14 +293,14 @@ final class InstanceEffects {
     state.voided().forEach(lease -> lost(lease, state, "its slot is gone"));
   }
 
-  /** Ends the leases whose holders were silent for too long. */
-  void expireSilent(PendingEvents draft) {
+  /** Ends the leases whose holders were silent for too long, unless a renewal waits. */
+  void expireSilent(PendingEvents draft, Predicate<Lease> renewalWaits) {
     long now = ports.nanos().getAsLong();
     List<Lease> live = draft.state().leases();
     heard.retain(live, now);
     for (Lease lease : live) {
       long silent = heard.nanos(lease, now);
-      if (silent > settings.leaseTtl().toNanos()) {
+      if (silent > settings.leaseTtl().toNanos() && !renewalWaits.test(lease)) {
         LeaseDecisions.expire(draft, lease, silent / 1_000_000);
       }
     }

@@ -174,6 +174,9 @@ public sealed interface Placement {
     if (!node.reachable()) {
       return "unreachable";
     }
+    if (node.capacity().memoryTotalBytes() == 0) {
+      return "not ready: it is starting, or can't write its directory";
+    }
     if (node.drained() && !runsOnDrained(node, body, newest, view)) {
       return "drained";
     }

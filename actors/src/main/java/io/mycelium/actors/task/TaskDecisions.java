@@ -16,6 +16,12 @@ final class TaskDecisions {
   /** The most lost attempts that count, between a submission or retry and the outcome. */
   static final int MAX_ATTEMPTS = 8;
 
+  /**
+   * After this many attempts in a row that were lost before they ran, further ones count: loading
+   * the task's components may be what ends their nodes.
+   */
+  static final int MAX_UNSTARTED = 16;
+
   /** The longest stored reason, in characters. */
   static final int MAX_REASON_LENGTH = 1_024;
 
@@ -136,6 +142,13 @@ final class TaskDecisions {
                         .formatted(counted, MAX_ATTEMPTS, reason))));
   }
 
+  /** The node or a lease of the attempt has ended, which counts only if the attempt ran. */
+  private static List<TaskEvent> interrupted(TaskState state, long attempt, String reason) {
+    return state instanceof TaskState.Placed placed && placed.losses().unstarted() < MAX_UNSTARTED
+        ? lost(state, attempt, reason + "; the attempt had not started, and does not count", true)
+        : lost(state, attempt, reason);
+  }
+
   /** The attempt is lost, and the next one is placed in the same write if some node will do. */
   static List<TaskEvent> lostAndPlaced(
       TaskState state, long attempt, String reason, FleetView view) {
@@ -153,7 +166,9 @@ final class TaskDecisions {
    * not name can be leased again.
    */
   static List<TaskEvent> leaseLost(TaskState state, Lease lease, String reason, FleetView view) {
-    return isNamed(state, lease) ? lostAndPlaced(state, lease.attempt(), reason, view) : List.of();
+    return isNamed(state, lease)
+        ? andPlaced(state, interrupted(state, lease.attempt(), reason), view)
+        : List.of();
   }
 
   /**
@@ -170,17 +185,20 @@ final class TaskDecisions {
             && !(running.order().body() instanceof NetworkTask.HostVirtualMachine)
             && fold(state, lost) instanceof TaskState.Waiting;
     List<TaskEvent> events = isSuspect ? List.of(lost.getFirst(), isolationRaised(lease)) : lost;
-    return andPlaced(state, CutOffDecisions.andHeld(state, events), view);
+    return andPlaced(state, CutOffDecisions.andHeld(state, events), withoutItsNode(state, view));
   }
 
   /** The node of the attempt was stopped on purpose, which is not held against the task. */
   static List<TaskEvent> nodeStopped(TaskState state, long attempt, FleetView view) {
     String reason = "its node was stopped on purpose; the attempt does not count";
-    FleetView live =
-        state instanceof TaskState.Attempting current
-            ? view.without(new TaskState.NodeStart(current.node(), current.incarnation()))
-            : view;
-    return andPlaced(state, lost(state, attempt, reason, true), live);
+    return andPlaced(state, lost(state, attempt, reason, true), withoutItsNode(state, view));
+  }
+
+  /** The card of a start that has ended may still be in the view. */
+  private static FleetView withoutItsNode(TaskState state, FleetView view) {
+    return state instanceof TaskState.Attempting current
+        ? view.without(new TaskState.NodeStart(current.node(), current.incarnation()))
+        : view;
   }
 
   /** The attempt does not count. The next one backs off, since the view has to learn of drains. */
@@ -195,7 +213,7 @@ final class TaskDecisions {
     }
     return state instanceof TaskState.Running running && running.attempt() == ended.attempt()
         ? nodeLost(state, running.leases().getFirst(), ended.reason(), view)
-        : lost(state, ended.attempt(), ended.reason());
+        : interrupted(state, ended.attempt(), ended.reason());
   }
 
   /**

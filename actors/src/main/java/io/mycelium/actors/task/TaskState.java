@@ -52,6 +52,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    * The attempts that were lost since the task was submitted or retried.
    *
    * @param counted how many count towards the limit
+   * @param unstarted how many in a row were lost before they ran, and do not count
    * @param on the nodes that those were on, and those that were drained or stopped before an
    *     attempt ran there; they are used again only if no other node will do
    * @param suspicion why the task may end the node that it runs on; empty if nothing says so
@@ -60,8 +61,13 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    * @param held whether the last of them may still run, so that the next attempt must wait
    */
   record Losses(
-      int counted, Set<NodeId> on, String suspicion, @Nullable NodeStart stopped, boolean held) {
-    static final Losses NONE = new Losses(0, Set.of(), "", null, false);
+      int counted,
+      int unstarted,
+      Set<NodeId> on,
+      String suspicion,
+      @Nullable NodeStart stopped,
+      boolean held) {
+    static final Losses NONE = new Losses(0, 0, Set.of(), "", null, false);
 
     /** Copies the set. */
     public Losses {
@@ -70,25 +76,28 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
     /** How many steps of backoff precede the next attempt. */
     int backoffSteps() {
-      return on.isEmpty() ? 0 : Math.max(1, counted);
+      return on.isEmpty() ? 0 : Math.max(1, counted + unstarted);
     }
 
     private Losses and(Attempting lost, boolean orderly) {
       if (orderly && lost instanceof Running) {
         return new Losses(
-            counted, on, suspicion, new NodeStart(lost.node(), lost.incarnation()), false);
+            counted, 0, on, suspicion, new NodeStart(lost.node(), lost.incarnation()), false);
       }
       Set<NodeId> more = new HashSet<>(on);
       more.add(lost.node());
-      return new Losses(orderly ? counted : counted + 1, more, suspicion, null, false);
+      return orderly
+          ? new Losses(counted, unstarted + 1, more, suspicion, null, false)
+          : new Losses(
+              counted + 1, lost instanceof Running ? 0 : unstarted, more, suspicion, null, false);
     }
 
     private Losses suspecting(String evidence) {
-      return new Losses(counted, on, evidence, stopped, held);
+      return new Losses(counted, unstarted, on, evidence, stopped, held);
     }
 
     private Losses holding() {
-      return new Losses(counted, on, suspicion, stopped, true);
+      return new Losses(counted, unstarted, on, suspicion, stopped, true);
     }
   }
 

@@ -134,6 +134,41 @@ class TaskDecisionsTest {
         .doesNotHaveAnyElementsOfTypes(TaskEvent.IsolationRaised.class);
   }
 
+  @Test
+  void nodeEnded_beforeTheAttemptRan_countsOnlyAfterManyInARow() {
+    TaskState state = submitted(FLEET);
+    for (int lost = 1; lost <= TaskDecisions.MAX_UNSTARTED + 1; lost++) {
+      state =
+          after(
+              state,
+              TaskDecisions.nodeEnded(
+                  state, new TaskCommand.NodeEnded(lost, "lost", false), FLEET));
+
+      assertThat(((TaskState.Waiting) state).losses().counted())
+          .isEqualTo(lost > TaskDecisions.MAX_UNSTARTED ? 1 : 0);
+      state = after(state, TaskDecisions.place(state, FLEET));
+    }
+  }
+
+  @Test
+  void leaseLost_beforeTheAttemptRan_doesNotCount() {
+    TaskState.Placed placed = (TaskState.Placed) submitted(FLEET);
+
+    TaskState next =
+        after(placed, TaskDecisions.leaseLost(placed, leaseOf(placed), "expired", FLEET));
+
+    assertThat(((TaskState.Placed) next).losses().counted()).isZero();
+  }
+
+  @Test
+  void nodeLost_whileItsCardIsTheOnlyOne_placesNothingOnThatStart() {
+    TaskState.Running running = running();
+    FleetView stale = fleet(List.of(Tasks.facts(running.node())), SEARCH);
+
+    assertThat(TaskDecisions.nodeLost(running, running.leases().getFirst(), "lost", stale))
+        .containsExactly(new TaskEvent.AttemptLost(1, "lost", false));
+  }
+
   private static Lease leaseOf(TaskState.Placed placed) {
     return lease(placed.attempt(), placed.node(), SEARCH);
   }

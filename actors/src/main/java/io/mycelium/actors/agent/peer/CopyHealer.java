@@ -10,7 +10,6 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.peer.BundleAccess;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -80,6 +79,7 @@ public final class CopyHealer {
   private final Ports ports;
   private final int copies;
   private final Duration after;
+  private final boolean acrossMachines;
   private final Map<NodeId, Listed> listed = new HashMap<>();
   private final Set<NodeId> silent = new HashSet<>();
   private final Map<Copy, Orders> orders = new HashMap<>();
@@ -90,8 +90,11 @@ public final class CopyHealer {
    *
    * @param copies how many nodes should have each bundle
    * @param after how long copies must be missing, so that a restart of a node costs no download
+   * @param acrossMachines whether the fleet has no source folder that all its nodes read; then
+   *     every release needs its copies, each on another machine
    */
-  public CopyHealer(Ports ports, int copies, Duration after) {
+  public CopyHealer(Ports ports, int copies, Duration after, boolean acrossMachines) {
+    this.acrossMachines = acrossMachines;
     this.ports = ports;
     this.copies = copies;
     this.after = after;
@@ -108,11 +111,13 @@ public final class CopyHealer {
     Map<Digest, Long> stillShort = new HashMap<>();
     int ordered = 0;
     for (ReleaseFacts release : inUse(ports.held().get())) {
-      List<NodeId> missing = missing(release, cards.values());
-      if (!missing.isEmpty()) {
+      List<NodeCard> holders = holders(release, cards.values());
+      List<NodeId> missing = missing(release, holders, cards.values());
+      // The delay runs without a candidate too, so that a machine that joins gets its copy at once.
+      if (!missing.isEmpty() || (acrossMachines && places(holders).size() < copies)) {
         long since = shortSinceNanos.getOrDefault(release.root(), now);
         stillShort.put(release.root(), since);
-        if (now - since >= after.toNanos() && ordered++ < MAX_BUNDLES) {
+        if (!missing.isEmpty() && now - since >= after.toNanos() && ordered++ < MAX_BUNDLES) {
           missing.forEach(node -> order(release, Objects.requireNonNull(cards.get(node)), now));
         }
       }
@@ -120,8 +125,8 @@ public final class CopyHealer {
     shortSinceNanos = stillShort;
   }
 
-  /** The releases that are loaded here, and the newest of each component that is here. */
-  private static List<ReleaseFacts> inUse(List<Held> held) {
+  /** On one machine: the releases that are loaded here, and the newest of each component. */
+  private List<ReleaseFacts> inUse(List<Held> held) {
     Map<ComponentId, Version> newest = new HashMap<>();
     for (Held each : held) {
       newest.merge(
@@ -132,25 +137,44 @@ public final class CopyHealer {
     return held.stream()
         .filter(
             each ->
-                each.loaded()
+                acrossMachines
+                    || each.loaded()
                     || each.release().version().equals(newest.get(each.release().component())))
         .map(Held::release)
         .sorted(Comparator.comparing(ReleaseFacts::root))
         .toList();
   }
 
-  private List<NodeId> missing(ReleaseFacts release, Collection<NodeCard> cards) {
-    List<CopyPlacement.Place> holders = new ArrayList<>();
-    List<CopyPlacement.Place> candidates = new ArrayList<>();
-    for (NodeCard card : cards) {
-      CopyPlacement.Place place = new CopyPlacement.Place(card.node(), card.facts().zone());
-      if (card.node().equals(ports.self()) || holds(card, release.root())) {
-        holders.add(place);
-      } else if (couldTake(card, release)) {
-        candidates.add(place);
-      }
-    }
-    return CopyPlacement.missing(release.root(), holders, candidates, copies);
+  private List<NodeCard> holders(ReleaseFacts release, Collection<NodeCard> cards) {
+    return cards.stream()
+        .filter(card -> card.node().equals(ports.self()) || holds(card, release.root()))
+        .toList();
+  }
+
+  private List<NodeId> missing(
+      ReleaseFacts release, List<NodeCard> holders, Collection<NodeCard> cards) {
+    Set<String> taken = holders.stream().map(this::unit).collect(Collectors.toSet());
+    List<NodeCard> candidates =
+        cards.stream()
+            .filter(card -> !taken.contains(unit(card)) && couldTake(card, release))
+            .toList();
+    return CopyPlacement.missing(release.root(), places(holders), places(candidates), copies);
+  }
+
+  /** What has at most one copy that counts: a machine, or a node. */
+  private String unit(NodeCard card) {
+    return acrossMachines ? card.facts().host() : card.node().value();
+  }
+
+  /** One node of each unit, the same on all holders. */
+  private Collection<CopyPlacement.Place> places(List<NodeCard> cards) {
+    return cards.stream()
+        .collect(
+            Collectors.toMap(
+                this::unit,
+                card -> new CopyPlacement.Place(card.node(), card.facts().zone()),
+                BinaryOperator.minBy(Comparator.comparing(place -> place.node().value()))))
+        .values();
   }
 
   /** A card's filter can say yes wrongly, so a yes is confirmed by the node's list. */

@@ -101,11 +101,12 @@ public final class PeerEndpoint {
     }
 
     /** That of a node with these bundles. */
-    static Inventory of(Set<Digest> roots) {
+    public static Inventory of(Set<Digest> roots) {
       return new Inventory(roots.stream().map(Inventory::head).collect(Collectors.toSet()));
     }
 
-    boolean has(Digest root) {
+    /** Whether the node has all of this bundle. */
+    public boolean has(Digest root) {
       return heads.contains(head(root));
     }
 

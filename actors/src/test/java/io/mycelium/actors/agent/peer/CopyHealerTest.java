@@ -37,27 +37,32 @@ final class CopyHealerTest {
   private final Map<NodeId, Set<Digest>> disks = new HashMap<>();
   private final Set<NodeId> notEntitled = new HashSet<>();
   private final List<Map.Entry<NodeId, ReleaseFacts>> orders = new ArrayList<>();
+  private String host = "10.0.0.1";
   private final NodeId self = node("north", NEW);
   private List<CopyHealer.Held> held = List.of(new CopyHealer.Held(NEW, false));
   private Bundle.Phase answer = Bundle.Phase.DOWNLOADING;
   private long nanos;
-  private final CopyHealer healer =
-      new CopyHealer(
-          new CopyHealer.Ports(
-              self,
-              () -> held,
-              () -> List.copyOf(cards.values()),
-              node ->
-                  CompletableFuture.completedStage(
-                      PeerEndpoint.Inventory.of(disks.getOrDefault(node, Set.of()))),
-              (_, node) -> Optional.of("restricted").filter(_ -> notEntitled.contains(node)),
-              (node, release) -> {
-                orders.add(Map.entry(node, release));
-                return CompletableFuture.completedStage(new PreheatReply.Accepted(answer));
-              },
-              () -> nanos),
-          2,
-          AFTER);
+  private CopyHealer healer = healer(false);
+
+  private CopyHealer healer(boolean acrossMachines) {
+    return new CopyHealer(
+        new CopyHealer.Ports(
+            self,
+            () -> held,
+            () -> List.copyOf(cards.values()),
+            node ->
+                CompletableFuture.completedStage(
+                    PeerEndpoint.Inventory.of(disks.getOrDefault(node, Set.of()))),
+            (_, node) -> Optional.of("restricted").filter(_ -> notEntitled.contains(node)),
+            (node, release) -> {
+              orders.add(Map.entry(node, release));
+              return CompletableFuture.completedStage(new PreheatReply.Accepted(answer));
+            },
+            () -> nanos),
+        2,
+        AFTER,
+        acrossMachines);
+  }
 
   private static ReleaseFacts release(String version, int root) {
     return new ReleaseFacts(
@@ -72,7 +77,7 @@ final class CopyHealerTest {
             usual.fleet(),
             usual.kind(),
             zone,
-            usual.host(),
+            host,
             usual.dataPort(),
             usual.http(),
             usual.capacity(),
@@ -153,6 +158,19 @@ final class CopyHealerTest {
     held = List.of(new CopyHealer.Held(OLD, true), new CopyHealer.Held(NEW, false));
     assertThat(roundAfterTheDelay()).hasSize(1);
     assertThat(orders.getFirst().getValue()).isEqualTo(OLD);
+  }
+
+  @Test
+  void machine_thatJoinsLater_getsEveryVersionAtOnce_whateverTheFirstMachineHas() {
+    healer = healer(true);
+    held = List.of(new CopyHealer.Held(OLD, false), new CopyHealer.Held(NEW, false));
+    var _ = node("north", OLD, NEW);
+    assertThat(roundAfterTheDelay()).isEmpty();
+
+    host = "10.0.0.2";
+    NodeId joined = node("north");
+
+    assertThat(round(Duration.ZERO)).containsExactly(joined, joined);
   }
 
   @Test
