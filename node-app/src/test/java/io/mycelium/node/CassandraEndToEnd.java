@@ -149,7 +149,14 @@ final class CassandraEndToEnd {
     onH2.done("restore", live.toString());
     assertThat(Content.of(onH2).feed()).startsWith(running.feed().toArray(StoredRow[]::new));
     Program onCassandra = new Program(temp, "cassandra");
-    assertThat(onCassandra.refused("restore", stopped.toString(), "--journal", address))
+    Program returned = new Program(temp, "returned");
+    Content newest = Content.of(fleet);
+    assertThat(returned.done("restore", live.toString(), "--journal", address))
+        .contains("unchanged");
+    assertThat(Content.of(returned)).isEqualTo(newest);
+    assertThat(onH2.refused("journal", "migrate", "--to", address))
+        .contains("choose an empty keyspace", "restore FILE --journal " + address);
+    assertThat(fleet.refused("restore", live.toString(), "--journal", address, "--journal-only"))
         .contains("choose an empty keyspace");
     assertThat(onCassandra.refused("up", "--journal", address))
         .contains("holds the journal of fleet");

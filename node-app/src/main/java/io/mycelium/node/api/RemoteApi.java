@@ -6,14 +6,20 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * What a client without a fleet directory needs beyond {@link FleetApi}.
  *
  * @param identity the fleet's id, root key and certificate authority
+ * @param lastCopies what only one node has
  */
 public record RemoteApi(
-    Resource identity, TokenControl tokens, BundleControl bundles, Mover tasks) {
+    Resource identity,
+    TokenControl tokens,
+    BundleControl bundles,
+    Mover tasks,
+    Function<NodeId, Resource> lastCopies) {
   /** Manages the API's tokens. */
   public interface TokenControl {
     /** The valid tokens. */

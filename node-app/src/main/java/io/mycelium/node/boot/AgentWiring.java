@@ -16,8 +16,10 @@ import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.spore.PublishPace;
 import io.mycelium.actors.spore.SporeDrops;
+import io.mycelium.node.identity.WriteProbe;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -32,6 +34,7 @@ final class AgentWiring {
   private final FollowedReleases releases;
   private final AtomicLong incarnation = new AtomicLong();
   private final AgentLine line;
+  private final DirectoryWatch directory;
 
   AgentWiring(
       NodeContext context, CardSigner signer, RuntimeWiring runtime, FollowedReleases releases) {
@@ -39,7 +42,16 @@ final class AgentWiring {
     this.signer = signer;
     this.runtime = runtime;
     this.releases = releases;
+    this.directory =
+        new DirectoryWatch(
+            () -> WriteProbe.of(context.folders().root()),
+            new SystemResources(context.folders().cache(), runtime::memory));
     this.line = new AgentLine(context.node(), incarnation, context.settings().components());
+  }
+
+  /** Why the node can't write its directory. */
+  Optional<String> directoryProblem() {
+    return directory.problem();
   }
 
   /** The port to the agent; it can be used before the agent has started. */
@@ -58,10 +70,7 @@ final class AgentWiring {
             changed ->
                 ResourceMonitor.create(
                     new ResourceMonitor.Ports(
-                        new SystemResources(context.folders().cache(), runtime::memory),
-                        context.blocking(),
-                        RESOURCES_EVERY,
-                        changed)),
+                        directory, context.blocking(), RESOURCES_EVERY, changed)),
             started ->
                 DynamicComponentManager.create(
                     new DynamicComponentManager.Settings(

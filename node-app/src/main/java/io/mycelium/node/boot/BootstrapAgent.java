@@ -3,6 +3,8 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.Role;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
@@ -22,9 +24,11 @@ import io.mycelium.node.settings.NodeSettings;
 import io.mycelium.node.warden.ControlLine;
 import io.mycelium.node.warden.KeptPort;
 import io.mycelium.node.warden.NodeChannel;
+import io.mycelium.node.warden.WardenState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -111,18 +115,21 @@ public final class BootstrapAgent {
           LOG.error("this node is exiting: {}", reason);
           var _ = networking.leave();
         };
+    Consumer<String> lasting = reason -> channel.report(new ControlLine.Refused(reason, true));
+    boolean embedded = CassandraSetup.current(fleet.root()).isEmpty();
     List<Route> machineRoutes;
     if (address.isAdvertised()) {
       MachineWiring machine = new MachineWiring(fleet, settings, networking, revoked);
-      machine.start(ended);
+      machine.start(ended, lasting);
       awaitUp(
           networking,
           networking.whenUp(),
           "of the other machines, which must reach it at " + address.ip());
+      refuseTwin(networking, order.name(), lasting);
       machineRoutes = machine.routes();
     } else {
       awaitUp(networking, networking.join(order.seeds()), "at " + order.seeds());
-      machineRoutes = JoinRoutes.refusing(CassandraSetup.current(fleet.root()).isEmpty());
+      machineRoutes = JoinRoutes.refusing(embedded);
     }
     LiveNode node =
         LiveNode.start(
@@ -136,18 +143,41 @@ public final class BootstrapAgent {
                 fleet.rootPublicKeyFor(order.name()),
                 FleetTrust.of(fleet, identity),
                 fleet.archives(),
-                new Tokens(fleet.tokens()::all),
+                tokens(fleet, order.name()),
                 HttpSettings.loopback(order.httpPort()),
                 new KeptPort(fleet.root(), order.name()),
                 () -> NodeNameFiles.read(fleet.root()),
                 address,
                 machineRoutes),
-            ended);
+            ended,
+            // Copies of a fleet on loopback form a cluster each, and meet only in the journal.
+            embedded || address.isAdvertised() ? ended : lasting.andThen(ended));
     networking.beforeTermination(node::close);
     channel.report(
         new ControlLine.Ready(
             identity.nodeId(), networking.artery(), node.dataPort(), node.httpPort()));
     return new BootstrapAgent(networking, node);
+  }
+
+  private static void refuseTwin(
+      BasicNetworking networking, String name, Consumer<String> lasting) {
+    Optional<String> refusal = Twins.refusal(networking.system(), name);
+    if (refusal.isPresent()) {
+      lasting.accept(refusal.get());
+      throw new WardenException(refusal.get());
+    }
+  }
+
+  private static Tokens tokens(FleetDirectory fleet, String name) {
+    return new Tokens(fleet.tokens()::all)
+        .withMachine(
+            () ->
+                WardenState.read(fleet.root())
+                    .map(
+                        state ->
+                            new Tokens.Token(
+                                new Principal("machine:" + name, Role.ADMIN),
+                                Tokens.hash(state.machineToken()))));
   }
 
   private static void awaitUp(BasicNetworking networking, CompletionStage<Void> up, String which) {

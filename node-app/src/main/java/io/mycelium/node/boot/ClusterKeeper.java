@@ -3,13 +3,13 @@ package io.mycelium.node.boot;
 import io.mycelium.cluster.FleetShards;
 import io.mycelium.node.join.ClusterFormation;
 import io.mycelium.node.join.ClusterRecord;
+import io.mycelium.node.lease.LeaseKeeper;
 import io.mycelium.node.warden.MemberAddress;
 import io.mycelium.persistence.SharedRecords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -26,19 +26,16 @@ final class ClusterKeeper {
   private final BasicNetworking networking;
   private final Cluster cluster;
   private final ClusterFormation formation;
-  private final Consumer<String> ended;
   private Optional<List<MemberAddress>> joining = Optional.empty();
   private List<ClusterRecord.Seed> members = List.of();
   private long ticks;
 
-  ClusterKeeper(
-      BasicNetworking networking, SharedRecords store, String node, Consumer<String> ended) {
+  ClusterKeeper(BasicNetworking networking, SharedRecords store, String node) {
     this.networking = networking;
     this.cluster = Cluster.get(networking.system());
     this.formation =
         new ClusterFormation(
             store, new ClusterRecord.Seed(node, networking.artery()), System::nanoTime);
-    this.ended = ended;
   }
 
   void tick() {
@@ -61,8 +58,9 @@ final class ClusterKeeper {
     boolean due = ticks++ % ClusterFormation.BEAT.dividedBy(TICK) == 0 || !up.equals(members);
     members = up;
     if (due && !formation.asMember(up)) {
-      ended.accept(
-          "other nodes have formed the cluster anew while this one could not reach the journal");
+      // An orderly stop would write events, perhaps into a journal that is older than this node.
+      LeaseKeeper.halt(
+          "other nodes have formed the cluster anew while this one could not reach the journal, or the keyspace was replaced");
     }
   }
 

@@ -12,7 +12,6 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.VerifiedManifest;
-import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.node.settings.CacheSettings;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +32,7 @@ final class HealingWiring {
   }
 
   /** Starts the rounds, unless the settings turn them off. */
-  static void start(NodeContext context, HeldBundles bundles, BundleAccess access) {
+  static void start(NodeContext context, HeldBundles bundles, DataPlane dataPlane) {
     CacheSettings settings = context.settings().cache();
     if (settings.healAfter().isZero() || settings.rules().minCopies() < 2) {
       return;
@@ -47,11 +46,12 @@ final class HealingWiring {
                 wiring::held,
                 wiring::cards,
                 peers::inventoryOf,
-                access,
+                dataPlane.access(),
                 wiring::preheat,
                 System::nanoTime),
             settings.rules().minCopies(),
-            settings.healAfter());
+            settings.healAfter(),
+            dataPlane.source().enabled());
     context.repeatBlocking("healing copies", ROUND_EVERY, healer::round);
   }
 

@@ -40,11 +40,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A node that has joined the cluster: starts its features, entities and API, and becomes ready. */
@@ -56,7 +58,7 @@ final class LiveNode implements AutoCloseable {
   private final HttpApi http;
   private volatile Readiness readiness = new Readiness(false, "this node is starting");
 
-  private LiveNode(NodeSetup setup, Consumer<String> ended) {
+  private LiveNode(NodeSetup setup, Consumer<String> ended, Consumer<String> superseded) {
     NodeIdentity identity = setup.identity();
     this.context =
         new NodeContext(
@@ -83,7 +85,7 @@ final class LiveNode implements AutoCloseable {
     SecurityWiring security = features.security();
     features.ports().start(api.commands(), security.pastTasks(api.queries()));
     RemoteWiring remote = new RemoteWiring(context, setup, parts, features.disk());
-    List<Route> routes = new ArrayList<>(setup.machineRoutes());
+    List<Route> routes = new ArrayList<>();
     DashboardWiring dashboard = new DashboardWiring(context, remote);
     routes.addAll(
         NamedNodeRoutes.over(
@@ -100,15 +102,22 @@ final class LiveNode implements AutoCloseable {
             ApiWiring.settings(setup),
             setup.keptPort(),
             dashboard.tokens(),
-            OpenApi.serving(routes, JoinOperations::all),
+            OpenApi.serving(
+                Stream.concat(
+                        setup.machineRoutes().stream(),
+                        StartGate.over(routes, () -> readiness).stream())
+                    .toList(),
+                JoinOperations::all),
             security::refused);
     long incarnation = join(agent, observations);
     OrderlyStop.install(context, incarnation, agent);
     entities.startWakers();
     context.spawn(
         "standing",
-        NodeStanding.create(context.node(), incarnation, context.entities(), agent, ended));
+        NodeStanding.create(
+            context.node(), incarnation, context.entities(), agent, ended, superseded));
     awaitView(context.settings().startLimit());
+    remote.refreshTokens();
     proof.start();
     features.ports().kubernetes().start();
     readiness = new Readiness(true, "incarnation " + incarnation);
@@ -118,9 +127,10 @@ final class LiveNode implements AutoCloseable {
    * Starts all parts and returns when the fleet knows this start of the node.
    *
    * @param ended hears, later, why this process must end
+   * @param superseded hears it instead if the reason is a newer start of the node
    */
-  static LiveNode start(NodeSetup setup, Consumer<String> ended) {
-    return new LiveNode(setup, ended);
+  static LiveNode start(NodeSetup setup, Consumer<String> ended, Consumer<String> superseded) {
+    return new LiveNode(setup, ended, superseded);
   }
 
   private static ObservationSigner observationSigner(NodeSetup setup, CardSigner signer) {
@@ -205,7 +215,7 @@ final class LiveNode implements AutoCloseable {
     }
   }
 
-  /** Nothing may be changed while the log can't be reached, so the node is not ready then. */
+  /** A node is ready only while it can write the journal and its directory. */
   private Readiness readiness() {
     Readiness own = readiness;
     if (!own.ready()) {
@@ -213,6 +223,10 @@ final class LiveNode implements AutoCloseable {
     }
     try {
       journal.check();
+      Optional<String> unwritable = features.directoryProblem();
+      if (unwritable.isPresent()) {
+        return new Readiness(false, unwritable.get());
+      }
       String waits = context.registry().waitsFor();
       return waits.isEmpty()
           ? own

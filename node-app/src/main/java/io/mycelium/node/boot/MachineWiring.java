@@ -12,6 +12,7 @@ import io.mycelium.node.join.Admission;
 import io.mycelium.node.join.CertificateRenewal;
 import io.mycelium.node.join.JoinRoutes;
 import io.mycelium.node.join.Roster;
+import io.mycelium.node.lease.LeaseKeeper;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.settings.MemberSettings;
@@ -40,6 +41,8 @@ final class MachineWiring {
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration ROSTER_EVERY = Duration.ofSeconds(30);
   private static final Duration RENEWAL_EVERY = Duration.ofSeconds(15);
+  private static final String REPLACED =
+      "the keyspace is not the one that this node ran on: it is empty, or was restored from a backup; after the restore, run 'mycelium journal accept-restore' on this machine";
 
   private final FleetDirectory fleet;
   private final MemberSettings member;
@@ -72,11 +75,15 @@ final class MachineWiring {
     this.roster = new Roster(store, id -> revoked.has(new NodeId(id)));
   }
 
-  /** Waits for the journal, however long that takes, and then begins to join the cluster. */
-  void start(Consumer<String> ended) {
-    awaitRoster();
+  /**
+   * Waits for the journal, however long that takes, and then begins to join the cluster.
+   *
+   * @param lasting hears why the node can't run until an operator acts
+   */
+  void start(Consumer<String> ended, Consumer<String> lasting) {
+    awaitRoster(lasting);
     networking.beforeTermination(timers::shutdownNow);
-    ClusterKeeper keeper = new ClusterKeeper(networking, store, member.identity().nodeId(), ended);
+    ClusterKeeper keeper = new ClusterKeeper(networking, store, member.identity().nodeId());
     repeat("keep the cluster record", ClusterKeeper.TICK, keeper::tick);
     repeat("read the roster", RETRY, () -> followRoster(ended));
     repeat("renew the certificate", RENEWAL_EVERY, this::renew);
@@ -97,13 +104,17 @@ final class MachineWiring {
     return valid;
   }
 
-  private void awaitRoster() {
+  private void awaitRoster(Consumer<String> lasting) {
     String said = "";
     while (true) {
       try {
         if (isRemoved()) {
           throw new WardenException(
               fleet.revocation(member.name()).orElse("this node was removed"));
+        }
+        if (isJournalReplaced()) {
+          lasting.accept(REPLACED);
+          throw new WardenException(REPLACED);
         }
         readRoster();
         return;
@@ -133,9 +144,16 @@ final class MachineWiring {
     if ((due || !state.getUnreachable().isEmpty()) && isRemoved()) {
       ended.accept("this node was removed from the fleet");
     } else if (due) {
+      if (isJournalReplaced()) {
+        LeaseKeeper.halt(REPLACED);
+      }
       readRoster();
       incarnations = now;
     }
+  }
+
+  private boolean isJournalReplaced() {
+    return roster.hasForgotten(member.name(), FleetMember.readCopy(fleet.node(member.name())));
   }
 
   /** A removed node may never read that in the release log, because the others refuse it. */

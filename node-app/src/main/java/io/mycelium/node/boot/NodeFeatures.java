@@ -26,6 +26,7 @@ import io.mycelium.persistence.plugin.SystemStore;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -84,7 +85,7 @@ final class NodeFeatures implements AutoCloseable {
             observations);
     peers.start(facts.host(), bundles);
     cache.start(bundles);
-    HealingWiring.start(context, bundles, dataPlane.access());
+    HealingWiring.start(context, bundles, dataPlane);
     runtime.start();
     security.start(runtime::memory);
     return started;
@@ -153,6 +154,11 @@ final class NodeFeatures implements AutoCloseable {
   /** The node's cache of bundles. */
   ComponentDiskCache disk() {
     return cache.cache().disk();
+  }
+
+  /** Why the node can't write its directory. */
+  Optional<String> directoryProblem() {
+    return agent.directoryProblem();
   }
 
   /** The port to the agent; it can be used before {@link #start}. */

@@ -31,14 +31,16 @@ final class NodeStanding {
   /**
    * A watch on this start of a node.
    *
-   * @param ended hears why this process must end
+   * @param ended hears that this start was declared lost
+   * @param superseded hears that there is a newer start
    */
   static Behavior<Void> create(
       NodeId node,
       long incarnation,
       Entities entities,
       ActorRef<NodeAgent.Command> agent,
-      Consumer<String> ended) {
+      Consumer<String> ended,
+      Consumer<String> superseded) {
     return Behaviors.<Command>setup(
             context ->
                 Behaviors.withTimers(
@@ -63,7 +65,8 @@ final class NodeStanding {
                                               facts.withStanding(
                                                   known.state().kind(), known.state().drained())));
                                 } else {
-                                  ended.accept(reason);
+                                  (known.state().incarnation() > incarnation ? superseded : ended)
+                                      .accept(reason);
                                   return Behaviors.stopped();
                                 }
                               }

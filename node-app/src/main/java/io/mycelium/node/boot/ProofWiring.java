@@ -56,7 +56,7 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     this.signer = new CheckpointSigner(journal, context.folders().root(), key, clock);
     this.archived = new ArchivedJournal(journal, setup.archives());
     this.proof = new JournalProof(journal, setup.archives(), setup.trust(), key, this, clock);
-    Path verification = setup.keptPort().root().resolve("verification.json");
+    Path verification = setup.keptPort().root().resolve(LastVerification.FILE);
     this.remembered = new LastVerification(proof, verification, clock);
   }
 

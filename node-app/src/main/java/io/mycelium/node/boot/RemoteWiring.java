@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
@@ -7,6 +8,7 @@ import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.node.api.RemoteApi;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.actors.BundleOrders;
+import io.mycelium.node.api.actors.LastCopies;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.MoveOrders;
 import io.mycelium.node.api.actors.TokenOrders;
@@ -18,6 +20,7 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.AuthorityPin;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.FleetMember;
 import io.mycelium.node.identity.FleetTokens;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -58,7 +61,13 @@ final class RemoteWiring {
             identity(setup),
             tokens,
             new BundleOrders(parts, machine),
-            new MoveOrders(parts.entities(), parts.journal()));
+            new MoveOrders(parts.entities(), parts.journal()),
+            new LastCopies(
+                    () -> FleetMember.readCopy(context.folders().root()),
+                    () -> context.reach().get().reachable(),
+                    context.registry()::verified,
+                    new PeerEndpoints(context.system(), context.reach()::home)::inventoryOf)
+                ::of);
   }
 
   private static Resource identity(NodeSetup setup) {
@@ -73,6 +82,11 @@ final class RemoteWiring {
   /** This machine's tokens. An unknown one may have been created on another machine just now. */
   Tokens tokens() {
     return setup.tokens().refreshedBy(tokens::refresh);
+  }
+
+  /** Learns of the revocations from the time when this machine was off. Blocks. */
+  void refreshTokens() {
+    tokens.refresh();
   }
 
   /** Starts the relay and the refreshing of tokens; returns all routes. */

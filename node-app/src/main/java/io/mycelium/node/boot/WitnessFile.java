@@ -7,6 +7,7 @@ import io.mycelium.actors.witness.WitnessLedger;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.DurableFile;
+import io.mycelium.node.settings.NodeFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
  * SERIAL [WITNESSES] [SIGNED]}, with commas between node ids.
  */
 final class WitnessFile implements LedgerStore {
-  private static final String NAME = "witnesses";
   private static final String IDS = "\\[((?:[0-9a-f]{64}(?:,[0-9a-f]{64}){0,6})?)]";
   private static final Pattern LINE =
       Pattern.compile("mycelium-witnesses 1 ([0-9]{1,18}) ([0-9]{1,18}) " + IDS + " " + IDS + "\n");
@@ -40,7 +40,7 @@ final class WitnessFile implements LedgerStore {
    * @throws IllegalStateException if it can't be read, or is damaged
    */
   static WitnessFile open(Path nodeDirectory) {
-    Path file = nodeDirectory.resolve(NAME);
+    Path file = new NodeFolders(nodeDirectory).witnesses();
     if (Files.notExists(file)) {
       return new WitnessFile(file, WitnessLedger.EMPTY);
     }

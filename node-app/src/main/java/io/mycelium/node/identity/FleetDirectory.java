@@ -204,7 +204,10 @@ public final class FleetDirectory {
                 new WardenException(
                     Machine.of(root).isEmpty()
                         ? root + " has no client.json"
-                        : "a machine that joined has no API token; create one with 'mycelium token create' on the founder, then run 'mycelium login URL' or set MYCELIUM_TOKEN"));
+                        : "a machine that joined has no API token; run 'mycelium token create NAME --role admin >token', then 'mycelium login %s --token-file token'"
+                            .formatted(
+                                FleetMember.anyUrl(
+                                    nodeNames().stream().map(this::node).toList()))));
   }
 
   /** The keys that a fleet runs without, where their owners keep them elsewhere. */

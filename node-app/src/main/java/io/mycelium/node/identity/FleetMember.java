@@ -24,15 +24,28 @@ public record FleetMember(
     return new FleetMember(name, id, api, warden, authority, true);
   }
 
+  /** The file in which the node in this directory keeps the roster. */
+  public static Path copyIn(Path node) {
+    return node.resolve(FILE);
+  }
+
   /** The roster as the node in this directory last read it. */
   public static List<FleetMember> readCopy(Path node) {
-    return PrivateFiles.read(node.resolve(FILE), FleetMember[].class)
-        .map(List::of)
-        .orElse(List.of());
+    return PrivateFiles.read(copyIn(node), FleetMember[].class).map(List::of).orElse(List.of());
+  }
+
+  /** The API of a member that these nodes' directories know, for a hint. */
+  static String anyUrl(List<Path> nodes) {
+    return nodes.stream()
+        .flatMap(node -> readCopy(node).stream())
+        .filter(member -> !member.removed() && !member.api().isEmpty())
+        .map(FleetMember::api)
+        .findFirst()
+        .orElse("URL");
   }
 
   /** Keeps the roster for the warden and the command line, which don't connect to Cassandra. */
   public static void writeCopy(Path node, List<FleetMember> members) {
-    PrivateFiles.write(node.resolve(FILE), members);
+    PrivateFiles.write(copyIn(node), members);
   }
 }

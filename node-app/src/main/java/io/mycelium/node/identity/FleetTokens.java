@@ -119,10 +119,14 @@ public final class FleetTokens {
     }
   }
 
-  /** Takes a token back; refuses to take the last one that may do everything. */
+  /** Revokes a token, unless that waits for a merge already; refuses the last admin token. */
   public void revoke(String name) {
     try (LockFile _ = lock()) {
       Copy copy = copy();
+      if (copy.entries().stream().anyMatch(each -> each.principal().name().equals(name))
+          && copy.valid().stream().noneMatch(each -> each.principal().name().equals(name))) {
+        return;
+      }
       Tokens.Token token = revocable(copy.valid(), name);
       List<Tokens.Token> entries = new ArrayList<>(copy.entries());
       entries.remove(token);

@@ -61,20 +61,25 @@ public final class ClusterFormation {
     if (!record.equals(before)) {
       unchangedSince = nanos.getAsLong();
     }
-    // The lock of the node's directory proves that its earlier starts have ended.
-    boolean onlySelf = record.seeds().stream().allMatch(seed -> seed.node().equals(self.node()));
+    // The lock of the node's directory proves that its earlier starts at this address have ended.
+    // At another address, a copy of the directory may run.
+    boolean onlySelf =
+        record.seeds().stream()
+            .allMatch(
+                seed -> seed.node().equals(self.node()) && listening(seed).equals(listening(self)));
     if (onlySelf || nanos.getAsLong() - unchangedSince >= SILENCE.toNanos()) {
       return form(read);
     }
     return Optional.of(
             record.seeds().stream()
-                .map(seed -> new MemberAddress(seed.address().host(), seed.address().port()))
-                .filter(
-                    address ->
-                        !address.equals(
-                            new MemberAddress(self.address().host(), self.address().port())))
+                .map(ClusterFormation::listening)
+                .filter(address -> !address.equals(listening(self)))
                 .toList())
         .filter(seeds -> !seeds.isEmpty());
+  }
+
+  private static MemberAddress listening(ClusterRecord.Seed seed) {
+    return new MemberAddress(seed.address().host(), seed.address().port());
   }
 
   private Optional<List<MemberAddress>> form(Records.@Nullable Read<ClusterRecord> read) {
@@ -85,7 +90,7 @@ public final class ClusterFormation {
    * One step of a member. It writes the record if that is outdated or nobody else has written it.
    *
    * @param members those that are up, with this one
-   * @return false if another cluster has been formed, so that this node must restart and join it
+   * @return false if the record is gone or is that of another cluster, so that this node must end
    */
   public boolean asMember(List<ClusterRecord.Seed> members) {
     seen.removeAll(Set.copyOf(members));
@@ -93,7 +98,10 @@ public final class ClusterFormation {
     seen.removeAll(
         seen.stream().limit(Math.max(0, seen.size() - MAX_REMEMBERED)).collect(Collectors.toSet()));
     Records.Read<ClusterRecord> read = records.get(NAME).orElse(null);
-    if (read != null && Collections.disjoint(seen, read.value().seeds())) {
+    if (read == null) {
+      return false;
+    }
+    if (Collections.disjoint(seen, read.value().seeds())) {
       // Asked twice, because gossip may be about to bring the members in the record.
       boolean confirmed = foreignBefore;
       foreignBefore = true;
@@ -105,7 +113,7 @@ public final class ClusterFormation {
             .sorted(Comparator.comparing(ClusterRecord.Seed::address))
             .limit(MAX_SEEDS)
             .toList();
-    if (read == null || read.value().equals(last) || !read.value().seeds().equals(seeds)) {
+    if (read.value().equals(last) || !read.value().seeds().equals(seeds)) {
       var _ = write(read, seeds);
     } else {
       last = read.value();

@@ -53,6 +53,17 @@ public final class Roster {
     return members;
   }
 
+  /**
+   * Whether the roster lacks a node that it had, which shows that the keyspace was emptied or
+   * restored: names are never deleted, and a backup has none.
+   *
+   * @param before the roster as the node read it last
+   */
+  public boolean hasForgotten(String name, List<FleetMember> before) {
+    return before.stream().anyMatch(each -> each.name().equals(name))
+        && records.get(name).isEmpty();
+  }
+
   /** Whether the node is marked as removed. */
   public boolean hasRemoved(String name, String id) {
     return records

@@ -98,8 +98,8 @@ public final class CassandraSetup {
     if (current.isEmpty()
         && known.filter(fleet -> JournalFiles.exist(fleet.journal())).isPresent()) {
       throw new WardenException(
-          "the fleet in %s has an embedded journal; move it with 'mycelium journal migrate --to %s'"
-              .formatted(root, settings));
+          "the fleet in %s has an embedded journal; move it into an empty keyspace with 'mycelium journal migrate --to %s'. If the keyspace has this fleet's journal, use 'mycelium restore FILE --journal %s' with a new directory"
+              .formatted(root, settings, settings));
     }
     refusing(
         () -> {
@@ -109,6 +109,16 @@ public final class CassandraSetup {
             adopt(root, keyspace, settings);
           }
           return settings;
+        });
+  }
+
+  /** Whether a keyspace holds the whole journal of this fleet. */
+  public static boolean holdsJournalOf(FleetDirectory fleet, CassandraSettings settings) {
+    return refusing(
+        () -> {
+          try (Keyspace keyspace = new Keyspace(settings)) {
+            return keyspace.inspect().equals(Optional.of(new Keyspace.Owner(fleet.fleet(), true)));
+          }
         });
   }
 
@@ -133,8 +143,8 @@ public final class CassandraSetup {
     if (!usable) {
       throw new WardenException(
           ("%s does not hold this fleet's journal, which was at %s; correct the address, or"
-                  + " restore a backup with 'mycelium restore --journal'")
-              .formatted(settings, current.get()));
+                  + " restore it with 'mycelium restore FILE --journal %s --journal-only'")
+              .formatted(settings, current.get(), settings));
     }
   }
 

@@ -43,10 +43,14 @@ public final class JournalMigration {
 
   /** Migrates the fleet in a directory; returns what was moved, in words. */
   public static String run(Path root, String address, Consumer<String> progress) {
+    return run(root, CassandraSetup.settings(root, address), progress);
+  }
+
+  /** The same with the settings of any directory. */
+  public static String run(Path root, CassandraSettings settings, Consumer<String> progress) {
     FleetDirectory fleet =
         FleetDirectory.open(root)
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
-    CassandraSettings settings = CassandraSetup.settings(root, address);
     try (FleetLock _ = FleetLock.take(root)) {
       Optional<CassandraSettings> current = CassandraSetup.current(root);
       if (current.isEmpty()) {
@@ -64,9 +68,12 @@ public final class JournalMigration {
   private String migrate() {
     try (Keyspace keyspace = new Keyspace(settings)) {
       Optional<Keyspace.Owner> owner = keyspace.inspect();
-      if (owner
-          .filter(known -> known.complete() || !known.fleet().equals(fleet.fleet()))
-          .isPresent()) {
+      if (owner.equals(Optional.of(new Keyspace.Owner(fleet.fleet(), true)))) {
+        throw new WardenException(
+            "%s holds this fleet's journal already; choose an empty keyspace, or return a machine to that journal with 'mycelium restore FILE --journal %s' into a new directory"
+                .formatted(settings, settings));
+      }
+      if (owner.filter(known -> !known.fleet().equals(fleet.fleet())).isPresent()) {
         throw new WardenException(
             "%s holds a journal of fleet %s; choose an empty keyspace"
                 .formatted(settings, owner.get().fleet()));

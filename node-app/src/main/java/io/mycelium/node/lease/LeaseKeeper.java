@@ -167,7 +167,8 @@ public final class LeaseKeeper {
     }
   }
 
-  private static void halt(String reason) {
+  /** Ends the JVM at once, with all that it runs. */
+  public static void halt(String reason) {
     LOG.error("this node is exiting, so that its tasks can run elsewhere: {}", reason);
     Runtime.getRuntime().halt(LEASE_LOST);
   }

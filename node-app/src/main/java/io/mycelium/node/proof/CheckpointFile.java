@@ -38,6 +38,11 @@ public record CheckpointFile(Instant restored, long namesLength, List<Signed> ke
     new CheckpointFile(time, 0, List.of()).write(node);
   }
 
+  /** The files in which a node keeps its checkpoints. */
+  public static List<Path> filesOf(Path node) {
+    return List.of(node.resolve(NAME), node.resolve(EventNames.NAME));
+  }
+
   /** The checkpoints in a node's directory; a damaged file is reported as an alarm. */
   public static NodeCheckpoints shown(Path node, NodeKey key) {
     try {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class EventNames {
   private static final Logger LOG = LoggerFactory.getLogger(EventNames.class);
-  private static final String NAME = "checkpoints.events";
+  static final String NAME = "checkpoints.events";
   private static final int MEMBER_BYTES = 256 << 10;
 
   private final Path file;

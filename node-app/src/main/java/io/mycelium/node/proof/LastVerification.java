@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 /** Keeps the result of each verification in a file that the nodes of a machine share. */
 public record LastVerification(FleetProof proof, Path file, InstantSource clock)
     implements FleetProof {
+  /** The name of the file in the fleet directory. */
+  public static final String FILE = "verification.json";
+
   private static final Logger LOG = LoggerFactory.getLogger(LastVerification.class);
 
   /** The fields {@code time} and {@code result}; neither before the first verification. */

@@ -32,6 +32,11 @@ public record FleetSource(Path folder) {
     }
   }
 
+  /** Whether the bundle with this root is there. */
+  public boolean has(Digest root) {
+    return Files.exists(folder.resolve(root.hex() + ENDING));
+  }
+
   /** Deletes the bundle with this root, if it is there. */
   public void delete(Digest root) throws IOException {
     new Place(folder.resolve(root.hex() + ENDING), true).giveBack();

@@ -14,7 +14,7 @@ public final class ReleaseAdvice {
     if (Arrays.stream(LogFault.values()).anyMatch(fault -> text.contains(fault.name()))) {
       return Optional.of(
           "restore the journal that has the missing statements; if their loss is intended,"
-              + " delete nodes/NAME/releases.seen of each node");
+              + " stop the nodes and delete nodes/NAME/releases.seen of each, or on Cassandra run 'mycelium journal accept-restore'");
     }
     return Arrays.stream(HeadWitnesses.Reason.values())
         .filter(reason -> text.contains(reason.name()))

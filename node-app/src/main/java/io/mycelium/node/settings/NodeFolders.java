@@ -36,6 +36,11 @@ public record NodeFolders(Path root) {
     return root.resolve("releases.seen");
   }
 
+  /** The witnesses of the release log, as far as the node has verified them. */
+  public Path witnesses() {
+    return root.resolve("witnesses");
+  }
+
   /** A copy of the list of tasks, which can be rebuilt from the event log. */
   public Path taskList() {
     return root.resolve("tasks.cache");

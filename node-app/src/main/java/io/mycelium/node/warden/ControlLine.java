@@ -75,8 +75,14 @@ public sealed interface ControlLine {
    * Report: the node can't run.
    *
    * @param message why, for the operator
+   * @param lasting whether another start can't help, so that the warden keeps the node stopped
    */
-  record Refused(String message) implements ControlLine {}
+  record Refused(String message, boolean lasting) implements ControlLine {
+    /** A refusal after which the warden tries again. */
+    public Refused(String message) {
+      this(message, false);
+    }
+  }
 
   /** As one line. */
   default String line() {

@@ -26,12 +26,11 @@ public final class FleetProcesses {
 
   /** The wardens first, since a warden restarts the nodes that end before it. */
   public static List<ProcessHandle> of(Path root) {
-    Path absolute = root.toAbsolutePath().normalize();
+    Path absolute = real(root.toAbsolutePath().normalize());
     List<ProcessHandle> nodes =
         ProcessHandle.allProcesses().filter(it -> isNode(arguments(it), absolute)).toList();
     Stream<ProcessHandle> detached =
-        ProcessHandle.allProcesses()
-            .filter(it -> runs(arguments(it), "warden", "--data", absolute.toString()));
+        ProcessHandle.allProcesses().filter(it -> isWarden(arguments(it), absolute));
     Stream<ProcessHandle> inForeground =
         nodes.stream()
             .flatMap(node -> node.parent().stream())
@@ -39,11 +38,32 @@ public final class FleetProcesses {
     return Stream.of(detached, inForeground, nodes.stream()).flatMap(it -> it).distinct().toList();
   }
 
+  private static boolean isWarden(List<String> arguments, Path root) {
+    return runs(arguments, "warden", "--data")
+        && arguments.stream()
+            .dropWhile(it -> !it.equals("--data"))
+            .skip(1)
+            .limit(1)
+            .anyMatch(it -> real(Path.of(it)).equals(root));
+  }
+
   private static boolean isNode(List<String> arguments, Path root) {
-    String flag = "-D%s=%s/".formatted(OwnProgram.DIRECTORY, root.resolve("nodes"));
+    String flag = "-D%s=".formatted(OwnProgram.DIRECTORY);
     return runs(arguments, OwnProgram.NODE)
         && arguments.stream()
-            .anyMatch(it -> it.startsWith(flag) && it.indexOf('/', flag.length()) < 0);
+            .filter(it -> it.startsWith(flag))
+            .map(it -> Path.of(it.substring(flag.length())).resolveSibling(""))
+            .anyMatch(it -> it.endsWith("nodes") && real(it.resolveSibling("")).equals(root));
+  }
+
+  /** The path without links, as far as it still exists. */
+  private static Path real(Path path) {
+    try {
+      return path.isAbsolute() ? path.toRealPath() : path;
+    } catch (IOException deleted) {
+      Path parent = path.getParent();
+      return parent == null ? path : real(parent).resolve(path.getFileName());
+    }
   }
 
   private static boolean runs(List<String> arguments, String... first) {

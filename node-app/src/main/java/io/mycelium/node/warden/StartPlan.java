@@ -3,6 +3,7 @@ package io.mycelium.node.warden;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Which nodes to start now and whom they join. One node alone founds the cluster while nobody is
@@ -48,5 +49,17 @@ final class StartPlan {
     return starting > 0
         ? List.of()
         : candidates.stream().limit(1).map(name -> new Start(name, List.of())).toList();
+  }
+
+  /**
+   * The starting nodes whose seeds have all ended. They would wait for those until they give up,
+   * and no other node may found the cluster meanwhile.
+   *
+   * @param seeded the running processes that were started with seeds, by their node's name
+   */
+  static List<String> stranded(Collection<NodeStatus> nodes, Set<String> seeded) {
+    return nodes.stream().anyMatch(node -> node.ready() != null)
+        ? List.of()
+        : nodes.stream().map(NodeStatus::name).filter(seeded::contains).toList();
   }
 }

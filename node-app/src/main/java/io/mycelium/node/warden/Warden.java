@@ -4,6 +4,7 @@ import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.Machine;
 import io.mycelium.node.identity.WardenKey;
 import io.mycelium.node.lease.LeaseWatch;
+import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.NodeStatus.Phase;
 import io.mycelium.runtime.process.host.ProcessTier;
@@ -22,7 +23,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class Warden implements AutoCloseable {
   /** How many nodes start at the same time: each takes a processor for some seconds. */
   private static final int MAX_STARTING = Math.max(2, Runtime.getRuntime().availableProcessors());
-
-  /** Shorter than a start, so that what a node starts next is not taken for a leftover. */
-  private static final Duration LEFTOVERS_LIMIT = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(Warden.class);
   private static final long STEADY_NANOS = Duration.ofSeconds(60).toNanos();
@@ -55,12 +52,14 @@ public final class Warden implements AutoCloseable {
   private final Deaths deaths;
   private final LeaseWatch leases = new LeaseWatch(nanos);
   private final WardenLoop loop = new WardenLoop();
+  private final DeathReporter reporter;
   private final Map<String, NodeStatus> nodes = new TreeMap<>();
   private final Map<String, NodeProcess> processes = new HashMap<>();
   private final Map<String, NodeLine> lines = new HashMap<>();
   private final Map<String, Long> readySince = new HashMap<>();
   private final Map<String, Long> startedAt = new HashMap<>();
   private final Map<String, Duration> startsTook = new HashMap<>();
+  private final Set<String> seeded = new HashSet<>();
   private final Set<String> toReplace = new HashSet<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private boolean stopping;
@@ -110,6 +109,13 @@ public final class Warden implements AutoCloseable {
     this.plan = plan;
     this.deaths = deaths;
     this.changes = changes;
+    this.reporter =
+        new DeathReporter(
+            deaths,
+            leases,
+            loop,
+            this::mayBeDead,
+            dead -> lines.values().forEach(line -> line.order(dead)));
     plan.names().forEach(name -> nodes.put(name, NodeStatus.waiting(name)));
     control = new ControlServer(plan.secret(), key, new WardenDesk(this, loop));
     before.stream().filter(each -> nodes.containsKey(each.name())).forEach(this::resume);
@@ -133,44 +139,15 @@ public final class Warden implements AutoCloseable {
           readySince.put(name, nanos.getAsLong());
           LOG.info("adopted {}, process {}", name, before.pid());
         },
-        () -> attest(name, before.ready(), before.pid()));
+        () -> reporter.report(plan.fleet().node(name), before.ready(), before.pid()));
   }
 
-  /**
-   * Says that a node is dead once nothing of it runs any more: what its components have started may
-   * outlive it, and others must not begin its tasks beside that.
-   */
-  private void attest(String name, ControlLine.@Nullable Ready ready, long pid) {
-    if (ready == null) {
-      return;
-    }
-    var _ =
-        leases
-            .endProcesses(plan.fleet().node(name), ready.node(), LEFTOVERS_LIMIT)
-            .thenAccept(left -> loop.later(() -> attest(ready, pid, left)));
-  }
-
-  private void attest(ControlLine.Ready ready, long pid, List<Long> left) {
-    if (stopping) {
-      return;
-    }
-    boolean listensAgain =
-        nodes.values().stream()
+  /** A node that has started meanwhile at the same port must not be reported dead. */
+  private boolean mayBeDead(MemberAddress address) {
+    return !stopping
+        && nodes.values().stream()
             .map(NodeStatus::ready)
-            .anyMatch(now -> now != null && now.artery().equals(ready.artery()));
-    if (listensAgain) {
-      // A node that has started meanwhile, at the same port: it must not be told dead.
-      return;
-    }
-    if (!left.isEmpty()) {
-      LOG.error(
-          "component processes {} of {} do not exit: no death notice is sent, so the fleet"
-              + " relies on failure detection",
-          left,
-          ready.node());
-      return;
-    }
-    deaths.attest(ready, pid).ifPresent(dead -> lines.values().forEach(line -> line.order(dead)));
+            .noneMatch(now -> now != null && now.artery().equals(address));
   }
 
   private void tick() {
@@ -190,12 +167,15 @@ public final class Warden implements AutoCloseable {
     nodes.forEach(
         (name, node) ->
             leases.enforce(plan.fleet().node(name), node.process().pid(), () -> kill(name)));
-    try {
-      StartPlan.next(nodes.values(), nanos.getAsLong(), MAX_STARTING).stream()
-          .filter(start -> !mayCall(start.name()))
-          .forEach(this::start);
-    } catch (WardenException e) {
-      LOG.error("a node could not be started", e);
+    for (StartPlan.Start start : StartPlan.next(nodes.values(), nanos.getAsLong(), MAX_STARTING)) {
+      try {
+        if (!mayCall(start.name())) {
+          start(start);
+        }
+      } catch (WardenException e) {
+        change(node(start.name()).ended(nanos.getAsLong(), false));
+        refused(start.name(), new ControlLine.Refused(OperatorWords.of(e)));
+      }
     }
   }
 
@@ -211,9 +191,7 @@ public final class Warden implements AutoCloseable {
     String name = start.name();
     Optional<String> obstacle = replace(name).or(() -> plan.fleet().revocation(name));
     if (obstacle.isPresent()) {
-      // In this order: whoever waits for the fleet must not take it for one that may still come.
-      hold(name);
-      refused(name, obstacle.get());
+      refused(name, new ControlLine.Refused(obstacle.get(), true));
       return;
     }
     renew(name);
@@ -228,6 +206,10 @@ public final class Warden implements AutoCloseable {
     startedAt.put(name, nanos.getAsLong());
     NodeProcess process = NodeProcess.start(plan.fleet().node(name), run);
     processes.put(name, process);
+    // A node with an advertised address ignores its seeds, and finds the cluster in the journal.
+    if (!start.seeds().isEmpty() && Machine.of(plan.fleet().root()).isEmpty()) {
+      seeded.add(name);
+    }
     change(node(name).started(process.mark()));
     LOG.info("started {} as process {}, seeds {}", name, process.mark().pid(), start.seeds());
     process.onEnd(how -> loop.later(() -> ended(name, process, how)));
@@ -312,7 +294,7 @@ public final class Warden implements AutoCloseable {
     }
     switch (report) {
       case ControlLine.Ready ready -> becameReady(hello.name(), ready);
-      case ControlLine.Refused(String message) -> refused(hello.name(), message);
+      case ControlLine.Refused why -> refused(hello.name(), why);
       case ControlLine.Run order ->
           LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
       case ControlLine.Dead order ->
@@ -334,9 +316,9 @@ public final class Warden implements AutoCloseable {
   }
 
   /** A node can't run. */
-  void refused(String name, String message) {
-    LOG.error("{} can't run: {}", name, message);
-    change(node(name).refused(message));
+  void refused(String name, ControlLine.Refused why) {
+    LOG.error("{} can't run: {}", name, why.message());
+    change((why.lasting() ? node(name).held() : node(name)).refused(why.message()));
   }
 
   /** A line is broken; its process may go on. */
@@ -354,8 +336,14 @@ public final class Warden implements AutoCloseable {
     boolean steady = since != null && nanos.getAsLong() - since > STEADY_NANOS;
     LOG.warn("{} (process {}) has ended with {}", name, process.mark().pid(), how);
     change(before.ended(nanos.getAsLong(), steady));
+    seeded.remove(name);
     if (!stopping) {
-      attest(name, before.ready(), process.mark().pid());
+      reporter.report(plan.fleet().node(name), before.ready(), process.mark().pid());
+      for (String stranded : StartPlan.stranded(nodes.values(), seeded)) {
+        LOG.warn("restarting {}, because the nodes that it was to join have ended", stranded);
+        seeded.remove(stranded);
+        kill(stranded);
+      }
     }
   }
 
@@ -467,7 +455,7 @@ public final class Warden implements AutoCloseable {
     }
     // A node that was killed could not end what its components have started.
     ids.stream()
-        .map(id -> ProcessTier.endProcessesOf(id, LEFTOVERS_LIMIT))
+        .map(id -> ProcessTier.endProcessesOf(id, DeathReporter.LEFTOVERS_LIMIT))
         .toList()
         .forEach(CompletableFuture::join);
     plan.names().forEach(name -> LeaseWatch.endAll(plan.fleet().node(name)));

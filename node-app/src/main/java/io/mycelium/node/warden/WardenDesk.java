@@ -48,7 +48,7 @@ final class WardenDesk implements ControlServer.Desk {
 
   @Override
   public void report(WardenCall.Report report) {
-    loop.now(() -> warden.refused(report.name(), report.why().message()));
+    loop.now(() -> warden.refused(report.name(), report.why()));
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.mycelium.node.warden;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.mycelium.distribution.Digest;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.PrivateFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,6 +48,11 @@ public record WardenState(
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /** The token with which this machine's own commands use its nodes; it ends with the warden. */
+  public String machineToken() {
+    return Digest.of(("api:" + secret).getBytes(StandardCharsets.UTF_8)).hex();
   }
 
   /** The warden's process id. */

@@ -64,7 +64,7 @@ class NodeStandingTest {
 
   private ActorRef<Void> watch(NodeState known) {
     return ACTORS.spawn(
-        NodeStanding.create(NODE, MINE, new Memory(known), agent.ref(), ended::add));
+        NodeStanding.create(NODE, MINE, new Memory(known), agent.ref(), ended::add, ended::add));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.Machine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -43,6 +44,23 @@ final class TokenUrlTest {
 
     assertThat(asked).contains("/v1/tokens/alice/revoke");
     assertThat(run(temp, "token list")).contains("alice");
+  }
+
+  @Test
+  void change_onAStoppedMachineOfSeveral_isNotReportedAsDone(@TempDir Path temp) {
+    Path data = temp.resolve(".mycelium/fleet");
+    var _ = FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
+    new Machine("10.0.0.1", "", "", "").write(data);
+
+    assertThat(run(temp, "token create alice --role viewer"))
+        .contains("valid on this machine only");
+    assertThat(List.of(run(temp, "token revoke alice"), run(temp, "token revoke alice")))
+        .allSatisfy(
+            said ->
+                assertThat(said)
+                    .contains("revoked on this machine only")
+                    .doesNotContain("revoked alice"));
+    assertThat(run(temp, "token list")).doesNotContain("alice");
   }
 
   private static String run(Path home, String line) {

@@ -3,6 +3,7 @@ package io.mycelium.node.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.node.identity.FleetMember;
 import io.mycelium.node.warden.MemberAddress;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
@@ -103,5 +104,30 @@ final class ClusterFormationTest {
     assertThat(cutOff.asMember(old)).isTrue();
     assertThat(cutOff.asMember(old)).isFalse();
     assertThat(node(start(1, 10)).asCandidate()).isEqualTo(joins(3));
+  }
+
+  @Test
+  void copyOfTheOnlyMember_atAnotherAddress_joinsIt() {
+    assertThat(node(start(1, 1)).asCandidate()).isEqualTo(FORMS);
+
+    assertThat(node(new ClusterRecord.Seed("id-1", start(2, 2).address())).asCandidate())
+        .isEqualTo(joins(1));
+  }
+
+  @Test
+  void member_whoseKeyspaceWasEmptied_endsAndWritesNothing() {
+    assertThat(node(start(1, 1)).asMember(List.of(start(1, 1)))).isFalse();
+    assertThat(store.all("cluster")).isEmpty();
+  }
+
+  @Test
+  void roster_withoutANodeThatItHad_isOfAnotherKeyspace() {
+    Roster roster = new Roster(store, _ -> false);
+    FleetMember self = new FleetMember("node-1", "id-1", "", "", false, false);
+
+    assertThat(roster.hasForgotten("node-1", List.of())).isFalse();
+    assertThat(roster.hasForgotten("node-1", List.of(self))).isTrue();
+    roster.register(self);
+    assertThat(roster.hasForgotten("node-1", List.of(self))).isFalse();
   }
 }

@@ -55,6 +55,18 @@ class FleetProcessesTest {
   }
 
   @Test
+  void processes_thatWereStartedThroughALink_areFoundByEitherPath(@TempDir Path temp)
+      throws IOException {
+    Path real = Files.createDirectory(temp.resolve("real"));
+    Path linked = Files.createSymbolicLink(temp.resolve("link"), real).resolve("fleet");
+    ProcessHandle node = node(linked);
+    ProcessHandle warden = start(true, OwnProgram.MAIN, "warden", "--data", linked.toString());
+
+    assertThat(FleetProcesses.of(real.resolve("fleet"))).containsExactly(warden, node);
+    assertThat(FleetProcesses.of(linked)).containsExactly(warden, node);
+  }
+
+  @Test
   void inOwnSession_keepsTheProcessId_andLeadsASession() throws IOException {
     long pid = start(true).pid();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class StartPlanTest {
@@ -99,5 +100,16 @@ final class StartPlanTest {
   @Test
   void ended_afterReady_forgetsThePort() {
     assertThat(ONE.started(PROCESS).ready(READY).ended(0, false).ready()).isNull();
+  }
+
+  @Test
+  void stranded_onceNoSeedRuns_namesTheJoinersButNotTheFounder() {
+    NodeStatus seed = ONE.started(PROCESS).ready(READY);
+    NodeStatus joining = TWO.started(PROCESS);
+
+    assertThat(StartPlan.stranded(List.of(seed, joining), Set.of("node-2"))).isEmpty();
+    assertThat(StartPlan.stranded(List.of(seed.ended(0, false), joining), Set.of("node-2")))
+        .containsExactly("node-2");
+    assertThat(StartPlan.stranded(List.of(ONE, joining), Set.of())).isEmpty();
   }
 }

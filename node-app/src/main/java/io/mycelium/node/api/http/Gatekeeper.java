@@ -141,6 +141,9 @@ final class Gatekeeper extends Handler.Abstract {
     boolean raw = matched.route().template().endsWith(Route.ANY_REST);
     byte[] body = raw ? new byte[0] : body(request, matched.route().maxBodyBytes());
     String trace = Traceparent.of(request.getHeaders().getValuesList(Traceparent.HEADER));
+    if (matched.route().access() != Access.PUBLIC) {
+      RevocationWatch.start(request, () -> isStillValid(matched.route(), request));
+    }
     try {
       return matched
           .route()
@@ -193,14 +196,17 @@ final class Gatekeeper extends Handler.Abstract {
     if (needed.isEmpty()) {
       return ANONYMOUS;
     }
-    String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
     Principal who =
-        header == null || !header.regionMatches(true, 0, BEARER, 0, BEARER.length())
-            ? loggedIn(route, request)
-            : tokens
-                .principal(header.substring(BEARER.length()).strip())
-                .orElseThrow(
-                    () -> unauthenticated(route, request, "the token is not valid for this fleet"));
+        bearer(request)
+            .map(
+                token ->
+                    tokens
+                        .principal(token, isLoopback(request))
+                        .orElseThrow(
+                            () ->
+                                unauthenticated(
+                                    route, request, "the token is not valid for this fleet")))
+            .orElseGet(() -> loggedIn(route, request));
     if (!who.role().includes(needed.get())) {
       String reason =
           "token '%s' has the role %s, this needs %s"
@@ -209,6 +215,28 @@ final class Gatekeeper extends Handler.Abstract {
       throw new ApiException(ApiError.FORBIDDEN, reason);
     }
     return who;
+  }
+
+  private static Optional<String> bearer(Request request) {
+    return Optional.ofNullable(request.getHeaders().get(HttpHeader.AUTHORIZATION))
+        .filter(header -> header.regionMatches(true, 0, BEARER, 0, BEARER.length()))
+        .map(header -> header.substring(BEARER.length()).strip());
+  }
+
+  /** The listener without TLS is the one on loopback. */
+  private static boolean isLoopback(Request request) {
+    return !request.getConnectionMetaData().isSecure();
+  }
+
+  private boolean isStillValid(Route route, Request request) {
+    try {
+      return bearer(request)
+          .map(token -> tokens.find(token, isLoopback(request)))
+          .orElseGet(() -> tokens.logins().owner(route, request))
+          .isPresent();
+    } catch (ApiException ended) {
+      return false;
+    }
   }
 
   private Principal loggedIn(Route route, Request request) {

@@ -44,6 +44,7 @@ public final class RemoteRoutes {
         post(RELEASE + "/store/{upload}", Access.OPERATOR, 0, this::store),
         post(RELEASE + "/copy", Access.OPERATOR, 0, this::copy),
         new Route("GET", RELEASE + "/chunks/{chunk}", Access.OPERATOR, 0, this::chunk),
+        new Route("GET", "/v1/nodes/{node}/last-copies", Access.VIEWER, 0, this::lastCopies),
         post("/v1/nodes/{node}/move/{task}", Access.OPERATOR, 0, this::move));
   }
 
@@ -119,6 +120,10 @@ public final class RemoteRoutes {
                         "this node does not have chunk %d of %s %s"
                             .formatted(index, component, version)));
     return new ApiResponse.Download("application/octet-stream", out -> out.write(chunk));
+  }
+
+  private ApiResponse lastCopies(ApiRequest request) {
+    return ApiResponse.ok(api.lastCopies().apply(new NodeId(request.path("node"))));
   }
 
   private Outcome move(ApiRequest request) {

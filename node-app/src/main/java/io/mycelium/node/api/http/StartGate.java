@@ -15,7 +15,7 @@ public final class StartGate {
 
   private StartGate() {}
 
-  /** The same routes; those below {@code /v1/} do nothing unless the node is ready. */
+  /** The same routes; those of the API and of components do nothing unless the node is ready. */
   public static List<Route> over(List<Route> routes, Supplier<Readiness> readiness) {
     return routes.stream()
         .map(route -> isGated(route.template()) ? gated(route, readiness) : route)
@@ -23,7 +23,8 @@ public final class StartGate {
   }
 
   private static boolean isGated(String template) {
-    return template.startsWith("/v1/") && !OPEN.contains(template);
+    return (template.startsWith("/v1/") || template.startsWith("/components/"))
+        && !OPEN.contains(template);
   }
 
   private static Route gated(Route route, Supplier<Readiness> readiness) {

@@ -21,6 +21,7 @@ public final class Tokens {
   private final Supplier<List<Token>> known;
   private final Runnable refresh;
   private final BrowserLogins logins;
+  private final Supplier<Optional<Token>> machine;
   private final Semaphore refreshing = new Semaphore(MAX_REFRESHING);
 
   /**
@@ -33,10 +34,15 @@ public final class Tokens {
 
   /** Those that are known at the time of a request. */
   public Tokens(Supplier<List<Token>> known) {
-    this(known, () -> {}, BrowserLogins.NONE);
+    this(known, () -> {}, BrowserLogins.NONE, Optional::empty);
   }
 
-  private Tokens(Supplier<List<Token>> known, Runnable refresh, BrowserLogins logins) {
+  private Tokens(
+      Supplier<List<Token>> known,
+      Runnable refresh,
+      BrowserLogins logins,
+      Supplier<Optional<Token>> machine) {
+    this.machine = machine;
     this.known = known;
     this.refresh = refresh;
     this.logins = logins;
@@ -44,12 +50,17 @@ public final class Tokens {
 
   /** The same tokens, refreshed before an unknown one is refused; {@code action} may block. */
   public Tokens refreshedBy(Runnable action) {
-    return new Tokens(known, action, logins);
+    return new Tokens(known, action, logins, machine);
   }
 
   /** The same tokens, and these logins of browsers. */
   public Tokens with(BrowserLogins accepted) {
-    return new Tokens(known, refresh, accepted);
+    return new Tokens(known, refresh, accepted, machine);
+  }
+
+  /** The same tokens, and that of this machine's own commands, which counts only on loopback. */
+  public Tokens withMachine(Supplier<Optional<Token>> own) {
+    return new Tokens(known, refresh, logins, own);
   }
 
   BrowserLogins logins() {
@@ -82,9 +93,9 @@ public final class Tokens {
     }
   }
 
-  /** Whom a token stands for. */
-  Optional<Principal> principal(String token) {
-    Optional<Principal> found = find(token);
+  /** Whom a token stands for, after a refresh if it is unknown. */
+  Optional<Principal> principal(String token, boolean loopback) {
+    Optional<Principal> found = find(token, loopback);
     if (found.isPresent() || !refreshing.tryAcquire()) {
       return found;
     }
@@ -93,14 +104,20 @@ public final class Tokens {
     } finally {
       refreshing.release();
     }
-    return find(token);
+    return find(token, loopback);
   }
 
-  private Optional<Principal> find(String token) {
+  /** Whom a token stands for now. */
+  Optional<Principal> find(String token, boolean loopback) {
+    return find(token, known.get())
+        .or(() -> loopback ? find(token, machine.get().stream().toList()) : Optional.empty());
+  }
+
+  private static Optional<Principal> find(String token, List<Token> among) {
     byte[] given = hash(token).getBytes(StandardCharsets.US_ASCII);
     Optional<Principal> found = Optional.empty();
     // All are compared, each in constant time, so that the time tells nothing of what is known.
-    for (Token each : known.get()) {
+    for (Token each : among) {
       if (MessageDigest.isEqual(given, each.sha256().getBytes(StandardCharsets.US_ASCII))) {
         found = Optional.of(each.principal());
       }

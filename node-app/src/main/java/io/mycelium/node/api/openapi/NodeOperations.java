@@ -127,6 +127,14 @@ final class NodeOperations {
         order("/v1/nodes/{node}/resume", "resumeNode", "Resumes placing tasks on a node")
             .answers(DRAIN),
         get(
+                "/v1/nodes/{node}/last-copies",
+                "getLastCopies",
+                "What no other running node of a fleet of several machines has: the authority's key, and bundles")
+            .answers(
+                resource(
+                    "LastCopies", OBJECT.with("authority-key", BOOLEAN).with("bundles", TEXTS)))
+            .fails(INVALID),
+        get(
                 "/v1/roles",
                 "listRoles",
                 "The role and readiness of every node, and the witnesses of the release log")

@@ -8,6 +8,7 @@ import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import java.io.FilterOutputStream;
@@ -87,9 +88,7 @@ final class AuditExportCommand implements Callable<Integer> {
           "the folder of %s does not exist; create it or choose another".formatted(target));
     }
     PrintWriter err = spec.commandLine().getErr();
-    long bytes =
-        Ticker.during(
-            status -> write(order, target, status), line -> err.printf("%s%n", line).flush());
+    long bytes = Ticker.during(status -> write(order, target, status), new ProgressLines(err, ""));
     Resource written =
         new Resource(
             target.toString(), Map.of("bytes", bytes, "format", order.format().toString()));

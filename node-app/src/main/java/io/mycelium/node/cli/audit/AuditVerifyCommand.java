@@ -7,6 +7,7 @@ import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import io.mycelium.node.proof.ExportReader;
@@ -153,7 +154,7 @@ final class AuditVerifyCommand implements Callable<Integer> {
               status.accept("0 events read");
               return work.apply(read -> status.accept(read + " events read"));
             },
-            line -> err.printf("%s%n", line).flush());
+            new ProgressLines(err, ""));
     return Json.MAPPER.valueToTree(verdict.facts());
   }
 }

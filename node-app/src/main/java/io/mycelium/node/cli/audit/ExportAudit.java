@@ -7,6 +7,7 @@ import io.mycelium.node.api.AuditException;
 import io.mycelium.node.api.AuditQuery;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.audit.JournalAudit;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import io.mycelium.node.proof.ExportReader;
@@ -23,8 +24,7 @@ final class ExportAudit {
   /** The answer that a node would give; its notes say what the file omits, or that it is wrong. */
   static JsonNode answer(Path file, AuditQuery query, PrintWriter progress) {
     try {
-      return Ticker.during(
-          status -> answer(file, query, status), line -> progress.printf("%s%n", line).flush());
+      return Ticker.during(status -> answer(file, query, status), new ProgressLines(progress, ""));
     } catch (AuditException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

@@ -107,10 +107,14 @@ public final class ApiClient {
   }
 
   /**
-   * A client that stays with one node which is alive now, for requests that build on each other.
+   * A client that stays with one node which is ready now, for requests that build on each other.
    */
   ApiClient ofOneNode() {
-    URI live = call(false, node -> node);
+    if (nodes.size() > 1) {
+      // A node that starts or stops answers probes, but not this.
+      var _ = get("/v1/whoami");
+    }
+    URI live = nodes.current();
     return new ApiClient(this, new Endpoints(http, List.of(live), PATIENCE), target);
   }
 

@@ -10,7 +10,6 @@ import io.mycelium.node.identity.AuthorityPin;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.NodeNameFiles;
 import io.mycelium.node.operator.RefusedException;
-import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.OrphanNodes;
 import io.mycelium.node.warden.WardenClient;
 import io.mycelium.node.warden.WardenState;
@@ -71,6 +70,7 @@ public final class FleetOptions implements NameSource {
   private @Nullable String node;
 
   private @Nullable NodeNames names;
+  private boolean needsNoLogin;
 
   /**
    * Reads the address of a node's API; an empty one, as of a variable that was cleared, is none.
@@ -276,6 +276,11 @@ public final class FleetOptions implements NameSource {
                 .isEmpty());
   }
 
+  /** Lets a command that is about this machine use the machine's own token if it has no other. */
+  public void needNoLogin() {
+    needsNoLogin = true;
+  }
+
   /** A client of one node of the directory. */
   public ApiClient clientOf(WardenState.NodeState ready) {
     return ApiClient.impatient(URI.create(ready.http()), token(), PATIENCE);
@@ -436,7 +441,6 @@ public final class FleetOptions implements NameSource {
         .orElseGet(this::tokenOfDirectory);
   }
 
-  /** A machine that has joined has no token of its own; a login to its fleet supplies one. */
   private String tokenOfDirectory() {
     FleetDirectory here =
         directory()
@@ -445,15 +449,7 @@ public final class FleetOptions implements NameSource {
                     new RefusedException(
                         "a token is needed: set MYCELIUM_TOKEN; there is no fleet in %s to take one from"
                             .formatted(data())));
-    try {
-      return here.client().token();
-    } catch (WardenException e) {
-      return Contexts.ofUser().all().stream()
-          .filter(each -> each.root().equals(here.rootPublicKey()))
-          .map(Context::token)
-          .findFirst()
-          .orElseThrow(() -> e);
-    }
+    return DirectoryAccess.token(here, needsNoLogin && url == null);
   }
 
   /** MYCELIUM_URL must not send the token of a named context to another server. */

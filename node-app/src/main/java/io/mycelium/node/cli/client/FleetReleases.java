@@ -226,6 +226,41 @@ public final class FleetReleases {
     }
   }
 
+  /**
+   * Fetches the bundles that a machine's source folder lacks, through a node of that machine.
+   *
+   * @param failed hears of each that can't be had
+   * @return how many were added
+   */
+  public static int complete(
+      FleetDirectory here, ApiClient client, Consumer<String> status, Consumer<String> failed) {
+    ReleaseLog log = log(client, here.rootPublicKey());
+    FleetSource source = new FleetSource(here.source());
+    BundleTransfer transfer = new BundleTransfer(client, status);
+    int added = 0;
+    for (Release release :
+        log.components().stream().flatMap(each -> log.releases(each).stream()).toList()) {
+      Manifest manifest = release.verified().manifest();
+      ContentLayout layout = ContentLayout.of(manifest);
+      if (release.withdrawn().isEmpty() && !source.has(manifest.root())) {
+        status.accept("fetching %s, %d bytes".formatted(layout.name(), layout.contentBytes()));
+        try {
+          added +=
+              copy(
+                      _ -> transfer.chunks(manifest),
+                      release,
+                      layout,
+                      (_, file) -> source.put(file, manifest.root()).added())
+                  ? 1
+                  : 0;
+        } catch (RefusedException e) {
+          failed.accept("the bundle of %s: %s".formatted(layout.name(), e.getMessage()));
+        }
+      }
+    }
+    return added;
+  }
+
   /** Takes a bundle file, and says whether it is new there. */
   private interface Sink {
     boolean put(ContentLayout layout, Path bundle) throws IOException;

@@ -5,17 +5,22 @@ import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.backup.ComponentBackup;
 import io.mycelium.node.backup.FleetBackup;
+import io.mycelium.node.cli.client.DirectoryAccess;
 import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.client.FleetReleases;
 import io.mycelium.node.cli.client.SecondsConverter;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.Machine;
+import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.node.warden.WardenClient;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +68,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    fleet.needNoLogin();
     Path target = file.toAbsolutePath().normalize();
     FleetDirectory directory =
         FleetDirectory.open(fleet.data())
@@ -72,7 +78,17 @@ public final class BackupCommand implements Callable<Integer> {
     // INVARIANT: the components before the journal, which must know what their files refer to.
     try (ComponentBackup components = new ComponentBackup(directory)) {
       leftOut.addAll(components.collect(new BackupTasks(fleet, directory, limit, spec)));
+      boolean shared = Machine.of(fleet.data()).isPresent();
+      List<String> missing = new ArrayList<>();
+      if (shared && Files.notExists(target)) {
+        var _ = fetchBundles(directory, missing);
+      }
       done = write(target);
+      // A release may have been published between the fetch and the copy of the journal.
+      if (shared && missing.isEmpty() && fetchBundles(directory, missing) > 0) {
+        missing.add("the bundles that were published during the backup: repeat it");
+      }
+      leftOut.addAll(missing);
       if (!components.areIn(target)) {
         leftOut.add(
             "the components' files, since the warden is of an older version: restart it with 'mycelium down' and 'up', and repeat the backup");
@@ -96,13 +112,25 @@ public final class BackupCommand implements Callable<Integer> {
     return ExitCodes.DONE;
   }
 
+  /** Gets the bundles that were published through other machines; returns how many. */
+  private int fetchBundles(FleetDirectory directory, List<String> missing) {
+    try {
+      return Ticker.during(
+          status ->
+              FleetReleases.complete(
+                  directory, DirectoryAccess.asMachine(fleet.data()), status, missing::add),
+          new ProgressLines(spec.commandLine().getErr(), "backup: "));
+    } catch (RefusedException e) {
+      missing.add(
+          "bundles that were published through other machines since this one's last backup, because %s: repeat the backup while its node runs"
+              .formatted(e.getMessage()));
+      return 0;
+    }
+  }
+
   private String write(Path target) {
     PrintWriter err = spec.commandLine().getErr();
-    Consumer<String> progress =
-        text -> {
-          err.println("backup: " + text);
-          err.flush();
-        };
+    Consumer<String> progress = new ProgressLines(err, "backup: ");
     Optional<WardenClient> warden = WardenClient.find(fleet.data());
     return warden.isPresent()
         ? warden.get().order("backup", target.toString(), progress)

@@ -141,6 +141,7 @@ final class DetachedWarden {
           end = System.nanoTime() + READY_LIMIT.toNanos();
         }
         if (FleetReport.isComplete(state.get())) {
+          FleetReport.requireOneRunning(state.get());
           return;
         }
       }

@@ -10,6 +10,7 @@ import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.Machine;
+import io.mycelium.node.identity.WriteProbe;
 import io.mycelium.node.journal.CassandraHealth;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -81,10 +83,12 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    fleet.needNoLogin();
     List<Check> checks = new ArrayList<>();
     checks.add(java());
     checks.add(disk());
     checks.add(directory());
+    checks.add(settings());
     CassandraHealth.of(fleet.data()).map(DoctorCommand::journal).ifPresent(checks::add);
     checks.add(root());
     checks.add(keys());
@@ -135,11 +139,21 @@ public final class DoctorCommand implements Callable<Integer> {
       if (found.isEmpty()) {
         return new Check("fleet", true, "none in %s yet".formatted(fleet.data()));
       }
-      int count = found.get().nodeIds().size();
-      return new Check("fleet", true, "%s, %d nodes".formatted(found.get().fleet(), count));
+      FleetDirectory here = found.get();
+      String says = "%s, %d nodes".formatted(here.fleet(), here.nodeIds().size());
+      return Stream.concat(Stream.of(here.root()), here.nodeNames().stream().map(here::node))
+          .flatMap(folder -> WriteProbe.of(folder).stream())
+          .findFirst()
+          .map(problem -> new Check("fleet", false, problem.text()))
+          .orElse(new Check("fleet", true, says));
     } catch (WardenException e) {
       return new Check("fleet", false, OperatorWords.of(e));
     }
+  }
+
+  private Check settings() {
+    Optional<String> problem = SettingsCheck.problem(fleet.data());
+    return new Check("settings", problem.isEmpty(), problem.orElse("no wrong name or value"));
   }
 
   /** Whether each node still has the root key that it was admitted under. */

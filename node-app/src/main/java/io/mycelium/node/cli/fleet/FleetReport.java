@@ -4,6 +4,7 @@ import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.FleetMember;
 import io.mycelium.node.identity.Machine;
 import io.mycelium.node.operator.Durations;
+import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.warden.KeptPort;
 import io.mycelium.node.warden.WardenState;
 import java.io.PrintWriter;
@@ -64,6 +65,15 @@ final class FleetReport {
     return state.nodes().stream().allMatch(node -> node.isReady() || node.isHeld());
   }
 
+  /** Refuses a machine whose nodes are all kept stopped for a problem. */
+  static void requireOneRunning(WardenState state) {
+    if (state.nodes().stream().allMatch(node -> node.isHeld() && !node.problem().isEmpty())) {
+      throw new RefusedException(
+          "no node runs; the warden (process %d) keeps them stopped for the reason above, until 'mycelium down'"
+              .formatted(state.pid()));
+    }
+  }
+
   /** What kept a node from running before all of them had run once. */
   synchronized Optional<String> refusal() {
     return Optional.ofNullable(refusal);
@@ -75,7 +85,7 @@ final class FleetReport {
         .forEach(
             member ->
                 err.println(
-                    "%s is at %s; to add a machine, run 'mycelium join-token create', then there 'mycelium join %s --token TOKEN'"
+                    "%s is at %s; to add a machine, run 'mycelium join-token create >token', copy that file, and run there 'mycelium join %s --token-file token'"
                         .formatted(name, member.api(), member.api())));
   }
 

@@ -52,6 +52,16 @@ final class FleetStatus {
     }
   }
 
+  boolean isUp(String name) {
+    return "up".equals(nodes.getOrDefault(name, Map.of()).get("state"));
+  }
+
+  /** A node that the fleet lists as up has said that it is not ready. */
+  void notReady(String name, String why) {
+    nodes.computeIfAbsent(name, _ -> new LinkedHashMap<>()).put("state", "not-ready");
+    problem(name + ": " + why);
+  }
+
   /** The nodes as the fleet lists them; a local state other than up stands. */
   void nodes(JsonNode items) {
     for (JsonNode item : items) {
@@ -75,6 +85,10 @@ final class FleetStatus {
         if (known.has(key)) {
           row.putIfAbsent(key, known.path(key));
         }
+      }
+      // Other machines reach this address, and not the one on loopback.
+      if (known.path("address").asText().startsWith("https:")) {
+        row.put("address", known.path("address"));
       }
       row.put("disk-free", size(known.path("disk-free-bytes")));
     }

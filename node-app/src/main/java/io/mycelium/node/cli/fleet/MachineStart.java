@@ -34,7 +34,7 @@ final class MachineStart {
       throw new RefusedException(
           "a fleet with an advertised address needs Cassandra, because the embedded H2 journal serves one machine; "
               + (FleetDirectory.open(data).isPresent()
-                  ? "move the journal with 'mycelium journal migrate --to cassandra://HOST/KEYSPACE'"
+                  ? "move the journal with 'mycelium journal migrate --to cassandra://HOST/KEYSPACE', or return a restored machine to its running fleet with 'mycelium restore FILE --journal cassandra://HOST/KEYSPACE' into a new directory"
                   : "add --journal cassandra://HOST/KEYSPACE"));
     }
   }

@@ -8,6 +8,7 @@ import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.operator.Ticker;
 import java.io.PrintWriter;
 import java.util.List;
@@ -98,10 +99,7 @@ public final class MemoryCommand implements Runnable {
                   .clientOfOneNode("memory usage")
                   .post("/v1/memory/measure", "application/json", new byte[0]);
             },
-            text -> {
-              err.println("measure: " + text);
-              err.flush();
-            });
+            new ProgressLines(err, "measure: "));
     spec.commandLine().getOut().println(output.one(answer));
     return ExitCodes.DONE;
   }

@@ -5,13 +5,21 @@ import io.mycelium.distribution.FileTree;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.backup.FleetRestore;
+import io.mycelium.node.backup.JournalRestore;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
+import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.journal.CassandraSetup;
 import io.mycelium.node.journal.JournalMigration;
+import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import io.mycelium.node.operator.WardenException;
+import io.mycelium.node.warden.OrphanNodes;
+import io.mycelium.node.warden.WardenClient;
+import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -47,20 +55,19 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--journal",
       paramLabel = "ADDRESS",
       description =
-          "Restores the event log into an empty keyspace, cassandra://HOST:PORT/KEYSPACE (default:"
-              + " into an embedded journal).")
+          "A keyspace, cassandra://HOST:PORT/KEYSPACE. An empty one gets the backup's event log; one that has the fleet's log keeps it (default: an embedded journal).")
   private @Nullable String journal;
+
+  @Option(
+      names = "--journal-only",
+      description =
+          "After Cassandra's data was lost: restores only the event log, and keeps this machine's directory.")
+  private boolean journalOnly;
 
   @Override
   public Integer call() {
     PrintWriter err = spec.commandLine().getErr();
-    String done =
-        Ticker.during(
-            this::restore,
-            text -> {
-              err.println("restore: " + text);
-              err.flush();
-            });
+    String done = Ticker.during(this::restore, new ProgressLines(err, "restore: "));
     JsonNode made =
         Json.MAPPER.valueToTree(new Resource(fleet.data().toString(), Map.of("holds", done)));
     spec.commandLine().getOut().println(output.done(made, "restored " + done));
@@ -69,6 +76,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private String restore(Consumer<String> status) {
     Path data = fleet.data();
+    if (journalOnly) {
+      return restoreJournal(data, status);
+    }
     if (journal != null) {
       // A malformed address or a missing driver is refused before the long part.
       var _ = CassandraSetup.settings(data, journal);
@@ -77,23 +87,58 @@ public final class RestoreCommand implements Callable<Integer> {
     if (journal == null) {
       return restored;
     }
+    CassandraSettings keyspace;
     try {
       // The restored settings can name files that no backup holds.
-      var _ = CassandraSetup.settings(data, journal);
+      keyspace = CassandraSetup.settings(data, journal);
     } catch (WardenException e) {
       throw new WardenException(
           ("the fleet is restored with an embedded journal, because %s; correct that, and finish"
-                  + " with 'mycelium journal migrate --to %s --data %s'")
-              .formatted(e.getMessage(), journal, data),
+                  + " with 'mycelium journal migrate --to %s --data %s', or for a keyspace that has the fleet's journal with 'mycelium journal accept-restore --journal %s --data %s'")
+              .formatted(e.getMessage(), journal, data, journal, data),
           e);
     }
     try {
-      var _ = JournalMigration.run(data, journal, status);
+      FleetDirectory here = FleetDirectory.open(data).orElseThrow();
+      if (CassandraSetup.holdsJournalOf(here, keyspace)) {
+        JournalRestore.attach(here, keyspace);
+        return "%s; it uses the fleet's journal at %s, which is unchanged"
+            .formatted(restored, keyspace);
+      }
+      var _ = JournalMigration.run(data, keyspace, status);
       return "%s, with its journal at %s".formatted(restored, journal);
+    } catch (IOException e) {
+      throw notRestored(data, e);
     } catch (WardenException e) {
       discard(data, e);
       throw e;
     }
+  }
+
+  private String restoreJournal(Path data, Consumer<String> status) {
+    if (journal == null || CassandraSetup.current(data).isEmpty()) {
+      throw new RefusedException(
+          "--journal-only needs --journal ADDRESS, and the directory of a fleet on Cassandra in --data; leave it out to restore a whole machine");
+    }
+    if (WardenClient.find(data).isPresent() || !OrphanNodes.of(data).nodes().isEmpty()) {
+      throw new RefusedException(
+          "the fleet in %s is running; stop it with 'mycelium down' on each machine"
+              .formatted(data));
+    }
+    try {
+      return JournalRestore.into(
+          FleetDirectory.open(data).orElseThrow(),
+          file.toAbsolutePath().normalize(),
+          CassandraSetup.settings(data, journal),
+          status);
+    } catch (IOException e) {
+      throw notRestored(data, e);
+    }
+  }
+
+  private WardenException notRestored(Path data, IOException cause) {
+    return new WardenException(
+        "%s can't be restored to %s: %s".formatted(file, data, OperatorWords.reason(cause)), cause);
   }
 
   /** A refused restore leaves nothing, so that it can be repeated; its copy then resumes. */

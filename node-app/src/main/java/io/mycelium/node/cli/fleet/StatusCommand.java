@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,6 +62,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    fleet.needNoLogin();
     List<WardenState.NodeState> local = fleet.isRemote() ? List.of() : localNodes();
     Map<String, CompletableFuture<JsonNode>> readiness = new HashMap<>();
     local.stream()
@@ -131,10 +133,22 @@ public final class StatusCommand implements Callable<Integer> {
       case "nodes" -> {
         status.nodes(answer.path("items"));
         status.versions(Names.resources(answer));
+        askThoseWithoutCapacity(answer.path("items"));
       }
       case "instances" -> status.instances(answer.path("items"));
       case "tasks" -> status.tasks(answer.path("items"));
       default -> status.releaseLog(answer);
+    }
+  }
+
+  /** A card says only that its node offers nothing; the node itself says why. */
+  private void askThoseWithoutCapacity(JsonNode nodes) {
+    for (JsonNode node : nodes) {
+      String name = Names.fact(node, "name");
+      if (status.isUp(name) && node.at("/facts/memory-total-bytes").asLong(1) == 0) {
+        failure(ask(() -> fleet.clientOfNode(node.path("name").asText()).get("/health/ready")))
+            .ifPresent(why -> status.notReady(name, why));
+      }
     }
   }
 
@@ -158,7 +172,11 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static CompletableFuture<JsonNode> ask(ApiClient client, String path) {
-    return CompletableFuture.supplyAsync(() -> client.get(path), Thread::startVirtualThread)
+    return ask(() -> client.get(path));
+  }
+
+  private static CompletableFuture<JsonNode> ask(Supplier<JsonNode> question) {
+    return CompletableFuture.supplyAsync(question, Thread::startVirtualThread)
         .orTimeout(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 

@@ -5,16 +5,19 @@ import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.api.http.RemoteRoutes;
-import io.mycelium.node.cli.client.ApiClient;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.cli.client.DirectoryAccess;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.FleetMember;
 import io.mycelium.node.identity.FleetTokens;
+import io.mycelium.node.identity.Machine;
+import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
-import io.mycelium.node.warden.WardenState;
-import java.net.URI;
+import io.mycelium.node.operator.UndecidedException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -63,8 +66,21 @@ public final class TokenCommand implements Runnable {
         file(fleet)
             .map(file -> file.create(name, role, new SecureRandom()))
             .orElseGet(() -> Names.fact(post(fleet, name, "create?role=" + role), "token"));
-    publishChange(fleet);
-    return done(output, new Resource(name, Map.of("token", token)), token);
+    Optional<String> unshared = whyNotShared(fleet);
+    if (file(fleet)
+        .filter(file -> new Tokens(file::all).ownerOf(Tokens.hash(token)).isEmpty())
+        .isPresent()) {
+      throw new RefusedException(
+          "another machine has created a token '%s' first; revoke it or choose another name"
+              .formatted(name));
+    }
+    int code = done(output, new Resource(name, Map.of("token", token)), token);
+    if (unshared.isPresent()) {
+      throw new UndecidedException(
+          "the token is valid on this machine only, since %s; the others accept it once a node runs here again"
+              .formatted(unshared.get()));
+    }
+    return code;
   }
 
   @Command(
@@ -83,14 +99,19 @@ public final class TokenCommand implements Runnable {
 
   @Command(
       name = "revoke",
-      description = "Revokes a token: at once on the machine that is asked, in seconds on others.",
+      description = "Revokes a token on all machines within seconds, and ends its open requests.",
       mixinStandardHelpOptions = true)
   int revoke(
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME") String name) {
     file(fleet).ifPresentOrElse(file -> file.revoke(name), () -> post(fleet, name, "revoke"));
-    publishChange(fleet);
+    Optional<String> unshared = whyNotShared(fleet);
+    if (unshared.isPresent()) {
+      throw new UndecidedException(
+          "'%s' is revoked on this machine only, since %s; it works on the others until a node runs here again, so repeat the command on a machine whose node runs"
+              .formatted(name, unshared.get()));
+    }
     return done(output, new Resource(name, Map.of("revoked", true)), "revoked " + name);
   }
 
@@ -112,27 +133,25 @@ public final class TokenCommand implements Runnable {
     return fleet.client().post(path, "application/json", new byte[0]);
   }
 
-  /** Has a node of this machine merge its changed copy now, so that other machines know of it. */
-  private void publishChange(FleetOptions fleet) {
-    if (fleet.sharedDirectory().isEmpty() || !fleet.hasOtherMachines()) {
-      return;
-    }
-    Optional<WardenState.NodeState> ready =
-        WardenState.read(fleet.data()).stream()
-            .flatMap(state -> state.nodes().stream())
-            .filter(node -> node.isRunning() && node.isReady())
-            .findFirst();
-    if (ready.isEmpty()) {
-      spec.commandLine()
-          .getErr()
-          .println("note: other machines learn of this when a node runs here again");
-      return;
+  /** Has a node merge this machine's changed copy; returns why other machines can't know of it. */
+  private static Optional<String> whyNotShared(FleetOptions fleet) {
+    if (file(fleet).isEmpty() || !mayHaveOtherMachines(fleet)) {
+      return Optional.empty();
     }
     try {
-      // A node merges before it refuses an unknown token, and this machine may have no valid one.
-      new ApiClient(URI.create(ready.get().http()), "none").get("/v1/whoami");
-    } catch (RefusedException expected) {
-      // If the merge has failed too, the node repeats it.
+      var _ = DirectoryAccess.asMachine(fleet.data()).get("/v1/tokens");
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of("no node here has passed it on (%s)".formatted(OperatorWords.of(e)));
     }
+  }
+
+  /** A restored machine does not know the others before its first start. */
+  private static boolean mayHaveOtherMachines(FleetOptions fleet) {
+    FleetDirectory here = fleet.directory().orElseThrow();
+    return fleet.hasOtherMachines()
+        || (Machine.of(here.root()).isPresent()
+            && here.nodeNames().stream()
+                .allMatch(node -> FleetMember.readCopy(here.node(node)).isEmpty()));
   }
 }

@@ -2,6 +2,7 @@ package io.mycelium.node.cli.fleet;
 
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.PublicKeys;
+import io.mycelium.node.cli.journal.AcceptRestoreCommand;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.Machine;
@@ -106,6 +107,9 @@ public final class UpCommand implements Callable<Integer> {
       MachineStart.requireCassandra(data, journal);
       MachineStart.requireFree(machine.get(), data);
     }
+    if (journal != null && isAnotherKeyspace(data, journal)) {
+      spec.commandLine().getErr().println(AcceptRestoreCommand.accept(data, journal));
+    }
     if (before.isPresent() && MachineStart.keepsJournal(data, journal)) {
       foundUnderRoot(data);
     } else {
@@ -119,6 +123,17 @@ public final class UpCommand implements Callable<Integer> {
                 .admit(each, InstantSource.system(), new SecureRandom()));
     WardenStart.run(settings, detach, before.isPresent(), spec.commandLine());
     return ExitCodes.DONE;
+  }
+
+  /** A fleet's journal gets into a keyspace of another name only by a restore. */
+  private static boolean isAnotherKeyspace(Path data, String address) {
+    return CassandraSetup.current(data)
+        .filter(
+            last ->
+                !last.address()
+                    .keyspace()
+                    .equals(CassandraSetup.settings(data, address).address().keyspace()))
+        .isPresent();
   }
 
   /** The advertised address of this start, if the machine has one. */

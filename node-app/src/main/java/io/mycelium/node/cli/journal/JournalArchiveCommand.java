@@ -8,6 +8,7 @@ import io.mycelium.node.cli.audit.TimeConverter;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.identity.LockFile;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
@@ -63,7 +64,7 @@ final class JournalArchiveCommand implements Callable<Integer> {
           "archiving needs the fleet directory, not --url or MYCELIUM_URL; name it with --data");
     }
     PrintWriter err = spec.commandLine().getErr();
-    TaskArchiver.Moved moved = Ticker.during(this::run, line -> err.printf("%s%n", line).flush());
+    TaskArchiver.Moved moved = Ticker.during(this::run, new ProgressLines(err, ""));
     List<String> files = moved.files().stream().map(Path::toString).toList();
     Resource result = new Resource("archive", Map.of("tasks", moved.tasks(), "files", files));
     String sentence =

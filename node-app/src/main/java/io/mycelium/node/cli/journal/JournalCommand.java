@@ -11,6 +11,7 @@ import picocli.CommandLine.Spec;
     description = "Manages the store of the fleet's event log.",
     mixinStandardHelpOptions = true,
     subcommands = {
+      AcceptRestoreCommand.class,
       JournalArchiveCommand.class,
       JournalInitCommand.class,
       JournalMigrateCommand.class,

@@ -6,6 +6,7 @@ import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.journal.JournalMigration;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
@@ -55,10 +56,7 @@ final class JournalMigrateCommand implements Callable<Integer> {
     String done =
         Ticker.during(
             status -> JournalMigration.run(data, address, status),
-            text -> {
-              err.println("migrate: " + text);
-              err.flush();
-            });
+            new ProgressLines(err, "migrate: "));
     JsonNode made = Json.MAPPER.valueToTree(new Resource(data.toString(), Map.of("result", done)));
     spec.commandLine().getOut().println(output.done(made, done));
     return ExitCodes.DONE;

@@ -1,5 +1,6 @@
 package io.mycelium.node.cli.keys;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.node.cli.client.ApiClient;
@@ -12,7 +13,9 @@ import io.mycelium.node.cli.task.NodeData;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.UndecidedException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -30,6 +33,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class NodeRemoveCommand implements Callable<Integer> {
   private static final Duration POLL = Duration.ofMillis(300);
+  private static final String FORCE = "Nothing was changed; --force removes the node all the same";
 
   private final PrivateKeys keys;
 
@@ -50,7 +54,7 @@ public final class NodeRemoveCommand implements Callable<Integer> {
   @Option(
       names = "--force",
       description =
-          "Removes the node even if it has the last copy of some data, or if that is not known.")
+          "Removes the node even if it has the last copy of some data, a bundle or the authority's key, or if that is not known.")
   private boolean force;
 
   /** The command with this source of passphrases. */
@@ -64,6 +68,9 @@ public final class NodeRemoveCommand implements Callable<Integer> {
     String other = anotherNode(id);
     NodeData data = new NodeData(fleet.client(), id.value(), spec);
     if (!force) {
+      if (fleet.isRemote() || fleet.hasOtherMachines()) {
+        requireNoLastCopy(id);
+      }
       // Files outlast the instances of their component, and a removal can't be undone.
       new NodeData(fleet.client(), id.value(), spec)
           .includingUnused()
@@ -88,6 +95,36 @@ public final class NodeRemoveCommand implements Callable<Integer> {
       new NodeData(survivor.get(), id.value(), spec).tell(NodeData.Step.REMOVED);
     }
     return ExitCodes.DONE;
+  }
+
+  private void requireNoLastCopy(NodeId id) {
+    JsonNode last;
+    try {
+      last = fleet.client().get("/v1/nodes/%s/last-copies".formatted(id.value())).path("facts");
+    } catch (RefusedException e) {
+      throw new RefusedException(
+          "it is not known whether %s has the last copy of a bundle or of the authority's key: %s. %s"
+              .formatted(node, e.getMessage(), FORCE),
+          e);
+    }
+    List<String> problems = new ArrayList<>();
+    if (last.path("authority-key").asBoolean()) {
+      problems.add(
+          "no other running machine has the authority's key, without which no machine can join and no certificate is renewed; copy authority/authority.key of %s to another machine, keep its root.key if it has one, and wait 30 s"
+              .formatted(node));
+    }
+    List<String> bundles = last.path("bundles").valueStream().map(JsonNode::asText).toList();
+    if (!bundles.isEmpty()) {
+      problems.add(
+          "no other running node has the bundle of %s%s; while %s runs, 'mycelium backup FILE' on another machine copies all bundles there"
+              .formatted(
+                  bundles.getFirst(),
+                  bundles.size() > 1 ? " and %d more".formatted(bundles.size() - 1) : "",
+                  node));
+    }
+    if (!problems.isEmpty()) {
+      throw new RefusedException("%s. %s".formatted(String.join("; and ", problems), FORCE));
+    }
   }
 
   /** The id of a node that stays; one that is reachable, if there is one. */

@@ -15,6 +15,7 @@ import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.keys.Statements;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.operator.ProgramVersion;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
@@ -147,7 +148,7 @@ final class InstallBundledCommand implements Callable<Integer> {
   private void install(PreparedBundle bundle, SigningKey root, SigningKey publisher)
       throws IOException {
     ComponentId component = bundle.declaration().component();
-    Consumer<String> status = text -> spec.commandLine().getErr().println(component + ": " + text);
+    Consumer<String> status = new ProgressLines(spec.commandLine().getErr(), component + ": ");
     ReleaseStatement delegation =
         new ReleaseStatement.Delegate(
             new NamePattern(component.value()), publisher.publicKeys(), 1);
@@ -157,7 +158,10 @@ final class InstallBundledCommand implements Callable<Integer> {
     try {
       status.accept("signing and publishing");
       var _ = bundle.sign(publisher, file);
-      var _ = Ticker.during(step -> release.publish(fleet, file, file, publisher, step), status);
+      // A warning is for the author, and the operator can do nothing about these components.
+      var _ =
+          Ticker.during(
+              step -> release.publish(fleet, file, file, publisher, step, _ -> {}), status);
     } finally {
       Files.deleteIfExists(file);
     }

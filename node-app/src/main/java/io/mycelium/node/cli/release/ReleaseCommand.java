@@ -20,6 +20,7 @@ import io.mycelium.node.cli.keys.SigningOptions;
 import io.mycelium.node.cli.keys.Statements;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import io.mycelium.node.operator.UndecidedException;
@@ -141,11 +142,15 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
     PrintWriter err = spec.commandLine().getErr();
     JsonNode answer =
         Ticker.during(
-            status -> publish(fleet, file, key, publisher, status),
-            text -> {
-              err.println("publish: " + text);
-              err.flush();
-            });
+            status ->
+                publish(
+                    fleet,
+                    file,
+                    key,
+                    publisher,
+                    status,
+                    warning -> err.println("warning: " + warning)),
+            new ProgressLines(err, "publish: "));
     return print(output.one(answer));
   }
 
@@ -154,13 +159,17 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
   }
 
   JsonNode publish(
-      FleetOptions fleet, Path file, Path key, SigningKey publisher, Consumer<String> status) {
+      FleetOptions fleet,
+      Path file,
+      Path key,
+      SigningKey publisher,
+      Consumer<String> status,
+      Consumer<String> warnings) {
     status.accept("checking " + file);
     try (BundleReader bundle = BundleReader.open(file)) {
       VerifiedManifest manifest = new SignedBy(key, publisher.publicKeys()).verified(file, bundle);
       bundle.verifyContent(manifest);
-      PublishedPins.check(file, bundle, manifest)
-          .ifPresent(warning -> spec.commandLine().getErr().println("warning: " + warning));
+      PublishedPins.check(file, bundle, manifest).ifPresent(warnings);
       SignedStatement signed =
           SignedStatement.sign(
               ReleaseStatement.Publish.of(manifest), Statements.fleetOf(fleet), publisher);

@@ -23,6 +23,7 @@ import io.mycelium.node.cli.client.FleetReleases;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
+import io.mycelium.node.cli.output.ProgressLines;
 import io.mycelium.node.cli.task.TaskWaiting;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
@@ -227,12 +228,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
     ordered.path("facts").path("shortages").forEach(shortage -> err.println(shortage.asText()));
     Preheat preheat = new Preheat(client, ordered);
     if (waiting.isWanted()) {
-      preheat.await(
-          waiting.limit(),
-          text -> {
-            err.println(text);
-            err.flush();
-          });
+      preheat.await(waiting.limit(), new ProgressLines(err, ""));
     }
     copiesSpec.commandLine().getOut().println(output.list(preheat.items(), Preheat.COLUMNS));
     return !waiting.isWanted() || preheat.isDone() ? ExitCodes.DONE : ExitCodes.FAILED;
@@ -291,11 +287,7 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
     PrintWriter err = copiesSpec.commandLine().getErr();
     Map<String, Object> done =
         Ticker.during(
-            status -> work.apply(new FleetReleases(fleet, status)),
-            text -> {
-              err.println(text);
-              err.flush();
-            });
+            status -> work.apply(new FleetReleases(fleet, status)), new ProgressLines(err, ""));
     JsonNode answer = Json.MAPPER.valueToTree(new Resource("copies", done));
     copiesSpec.commandLine().getOut().println(output.one(answer));
     return ExitCodes.DONE;

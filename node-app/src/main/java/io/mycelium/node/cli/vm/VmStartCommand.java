@@ -137,10 +137,11 @@ final class VmStartCommand implements Callable<Integer> {
   private static boolean exists(MachineTasks tasks, String id) {
     try {
       return tasks.task(id).isObject();
-    } catch (UndecidedException e) {
-      // Submitting an id that is taken would answer with the earlier machine.
-      throw e;
     } catch (RefusedException e) {
+      // Submitting an id that is taken would answer with the earlier machine.
+      if (e instanceof UndecidedException || e.getCause() != null) {
+        throw e;
+      }
       return false;
     }
   }

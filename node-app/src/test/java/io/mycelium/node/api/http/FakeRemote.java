@@ -32,7 +32,9 @@ public final class FakeRemote {
             identity,
             port(RemoteApi.TokenControl.class, fleet),
             port(RemoteApi.BundleControl.class, fleet),
-            port(RemoteApi.Mover.class, fleet));
+            port(RemoteApi.Mover.class, fleet),
+            node ->
+                new Resource(node.value(), Map.of("authority-key", false, "bundles", List.of())));
     RelayRoutes relay = new RelayRoutes(Routes.over(fleet));
     List<Route> routes =
         Stream.of(

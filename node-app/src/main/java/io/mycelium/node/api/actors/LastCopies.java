@@ -1,0 +1,70 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.agent.peer.PeerEndpoint;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.node.api.Resource;
+import io.mycelium.node.identity.FleetMember;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Finds what a fleet of several machines would lose with a node: the authority's key, and bundles.
+ *
+ * @param roster empty for a fleet on one machine, whose directory outlasts any of its nodes
+ */
+public record LastCopies(
+    Supplier<List<FleetMember>> roster,
+    Supplier<Set<NodeId>> reachable,
+    Supplier<ReleaseLog> log,
+    Function<NodeId, CompletionStage<PeerEndpoint.Inventory>> inventories) {
+
+  /** The facts {@code authority-key} and {@code bundles}. Blocks. */
+  public Resource of(NodeId node) {
+    List<FleetMember> members = roster.get().stream().filter(each -> !each.removed()).toList();
+    Set<NodeId> running = reachable.get();
+    List<FleetMember> own =
+        members.stream().filter(each -> each.id().equals(node.value())).toList();
+    List<FleetMember> others =
+        members.stream()
+            .filter(each -> !own.contains(each) && running.contains(new NodeId(each.id())))
+            .toList();
+    boolean lastKey =
+        own.stream().anyMatch(FleetMember::authority)
+            && others.stream().noneMatch(FleetMember::authority);
+    List<String> bundles = own.isEmpty() ? List.of() : lastBundles(node, others);
+    return new Resource(node.value(), Map.of("authority-key", lastKey, "bundles", bundles));
+  }
+
+  /** A node that does not answer may have any bundle, and counts as a holder of none. */
+  private List<String> lastBundles(NodeId node, List<FleetMember> others) {
+    CompletableFuture<Optional<PeerEndpoint.Inventory>> own = ask(node);
+    List<CompletableFuture<Optional<PeerEndpoint.Inventory>>> asked =
+        others.stream().map(each -> ask(new NodeId(each.id()))).toList();
+    List<PeerEndpoint.Inventory> elsewhere =
+        asked.stream().flatMap(each -> each.join().stream()).toList();
+    ReleaseLog known = log.get();
+    return known.components().stream()
+        .flatMap(component -> known.releases(component).stream())
+        .filter(release -> release.withdrawn().isEmpty())
+        .map(release -> release.verified().manifest())
+        .filter(release -> own.join().map(held -> held.has(release.root())).orElse(true))
+        .filter(release -> elsewhere.stream().noneMatch(held -> held.has(release.root())))
+        .map(release -> release.component() + "@" + release.version())
+        .sorted()
+        .toList();
+  }
+
+  private CompletableFuture<Optional<PeerEndpoint.Inventory>> ask(NodeId node) {
+    return inventories
+        .apply(node)
+        .handle((held, _) -> Optional.ofNullable(held))
+        .toCompletableFuture();
+  }
+}

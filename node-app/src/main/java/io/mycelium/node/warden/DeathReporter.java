@@ -1,0 +1,54 @@
+package io.mycelium.node.warden;
+
+import io.mycelium.node.lease.LeaseWatch;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the death of a node once the processes of its components have ended too, so that no other
+ * node begins its tasks beside them.
+ *
+ * @param stillTrue asked on the warden's thread, just before the report
+ * @param nodes tells the nodes of this machine
+ */
+record DeathReporter(
+    Deaths deaths,
+    LeaseWatch leases,
+    WardenLoop loop,
+    Predicate<MemberAddress> stillTrue,
+    Consumer<ControlLine.Dead> nodes) {
+  /** Shorter than a start, so that what a node starts next is not taken for a leftover. */
+  static final Duration LEFTOVERS_LIMIT = Duration.ofSeconds(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(DeathReporter.class);
+
+  /** A node's process has ended; {@code ready} is null if it never was. */
+  void report(Path directory, ControlLine.@Nullable Ready ready, long pid) {
+    if (ready != null) {
+      var _ =
+          leases
+              .endProcesses(directory, ready.node(), LEFTOVERS_LIMIT)
+              .thenAccept(left -> loop.later(() -> attest(ready, pid, left)));
+    }
+  }
+
+  private void attest(ControlLine.Ready ready, long pid, List<Long> left) {
+    if (!stillTrue.test(ready.artery())) {
+      return;
+    }
+    if (left.isEmpty()) {
+      deaths.attest(ready, pid).ifPresent(nodes);
+    } else {
+      LOG.error(
+          "component processes {} of {} do not exit: no death notice is sent, so the fleet relies on failure detection",
+          left,
+          ready.node());
+    }
+  }
+}
