@@ -22,6 +22,13 @@
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.mycelium</groupId>
+      <artifactId>persistence</artifactId>
+      <version>${program.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId><optional>true</optional></dependency>
   </dependencies>
 
