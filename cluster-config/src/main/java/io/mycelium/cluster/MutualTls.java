@@ -128,7 +128,7 @@ public final class MutualTls implements SSLEngineProvider {
    * from now on is not read, whatever its program does.
    */
   public void endRefused() {
-    engines().stream().filter(this::isRefused).forEach(MutualTls::end);
+    engines().stream().filter(this::isRefused).forEach(this::end);
   }
 
   /**
@@ -178,7 +178,9 @@ public final class MutualTls implements SSLEngineProvider {
     }
   }
 
-  private static void end(SSLEngine engine) {
+  private void end(SSLEngine engine) {
+    // The engine of a dead connection never reports that it is done, and would be found again.
+    engines.remove(engine);
     engine.closeOutbound();
     try {
       engine.closeInbound();

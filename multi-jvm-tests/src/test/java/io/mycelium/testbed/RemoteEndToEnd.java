@@ -93,7 +93,7 @@ final class RemoteEndToEnd {
         "--key",
         fleet.directory().resolve("root.key"));
     run(0, "release", "publish", bundle, "--key", key);
-    assertThat(run(0, "release", "publish", bundle, "--key", key)).containsPattern("machines: +1");
+    assertThat(run(0, "release", "publish", bundle, "--key", key)).contains("one machine has it");
     run(0, "release", "export", work.resolve("export"));
     assertThat(work.resolve("export/" + BUNDLE + ".bundle")).hasSameBinaryContentAs(bundle);
 

@@ -58,6 +58,11 @@ final class Backlog extends BehaviorInterceptor<ComponentCommand, ComponentComma
     if (isPeriodic(command)) {
       sinceNanos.remove(command);
     }
+    if (command instanceof ComponentCommand.Sweep) {
+      // These were dropped, or a repetition would have replaced them.
+      long now = nanos.getAsLong();
+      sinceNanos.values().removeIf(since -> now - since >= 2 * MAX_WAIT.toNanos());
+    }
   }
 
   /** A restart of the entity may have lost any of the commands. */

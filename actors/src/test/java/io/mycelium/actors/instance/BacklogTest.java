@@ -50,4 +50,14 @@ final class BacklogTest {
     assertThat(backlog.admits(new ComponentCommand.Lost(1))).isTrue();
     assertThat(backlog.admits(new ComponentCommand.Lost(1))).isTrue();
   }
+
+  @Test
+  void renewal_thatWasDroppedAndNotRepeated_keepsNoLeaseForEver() {
+    assertThat(backlog.admits(RENEW)).isTrue();
+    nanos += 2 * Backlog.MAX_WAIT.toNanos();
+
+    backlog.taken(new ComponentCommand.Sweep());
+
+    assertThat(backlog.renews(LEASE)).isFalse();
+  }
 }

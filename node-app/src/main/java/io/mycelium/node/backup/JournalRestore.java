@@ -5,7 +5,6 @@ import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.source.DirectoryTarget;
 import io.mycelium.node.identity.FleetDirectory;
-import io.mycelium.node.identity.FleetLock;
 import io.mycelium.node.identity.FleetMember;
 import io.mycelium.node.identity.PrivateFiles;
 import io.mycelium.node.journal.CassandraSetup;
@@ -56,25 +55,24 @@ public final class JournalRestore {
               .formatted(keyspace, keyspace));
     }
     Path scratch = fleet.root().resolve("restore.unfinished");
-    try (FleetLock _ = FleetLock.take(fleet.root())) {
-      try {
-        FileTree.delete(scratch);
-        var _ = FleetRestore.into(backup, scratch, progress);
-        FleetDirectory saved = FleetDirectory.open(scratch).orElseThrow();
-        if (!saved.fleet().equals(fleet.fleet())) {
-          throw new WardenException(
-              "%s is a backup of fleet %s, but %s belongs to %s; choose a backup of that fleet"
-                  .formatted(backup, saved.fleet(), fleet.root(), fleet.fleet()));
-        }
-        copyMissing(saved.source(), fleet.source());
-        copyMissing(saved.archives(), fleet.archives());
-        var _ = JournalMigration.run(scratch, keyspace, progress);
-        accept(fleet, keyspace);
-        return "the journal of fleet %s into %s; on each other machine, run 'mycelium journal accept-restore --journal %s'"
-            .formatted(fleet.fleet(), keyspace, keyspace);
-      } finally {
-        FileTree.delete(scratch);
+    try {
+      FileTree.delete(scratch);
+      var _ = FleetRestore.into(backup, scratch, progress);
+      FleetDirectory saved = FleetDirectory.open(scratch).orElseThrow();
+      if (!saved.fleet().equals(fleet.fleet())) {
+        throw new WardenException(
+            "%s is a backup of fleet %s, but %s belongs to %s; choose a backup of that fleet"
+                .formatted(backup, saved.fleet(), fleet.root(), fleet.fleet()));
       }
+      copyMissing(saved.source(), fleet.source());
+      copyMissing(saved.archives(), fleet.archives());
+      DurableFile.replace(CassandraSetup.restoreMarker(fleet), new byte[0]);
+      var _ = JournalMigration.run(scratch, keyspace, progress);
+      accept(fleet, keyspace);
+      return "the journal of fleet %s into %s; on each other machine, run 'mycelium journal accept-restore --journal %s'"
+          .formatted(fleet.fleet(), keyspace, keyspace);
+    } finally {
+      FileTree.delete(scratch);
     }
   }
 
@@ -110,6 +108,7 @@ public final class JournalRestore {
     }
     PrivateFiles.createDirectories(fleet.journal());
     keyspace.write(FleetStore.connectionFile(fleet));
+    Files.deleteIfExists(CassandraSetup.restoreMarker(fleet));
   }
 
   private static void moveAll(List<Path> files, Path folder) throws IOException {

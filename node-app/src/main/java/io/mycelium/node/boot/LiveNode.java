@@ -47,6 +47,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A node that has joined the cluster: starts its features, entities and API, and becomes ready. */
@@ -84,7 +85,7 @@ final class LiveNode implements AutoCloseable {
         LiveFleet.api(parts, agent, proof.audit(), proof.proof(), features.ports().secrets());
     SecurityWiring security = features.security();
     features.ports().start(api.commands(), security.pastTasks(api.queries()));
-    RemoteWiring remote = new RemoteWiring(context, setup, parts, features.disk());
+    RemoteWiring remote = new RemoteWiring(context, setup, parts, features.disk(), this::started);
     List<Route> routes = new ArrayList<>();
     DashboardWiring dashboard = new DashboardWiring(context, remote);
     routes.addAll(
@@ -93,7 +94,7 @@ final class LiveNode implements AutoCloseable {
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(
         NamedNodeRoutes.over(
-            remote.start(StartGate.over(Routes.over(api), () -> readiness)),
+            remote.start(StartGate.over(Routes.over(api), this::started)),
             setup.names(),
             new JournalCreationTimes(journal)));
     routes.add(security.loadingEngine(features.ports().componentRoute()));
@@ -105,7 +106,7 @@ final class LiveNode implements AutoCloseable {
             OpenApi.serving(
                 Stream.concat(
                         setup.machineRoutes().stream(),
-                        StartGate.over(routes, () -> readiness).stream())
+                        StartGate.over(routes, this::started).stream())
                     .toList(),
                 JoinOperations::all),
             security::refused);
@@ -215,9 +216,16 @@ final class LiveNode implements AutoCloseable {
     }
   }
 
+  /** Whether the node has finished its start, and has not begun to leave the cluster. */
+  private Readiness started() {
+    return CoordinatedShutdown.get(context.system()).getShutdownReason().isPresent()
+        ? new Readiness(false, "this node is stopping")
+        : readiness;
+  }
+
   /** A node is ready only while it can write the journal and its directory. */
   private Readiness readiness() {
-    Readiness own = readiness;
+    Readiness own = started();
     if (!own.ready()) {
       return own;
     }
@@ -257,7 +265,6 @@ final class LiveNode implements AutoCloseable {
 
   @Override
   public void close() {
-    readiness = new Readiness(false, "this node is stopping");
     http.close();
     features.close();
     proof.close();

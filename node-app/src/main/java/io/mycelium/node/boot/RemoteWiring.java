@@ -5,6 +5,7 @@ import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.cache.ComponentDiskCache;
+import io.mycelium.node.api.Readiness;
 import io.mycelium.node.api.RemoteApi;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.actors.BundleOrders;
@@ -17,6 +18,7 @@ import io.mycelium.node.api.http.ApiException;
 import io.mycelium.node.api.http.RelayRoutes;
 import io.mycelium.node.api.http.RemoteRoutes;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.AuthorityPin;
 import io.mycelium.node.identity.FleetDirectory;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Wires what clients without a fleet directory need: tokens, uploads and the relay. */
 final class RemoteWiring {
@@ -40,9 +43,15 @@ final class RemoteWiring {
   private final NodeSetup setup;
   private final TokenOrders tokens;
   private final RemoteApi api;
+  private final Supplier<Readiness> started;
 
   RemoteWiring(
-      NodeContext context, NodeSetup setup, LiveFleet.Parts parts, ComponentDiskCache cache) {
+      NodeContext context,
+      NodeSetup setup,
+      LiveFleet.Parts parts,
+      ComponentDiskCache cache,
+      Supplier<Readiness> started) {
+    this.started = started;
     this.context = context;
     this.setup = setup;
     Path directory = setup.keptPort().root();
@@ -81,7 +90,15 @@ final class RemoteWiring {
 
   /** This machine's tokens. An unknown one may have been created on another machine just now. */
   Tokens tokens() {
-    return setup.tokens().refreshedBy(tokens::refresh);
+    return setup
+        .tokens()
+        .without(tokens::isRevoked)
+        .refreshedBy(
+            () -> {
+              tokens.refresh();
+              // While the node starts, its copy may stay behind, and a 401 would be final.
+              StartGate.require(started.get());
+            });
   }
 
   /** Learns of the revocations from the time when this machine was off. Blocks. */

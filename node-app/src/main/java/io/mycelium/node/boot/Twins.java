@@ -30,7 +30,7 @@ final class Twins {
     for (Optional<Member> older = older(cluster); older.isPresent(); older = older(cluster)) {
       if (answers(system, older.get())) {
         return Optional.of(
-            "%s runs already at %s, so this directory is a copy; to make this machine a node of its own, move the directory away and join with a new token"
+            "%s runs already at %s, so one of the two directories is a copy; on the machine with the copy, run 'mycelium down', move the directory away, and join with a new token"
                 .formatted(name, BasicNetworking.addressOf(older.get()).host()));
       }
     }

@@ -204,10 +204,10 @@ public final class FleetDirectory {
                 new WardenException(
                     Machine.of(root).isEmpty()
                         ? root + " has no client.json"
-                        : "a machine that joined has no API token; run 'mycelium token create NAME --role admin >token', then 'mycelium login %s --token-file token'"
+                        : "a machine that joined has no API token; run '(umask 077; mycelium token create NAME --role admin >token)', then 'mycelium login %s --token-file token --ca-file %s'"
                             .formatted(
-                                FleetMember.anyUrl(
-                                    nodeNames().stream().map(this::node).toList()))));
+                                FleetMember.anyUrl(nodeNames().stream().map(this::node).toList()),
+                                authority().resolve("authority.crt"))));
   }
 
   /** The keys that a fleet runs without, where their owners keep them elsewhere. */

@@ -34,11 +34,10 @@ public record FleetMember(
     return PrivateFiles.read(copyIn(node), FleetMember[].class).map(List::of).orElse(List.of());
   }
 
-  /** The API of a member that these nodes' directories know, for a hint. */
+  /** The API of one of the nodes in these directories, for a hint. */
   static String anyUrl(List<Path> nodes) {
     return nodes.stream()
-        .flatMap(node -> readCopy(node).stream())
-        .filter(member -> !member.removed() && !member.api().isEmpty())
+        .flatMap(node -> readCopy(node).stream().filter(member -> node.endsWith(member.name())))
         .map(FleetMember::api)
         .findFirst()
         .orElse("URL");

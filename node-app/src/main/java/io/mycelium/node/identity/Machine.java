@@ -124,6 +124,15 @@ public record Machine(String advertise, String bind, String zone, String peer) {
     }
   }
 
+  /** Whether this machine advertises that IP address now. It may query DNS. */
+  public boolean isAt(String ip) {
+    try {
+      return literal(ip.replaceAll("[\\[\\]]", "")).equals(Optional.of(resolve()));
+    } catch (WardenException unknown) {
+      return false;
+    }
+  }
+
   /** The IP address that is advertised now. It may query DNS. */
   public InetAddress resolve() {
     if (advertise.isEmpty()) {

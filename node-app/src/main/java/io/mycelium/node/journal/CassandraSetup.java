@@ -112,6 +112,11 @@ public final class CassandraSetup {
         });
   }
 
+  /** The file that exists while a backup's journal is copied into the fleet's keyspace. */
+  public static Path restoreMarker(FleetDirectory fleet) {
+    return fleet.journal().resolve("restoring");
+  }
+
   /** Whether a keyspace holds the whole journal of this fleet. */
   public static boolean holdsJournalOf(FleetDirectory fleet, CassandraSettings settings) {
     return refusing(
@@ -133,12 +138,15 @@ public final class CassandraSetup {
           "%s holds the journal of fleet %s; choose an empty keyspace, or that fleet's directory with --data"
               .formatted(settings, owner.get().fleet()));
     }
-    // A migration that has switched the fleet over has verified its copy, even if it ended then.
+    // Version 0.1.0 marked a migration as complete only after it had switched the fleet over.
+    boolean restoring = fleet.map(CassandraSetup::restoreMarker).filter(Files::exists).isPresent();
     boolean usable =
         current.isEmpty()
             || owner
                 .filter(
-                    known -> known.complete() || current.get().address().equals(settings.address()))
+                    known ->
+                        known.complete()
+                            || (!restoring && current.get().address().equals(settings.address())))
                 .isPresent();
     if (!usable) {
       throw new WardenException(

@@ -82,9 +82,11 @@ public final class JournalMigration {
       var _ = keyspace.createTables();
       keyspace.claim(new Keyspace.Owner(fleet.fleet(), false));
       copy();
+      // INVARIANT: before the switch, so that no fleet runs on a keyspace that counts as
+      // unfinished.
+      keyspace.claim(new Keyspace.Owner(fleet.fleet(), true));
       settings.write(FleetStore.connectionFile(fleet));
       Path kept = JournalFiles.retire(fleet.journal());
-      keyspace.claim(new Keyspace.Owner(fleet.fleet(), true));
       return "moved %d events of %d entities to %s and verified them; %s is no longer used"
           .formatted(events, entities, settings, kept);
     }

@@ -1,5 +1,7 @@
 package io.mycelium.node.warden;
 
+import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.Machine;
 import io.mycelium.node.lease.LeaseWatch;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +37,17 @@ record DeathReporter(
           leases
               .endProcesses(directory, ready.node(), LEFTOVERS_LIMIT)
               .thenAccept(left -> loop.later(() -> attest(ready, pid, left)));
+    }
+  }
+
+  /**
+   * The process in an earlier warden's state is not here. On a copied disk it may run elsewhere.
+   */
+  void reportEarlier(FleetDirectory fleet, WardenState.NodeState node) {
+    ControlLine.Ready ready = node.ready();
+    if (ready != null
+        && Machine.of(fleet.root()).map(own -> own.isAt(ready.artery().host())).orElse(true)) {
+      report(fleet.node(node.name()), ready, node.pid());
     }
   }
 

@@ -51,7 +51,9 @@ record NodeStatus(
    */
   static NodeStatus resumed(WardenState.NodeState before, boolean runs) {
     NodeStatus fresh = waiting(before.name());
-    NodeStatus kept = before.phase().equals(name(Phase.HELD)) ? fresh.held() : fresh;
+    // A node that was held for a problem starts, and finds out whether that is still there.
+    NodeStatus kept =
+        before.isHeld() && (runs || before.problem().isEmpty()) ? fresh.held() : fresh;
     return runs ? kept.adopted(before.process(), before.ready()) : kept;
   }
 

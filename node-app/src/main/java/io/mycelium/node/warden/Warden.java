@@ -139,7 +139,7 @@ public final class Warden implements AutoCloseable {
           readySince.put(name, nanos.getAsLong());
           LOG.info("adopted {}, process {}", name, before.pid());
         },
-        () -> reporter.report(plan.fleet().node(name), before.ready(), before.pid()));
+        () -> reporter.reportEarlier(plan.fleet(), before));
   }
 
   /** A node that has started meanwhile at the same port must not be reported dead. */

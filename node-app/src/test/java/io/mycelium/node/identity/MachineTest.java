@@ -74,4 +74,11 @@ final class MachineTest {
         .isEqualTo(InetAddress.ofLiteral("192.0.2.7"));
     assertThat(Machine.choose(all.subList(0, 3))).isEqualTo(InetAddress.ofLiteral("2001:db8::1"));
   }
+
+  @Test
+  void isAt_isTrueOnlyForTheAdvertisedAddress() {
+    assertThat(new Machine("10.0.0.1", "", "", "").isAt("10.0.0.1")).isTrue();
+    assertThat(new Machine("10.0.0.2", "", "", "").isAt("10.0.0.1")).isFalse();
+    assertThat(new Machine("::1", "", "", "").isAt("[0:0:0:0:0:0:0:1]")).isTrue();
+  }
 }

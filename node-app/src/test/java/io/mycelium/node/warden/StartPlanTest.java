@@ -87,6 +87,8 @@ final class StartPlanTest {
     assertThat(held.process()).isEqualTo(PROCESS);
     assertThat(held.letGo().phase()).isEqualTo(NodeStatus.Phase.READY);
     assertThat(NodeStatus.resumed(ready.held().state(Duration.ZERO), false)).isEqualTo(ONE.held());
+    assertThat(NodeStatus.resumed(ONE.held().refused("a copy").state(Duration.ZERO), false))
+        .isEqualTo(ONE);
   }
 
   @Test

@@ -52,7 +52,11 @@ public final class Keyspace implements AutoCloseable {
     this.name = settings.address().keyspace();
   }
 
-  /** The statements that create the tables, in a keyspace called {@code mycelium}. */
+  /**
+   * The statements that create the tables, in a keyspace called {@code mycelium}. {@code records}
+   * comes first and {@code feed} late, so that a node which has outlived its keyspace halts before
+   * it can write.
+   */
   public static String schema() {
     try (InputStream in =
         Objects.requireNonNull(Keyspace.class.getResourceAsStream("schema.cql"))) {
@@ -248,7 +252,12 @@ public final class Keyspace implements AutoCloseable {
 
   private void execute(String statement) {
     try {
-      cql.session().execute(SimpleStatement.newInstance(statement).setTimeout(SCHEMA_TIMEOUT));
+      // Two coordinators that create one table at once give it two ids.
+      cql.session()
+          .execute(
+              SimpleStatement.newInstance(statement)
+                  .setTimeout(SCHEMA_TIMEOUT)
+                  .setIdempotent(false));
     } catch (DriverException e) {
       throw cql.unavailable(e);
     }

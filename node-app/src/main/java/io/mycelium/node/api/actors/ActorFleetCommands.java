@@ -123,10 +123,7 @@ final class ActorFleetCommands implements FleetCommands {
         reply = submit(task.id(), body, cause);
       }
       if (isBehind(reply, body)) {
-        return refused(
-            Outcome.Reason.UNAVAILABLE,
-            "the node that keeps task %s has not read the release yet; repeat the request"
-                .formatted(task.id()));
+        return behind(task.id());
       }
       return outcome(task.id(), repeated(task, reply, cause));
     } catch (UnavailableException e) {
@@ -185,6 +182,13 @@ final class ActorFleetCommands implements FleetCommands {
                         .startsWith("component %s has no release in ".formatted(need.component())));
   }
 
+  private static Outcome behind(TaskId task) {
+    return refused(
+        Outcome.Reason.UNAVAILABLE,
+        "the node that keeps task %s has not read the release yet; repeat the request"
+            .formatted(task));
+  }
+
   private boolean isReleasedHere(NetworkTask body) {
     return body.loads().stream()
         .allMatch(need -> registry.resolve(need.component(), need.range()).isPresent());
@@ -211,7 +215,13 @@ final class ActorFleetCommands implements FleetCommands {
 
   private Outcome order(TaskId task, Function<ActorRef<TaskReply>, TaskCommand> command) {
     try {
-      return outcome(task, asking.order(TaskActor.KEY, task.value(), command));
+      TaskReply reply = asking.order(TaskActor.KEY, task.value(), command);
+      return isUnreleased(reply)
+              && asking.untilAnswered(TaskActor.KEY, task.value(), TaskCommand.Describe::new)
+                  instanceof TaskReply.Description known
+              && isBehind(reply, known.body())
+          ? behind(task)
+          : outcome(task, reply);
     } catch (UnavailableException e) {
       return unavailable(e);
     }

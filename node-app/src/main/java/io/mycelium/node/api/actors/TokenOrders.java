@@ -17,9 +17,11 @@ import io.mycelium.persistence.JournalReader;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,7 @@ public final class TokenOrders implements RemoteApi.TokenControl {
   private final FleetTokens file;
   private final SecureRandom random;
   private final ReentrantLock refreshing = new ReentrantLock();
+  private volatile Set<String> revoked = Set.of();
   private volatile TokenReply.Current last = new TokenReply.Current(List.of(), NO_REVISION);
 
   /** Orders of a node whose machine has this copy. */
@@ -68,6 +71,11 @@ public final class TokenOrders implements RemoteApi.TokenControl {
     }
   }
 
+  /** Whether the fleet has dropped a token, which a copy that can't be written still has. */
+  public boolean isRevoked(Tokens.Token token) {
+    return revoked.contains(token.sha256());
+  }
+
   private List<Tokens.Token> synchronise(
       Function<Function<ActorRef<TokenReply>, TokenCommand>, TokenReply> ask) {
     FleetTokens.Copy copy = file.copy();
@@ -85,6 +93,11 @@ public final class TokenOrders implements RemoteApi.TokenControl {
       return copy.valid();
     }
     last = current;
+    revoked =
+        copy.valid().stream()
+            .filter(each -> !tokens(current).contains(each))
+            .map(Tokens.Token::sha256)
+            .collect(Collectors.toSet());
     file.replace(copy, tokens(current));
     return tokens(current);
   }

@@ -34,12 +34,16 @@ public final class StartGate {
         route.access(),
         route.maxBodyBytes(),
         request -> {
-          Readiness now = readiness.get();
-          if (!now.ready()) {
-            throw new ApiException(
-                ApiError.NOT_READY, now.reason() + "; ask another node, or repeat the request");
-          }
+          require(readiness.get());
           return route.handler().handle(request);
         });
+  }
+
+  /** Refuses the request unless the node is ready. */
+  public static void require(Readiness now) {
+    if (!now.ready()) {
+      throw new ApiException(
+          ApiError.NOT_READY, now.reason() + "; ask another node, or repeat the request");
+    }
   }
 }

@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -51,6 +52,12 @@ public final class Tokens {
   /** The same tokens, refreshed before an unknown one is refused; {@code action} may block. */
   public Tokens refreshedBy(Runnable action) {
     return new Tokens(known, action, logins, machine);
+  }
+
+  /** The same tokens, except for these. */
+  public Tokens without(Predicate<Token> revoked) {
+    return new Tokens(
+        () -> known.get().stream().filter(revoked.negate()).toList(), refresh, logins, machine);
   }
 
   /** The same tokens, and these logins of browsers. */

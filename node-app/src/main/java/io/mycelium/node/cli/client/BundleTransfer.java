@@ -27,6 +27,9 @@ public final class BundleTransfer {
   private static final Duration POLL = Duration.ofMillis(250);
   private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);
 
+  /** The wait after one bundle could not be had, since its holder may have had many. */
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(5);
+
   /** The wait for a copy grows by a second for each of these. */
   private static final long SLOWEST_BYTES_PER_SECOND = 1 << 20;
 
@@ -34,6 +37,7 @@ public final class BundleTransfer {
 
   private final ApiClient fleet;
   private final Consumer<String> status;
+  private Duration patience = WAIT_LIMIT;
 
   /** Transfers that tell {@code status} what they are doing. */
   public BundleTransfer(ApiClient fleet, Consumer<String> status) {
@@ -132,7 +136,7 @@ public final class BundleTransfer {
 
   /** Repeats a step until it is done; returns how many machines have the bundle. */
   private int repeat(ApiClient node, Manifest release, String step) {
-    Duration limit = WAIT_LIMIT.plusSeconds(release.contentBytes() / SLOWEST_BYTES_PER_SECOND);
+    Duration limit = patience.plusSeconds(release.contentBytes() / SLOWEST_BYTES_PER_SECOND);
     long end = System.nanoTime() + limit.toNanos();
     while (true) {
       JsonNode facts = node.postIdempotent(path(release) + step, NO_BODY).path("facts");
@@ -141,6 +145,7 @@ public final class BundleTransfer {
       }
       String state = facts.path("state").asText();
       if (System.nanoTime() - end > 0) {
+        patience = SHORT_WAIT;
         throw new RefusedException("no copy after %d s (%s)".formatted(limit.toSeconds(), state));
       }
       status.accept("copying the bundle within the fleet: " + state);

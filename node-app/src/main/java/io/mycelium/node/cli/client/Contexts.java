@@ -60,7 +60,7 @@ public record Contexts(Path folder) {
 
   private RefusedException unknown(String name) {
     return new RefusedException(
-        "there is no context '%s'; use one of %s, or run 'mycelium login URL'"
+        "there is no context '%s'; use one of %s, or run 'mycelium login URL --token-file FILE'"
             .formatted(name, Stream.concat(Stream.of(LOCAL), names().stream()).toList()));
   }
 

@@ -37,15 +37,15 @@ public final class DirectoryAccess {
     try {
       return here.client().token();
     } catch (WardenException e) {
-      return WardenState.read(here.root())
-          .filter(_ -> orOfMachine)
-          .map(WardenState::machineToken)
+      return Contexts.ofUser().all().stream()
+          .filter(each -> each.root().equals(here.rootPublicKey()))
+          .map(Context::token)
+          .findFirst()
           .or(
               () ->
-                  Contexts.ofUser().all().stream()
-                      .filter(each -> each.root().equals(here.rootPublicKey()))
-                      .map(Context::token)
-                      .findFirst())
+                  WardenState.read(here.root())
+                      .filter(_ -> orOfMachine)
+                      .map(WardenState::machineToken))
           .orElseThrow(() -> e);
     }
   }

@@ -182,7 +182,7 @@ public final class FleetOptions implements NameSource {
   /** The refusal of a command that has neither a directory nor a context. */
   public RefusedException noFleet() {
     return new RefusedException(
-        "there is no fleet in %s; for a fleet elsewhere, run 'mycelium login URL'"
+        "there is no fleet in %s; for a fleet elsewhere, run 'mycelium login URL --token-file FILE'"
             .formatted(data()));
   }
 

@@ -314,10 +314,15 @@ public final class DoctorCommand implements Callable<Integer> {
 
   /** Why a node takes no requests, and what to do. */
   public static String standing(WardenState.NodeState node) {
-    String why = "%s is %s %s".formatted(node.name(), node.phase(), withAdvice(node.problem()));
+    String why =
+        "%s is %s%s"
+            .formatted(
+                node.name(),
+                node.phase(),
+                node.problem().isEmpty() ? "" : ": " + withAdvice(node.problem()));
     return node.isHeld()
-        ? "%s; 'mycelium node-process release %s' lets it run".formatted(why.strip(), node.name())
-        : why.strip();
+        ? "%s; 'mycelium node-process release %s' lets it run".formatted(why, node.name())
+        : why;
   }
 
   private Check nodes() {

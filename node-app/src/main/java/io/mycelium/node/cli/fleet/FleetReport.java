@@ -8,6 +8,7 @@ import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.warden.KeptPort;
 import io.mycelium.node.warden.WardenState;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
@@ -84,9 +85,15 @@ final class FleetReport {
         .filter(member -> member.name().equals(name))
         .forEach(
             member ->
-                err.println(
-                    "%s is at %s; to add a machine, run 'mycelium join-token create >token', copy that file, and run there 'mycelium join %s --token-file token'"
-                        .formatted(name, member.api(), member.api())));
+                err.println("%s is at %s%s".formatted(name, member.api(), joinHint(root, member))));
+  }
+
+  /** Only the founder has a token for the first command. */
+  private static String joinHint(Path root, FleetMember member) {
+    return Files.notExists(root.resolve("client.json"))
+        ? ""
+        : "; to add a machine, run 'mycelium join-token create >token', copy that file, and run there 'mycelium join %s --token-file token'"
+            .formatted(member.api());
   }
 
   private void warnOfOtherPort(KeptPort kept, String address) {

@@ -1,14 +1,19 @@
 package io.mycelium.node.cli.fleet;
 
 import io.mycelium.node.identity.FleetDirectory;
+import io.mycelium.node.identity.FleetMember;
 import io.mycelium.node.identity.Machine;
 import io.mycelium.node.join.PortProbe;
+import io.mycelium.node.join.Roster;
 import io.mycelium.node.journal.CassandraSetup;
 import io.mycelium.node.journal.FleetStore;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.settings.NodeAddress;
 import io.mycelium.node.warden.OrphanNodes;
+import io.mycelium.persistence.JournalSettings;
+import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.cassandra.CassandraStore;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -58,5 +63,27 @@ final class MachineStart {
     }
     now.write(FleetStore.connectionFile(FleetDirectory.open(data).orElseThrow()));
     return true;
+  }
+
+  /** Whether an address is a new one, and has this fleet's journal from a restore. */
+  static boolean movesToRestored(Path data, String journal) {
+    Optional<CassandraSettings> current = CassandraSetup.current(data);
+    if (current.isEmpty() || Machine.of(data).isEmpty()) {
+      return false;
+    }
+    FleetDirectory fleet = FleetDirectory.open(data).orElseThrow();
+    CassandraSettings next = CassandraSetup.settings(data, journal);
+    if (next.address().equals(current.get().address())
+        || !CassandraSetup.holdsJournalOf(fleet, next)) {
+      return false;
+    }
+    try (CassandraStore store =
+        new CassandraStore(next, JournalSettings.defaults(FleetStore.connectionFile(fleet)))) {
+      Roster roster = new Roster(store.records().orElseThrow(), _ -> false);
+      return fleet.nodeNames().stream()
+          .anyMatch(name -> roster.hasForgotten(name, FleetMember.readCopy(fleet.node(name))));
+    } catch (JournalUnavailableException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.mycelium.node.api.http.Json;
 import io.mycelium.node.backup.FleetRestore;
 import io.mycelium.node.backup.JournalRestore;
 import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.cli.journal.StoppedNodes;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.cli.output.ProgressLines;
@@ -17,8 +18,6 @@ import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.Ticker;
 import io.mycelium.node.operator.WardenException;
-import io.mycelium.node.warden.OrphanNodes;
-import io.mycelium.node.warden.WardenClient;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -120,20 +119,20 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new RefusedException(
           "--journal-only needs --journal ADDRESS, and the directory of a fleet on Cassandra in --data; leave it out to restore a whole machine");
     }
-    if (WardenClient.find(data).isPresent() || !OrphanNodes.of(data).nodes().isEmpty()) {
-      throw new RefusedException(
-          "the fleet in %s is running; stop it with 'mycelium down' on each machine"
-              .formatted(data));
-    }
-    try {
-      return JournalRestore.into(
-          FleetDirectory.open(data).orElseThrow(),
-          file.toAbsolutePath().normalize(),
-          CassandraSetup.settings(data, journal),
-          status);
-    } catch (IOException e) {
-      throw notRestored(data, e);
-    }
+    CassandraSettings keyspace = CassandraSetup.settings(data, journal);
+    return StoppedNodes.during(
+        data,
+        () -> {
+          try {
+            return JournalRestore.into(
+                FleetDirectory.open(data).orElseThrow(),
+                file.toAbsolutePath().normalize(),
+                keyspace,
+                status);
+          } catch (IOException e) {
+            throw notRestored(data, e);
+          }
+        });
   }
 
   private WardenException notRestored(Path data, IOException cause) {

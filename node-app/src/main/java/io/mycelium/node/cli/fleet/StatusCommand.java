@@ -146,10 +146,19 @@ public final class StatusCommand implements Callable<Integer> {
     for (JsonNode node : nodes) {
       String name = Names.fact(node, "name");
       if (status.isUp(name) && node.at("/facts/memory-total-bytes").asLong(1) == 0) {
-        failure(ask(() -> fleet.clientOfNode(node.path("name").asText()).get("/health/ready")))
+        failure(ask(() -> readinessOf(node.path("name").asText())))
             .ifPresent(why -> status.notReady(name, why));
       }
     }
+  }
+
+  private JsonNode readinessOf(String node) {
+    ApiClient client = fleet.clientOfNode(node);
+    if (fleet.isRemote() && !client.isPinnedTls()) {
+      // Through a proxy, any node may answer.
+      throw new RefusedException("it takes no tasks; run 'mycelium doctor' on its machine");
+    }
+    return client.get("/health/ready");
   }
 
   private void bundled(JsonNode components) {

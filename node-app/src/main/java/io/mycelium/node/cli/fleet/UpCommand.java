@@ -3,6 +3,7 @@ package io.mycelium.node.cli.fleet;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.PublicKeys;
 import io.mycelium.node.cli.journal.AcceptRestoreCommand;
+import io.mycelium.node.cli.journal.StoppedNodes;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.Machine;
@@ -107,8 +108,11 @@ public final class UpCommand implements Callable<Integer> {
       MachineStart.requireCassandra(data, journal);
       MachineStart.requireFree(machine.get(), data);
     }
-    if (journal != null && isAnotherKeyspace(data, journal)) {
-      spec.commandLine().getErr().println(AcceptRestoreCommand.accept(data, journal));
+    if (journal != null && MachineStart.movesToRestored(data, journal)) {
+      var _ = StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal));
+      spec.commandLine()
+          .getErr()
+          .println("this machine accepts the restored journal at " + journal);
     }
     if (before.isPresent() && MachineStart.keepsJournal(data, journal)) {
       foundUnderRoot(data);
@@ -123,17 +127,6 @@ public final class UpCommand implements Callable<Integer> {
                 .admit(each, InstantSource.system(), new SecureRandom()));
     WardenStart.run(settings, detach, before.isPresent(), spec.commandLine());
     return ExitCodes.DONE;
-  }
-
-  /** A fleet's journal gets into a keyspace of another name only by a restore. */
-  private static boolean isAnotherKeyspace(Path data, String address) {
-    return CassandraSetup.current(data)
-        .filter(
-            last ->
-                !last.address()
-                    .keyspace()
-                    .equals(CassandraSetup.settings(data, address).address().keyspace()))
-        .isPresent();
   }
 
   /** The advertised address of this start, if the machine has one. */

@@ -11,13 +11,10 @@ import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.journal.CassandraSetup;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.warden.WardenClient;
-import io.mycelium.node.warden.WardenState;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import io.mycelium.persistence.h2.server.JournalFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -35,9 +32,6 @@ import picocli.CommandLine.Spec;
         "Lets this machine's stopped nodes run on a journal that was restored from a backup, though they have seen a later one.",
     mixinStandardHelpOptions = true)
 public final class AcceptRestoreCommand implements Callable<Integer> {
-  /** A node that has just refused the journal is still ending. */
-  private static final Duration END_LIMIT = Duration.ofSeconds(10);
-
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
@@ -54,18 +48,14 @@ public final class AcceptRestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Path data = fleet.data();
-    String done = accept(data, journal);
-    Optional<WardenClient> warden = WardenClient.find(data);
-    warden.ifPresent(
-        running -> running.state().nodes().forEach(node -> running.order("release", node.name())));
-    done += warden.isPresent() ? "; its nodes are starting" : "; start it with 'mycelium up'";
+    String done = StoppedNodes.during(data, () -> accept(data, journal));
     JsonNode made = Json.MAPPER.valueToTree(new Resource(data.toString(), Map.of("result", done)));
     spec.commandLine().getOut().println(output.done(made, done));
     return ExitCodes.DONE;
   }
 
   /**
-   * Accepts the journal in a keyspace; returns that in words.
+   * Accepts the journal in a keyspace, while no node runs; returns that in words.
    *
    * @param address null for that of the last start
    */
@@ -73,7 +63,6 @@ public final class AcceptRestoreCommand implements Callable<Integer> {
     FleetDirectory here =
         FleetDirectory.open(data)
             .orElseThrow(() -> new RefusedException("there is no fleet in " + data));
-    requireStopped(data);
     Optional<CassandraSettings> current = CassandraSetup.current(data);
     CassandraSettings keyspace =
         CassandraSetup.settings(
@@ -106,18 +95,5 @@ public final class AcceptRestoreCommand implements Callable<Integer> {
           e);
     }
     return "this machine accepts the restored journal at " + keyspace;
-  }
-
-  /** A warden may run, since it can't be stopped in a container, but it must hold its nodes. */
-  private static void requireStopped(Path data) {
-    Optional<WardenState> state = WardenState.read(data);
-    boolean warden = state.filter(WardenState::isRunning).isPresent();
-    for (WardenState.NodeState node : state.map(WardenState::nodes).orElse(List.of())) {
-      if ((warden && !node.isHeld()) || !node.process().awaitEnd(END_LIMIT)) {
-        throw new RefusedException(
-            "%s is not stopped; run 'mycelium down' first, or 'mycelium node-process end %s'"
-                .formatted(node.name(), node.name()));
-      }
-    }
   }
 }

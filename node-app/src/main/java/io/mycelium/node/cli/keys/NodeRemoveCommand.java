@@ -3,6 +3,7 @@ package io.mycelium.node.cli.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.node.api.http.ApiError;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
@@ -102,6 +103,13 @@ public final class NodeRemoveCommand implements Callable<Integer> {
     try {
       last = fleet.client().get("/v1/nodes/%s/last-copies".formatted(id.value())).path("facts");
     } catch (RefusedException e) {
+      if (String.valueOf(e.getMessage()).endsWith("(%s)".formatted(ApiError.NOT_FOUND.code()))) {
+        spec.commandLine()
+            .getErr()
+            .println(
+                "note: the node that was asked is too old to check for the last copy of a bundle or of the authority's key");
+        return;
+      }
       throw new RefusedException(
           "it is not known whether %s has the last copy of a bundle or of the authority's key: %s. %s"
               .formatted(node, e.getMessage(), FORCE),

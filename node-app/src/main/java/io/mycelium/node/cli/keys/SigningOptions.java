@@ -79,13 +79,18 @@ public final class SigningOptions {
 
   /** The release log's answer to a statement: what now holds for people, its facts for programs. */
   static String done(OutputOptions output, ReleaseStatement statement, JsonNode answer) {
+    return done(output, output.display().named(StatementMeaning.of(statement)), answer);
+  }
+
+  /** The same after any sentence. */
+  public static String done(OutputOptions output, String sentence, JsonNode answer) {
     String entry =
         answer.at("/facts/fresh").asBoolean(true)
             ? "This is entry %s of the release log."
             : "The release log had this already, as entry %s.";
     return output.done(
         answer,
-        output.display().named(StatementMeaning.of(statement))
+        sentence
             + "\n"
             + entry.formatted(answer.at("/facts/index").asText())
             + (answer.at("/facts/known").asBoolean(true)

@@ -151,7 +151,10 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
                     status,
                     warning -> err.println("warning: " + warning)),
             new ProgressLines(err, "publish: "));
-    return print(output.one(answer));
+    int machines = answer.at("/facts/machines").asInt(1);
+    String stored = machines == 1 ? "one machine has it" : machines + " machines have it";
+    return print(
+        SigningOptions.done(output, "%s is published, and %s.".formatted(file, stored), answer));
   }
 
   PrivateKeys keys() {

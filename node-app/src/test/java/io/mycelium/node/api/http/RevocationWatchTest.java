@@ -69,6 +69,14 @@ final class RevocationWatchTest {
   }
 
   @Test
+  void token_thatTheFleetHasDropped_isRefusedThoughTheCopyHasIt() {
+    Tokens tokens = new Tokens(() -> valid).without(token("ada")::equals);
+
+    assertThat(tokens.principal("ada", true)).isEmpty();
+    assertThat(tokens.principal("bob", true)).isPresent();
+  }
+
+  @Test
   void tokenOfTheMachine_countsOnlyOnLoopback() {
     Tokens tokens = new Tokens(() -> valid).withMachine(() -> Optional.of(token("machine")));
 
