@@ -1,4 +1,4 @@
-/** What a component author compiles against. */
+/** The API that components compile against. */
 module io.mycelium.api {
   requires static org.jspecify;
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The component's own events in the fleet's audit log: sealed, ordered and kept as those of the
- * core. The core never looks into the bytes.
+ * The component's own events in the fleet's audit log. They are hash-chained, ordered and retained
+ * like the core's events. The core never interprets their bytes.
  */
 public interface Audit {
   /** The largest event in bytes. */
@@ -17,7 +17,7 @@ public interface Audit {
    * throws {@link java.io.UncheckedIOException}, and the event may have been stored.
    *
    * @param type 1 to 64 characters of a-z, 0-9, dots and hyphens, for example {@code vm-started}
-   * @param version of the form of the bytes, from 1
+   * @param version the version of the event's encoding, from 1
    * @param event the bytes, encoded by the component
    * @return the number of the event among those of this component on this node, from 1
    */
@@ -27,7 +27,7 @@ public interface Audit {
    * A stored event.
    *
    * @param cursor its position in the fleet's log; pass it to {@link #read} to continue
-   * @param number what {@link #append} returned
+   * @param number the number that {@link #append} returned
    */
   record Entry(
       long cursor,
@@ -62,12 +62,12 @@ public interface Audit {
   /**
    * A task that was submitted earlier.
    *
-   * @param checks its admission and its loads, each as the variables of the security policy
+   * @param checks the security policy's variables for the task's admission and for each load
    */
   record PastTask(String id, String principal, List<Map<String, String>> checks) {}
 
   /**
-   * Some tasks, newest first.
+   * A page of tasks, newest first.
    *
    * @param next the cursor of the following page; empty on the last one
    */

@@ -4,62 +4,62 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a component author writes: one public class with a public constructor without arguments,
- * named in the manifest. One object lives per slot (one loaded version on one node).
+ * The entry point of a component. Implement it in one public class with a public no-argument
+ * constructor, and name that class in the manifest. The node creates one object per slot (one
+ * loaded version on one node).
  *
- * <p>Calls come in this order: {@link #start} once; {@link #run} any number of times, several at
- * once, each on a virtual thread of its own; {@link #defer} between them; {@link #stop} once, after
- * the last run has ended or its deadline has passed. Blocking is fine everywhere. Whatever was
- * taken from the context is closed by the node after {@link #stop}, so a component that only uses
- * its context leaves nothing behind.
+ * <p>The node calls {@link #start} once; {@link #run} any number of times, concurrently, each on
+ * its own virtual thread; {@link #defer} in between; and {@link #stop} once, after the last run has
+ * ended or passed its deadline. All methods may block. After {@link #stop}, the node closes every
+ * resource obtained from the context, so a component that uses only its context leaks nothing.
  */
 public interface Component {
-  /** The version of this API, which the range that a component asks for must contain. */
+  /** The version of this API; the API range in a component's manifest must contain it. */
   Version API_VERSION = Version.parse("0.1.0");
 
-  /** The longest time that one answer of {@link #defer} puts an update off. */
+  /** The longest time by which one call of {@link #defer} can postpone an update. */
   Duration MAX_DEFER = Duration.ofSeconds(60);
 
-  /** How long an update is put off in all, however often it is asked for. */
+  /** The longest total time by which calls of {@link #defer} can postpone an update. */
   Duration MAX_DEFER_TOTAL = Duration.ofMinutes(10);
 
   /**
-   * Prepares the component; tasks come only after it has returned. It must end within the start
-   * limit of the node, else the thread is interrupted and the load has failed.
+   * Initializes the component; no task runs before this method returns. If it exceeds the node's
+   * start timeout, the thread is interrupted and the load fails.
    *
-   * @throws Exception when the component can't work here; the message reaches the operator
+   * @throws Exception if the component can't work on this node; the operator sees the message
    */
   void start(ComponentContext context) throws Exception;
 
   /**
-   * Does one task and returns its result. A task that runs until told to stop waits for {@link
-   * TaskContext#cancelled} or to be interrupted.
+   * Runs one task and returns its result. A task that runs until it is cancelled waits for {@link
+   * TaskContext#cancelled} or for an interrupt.
    *
    * @return the result, at most {@link TaskContext#MAX_RESULT_BYTES} bytes
-   * @throws Exception when the task has failed; the message becomes its outcome
+   * @throws Exception if the task has failed; the message becomes its outcome
    */
   byte[] run(TaskContext task) throws Exception;
 
   /**
-   * Says whether tasks may go to a newer version, which takes the place of this one. Asked while
-   * tasks hold this version, before the newer one is loaded; a component that doesn't override this
-   * is never asked. When the time of the answer is over it is asked again.
+   * Lets the component postpone its replacement by a newer version. The node calls this method
+   * while tasks hold this version, before it loads the newer one, and again when the returned delay
+   * has passed. It is called only if the component overrides it.
    *
-   * <p>An answer counts for {@link #MAX_DEFER} at most, all of them for {@link #MAX_DEFER_TOTAL}
-   * from the first on; then the version is replaced without being asked. No answer within two
-   * seconds, or an exception, is none. It is not asked when an older version takes its place, when
-   * its release was yanked, or when somebody has pinned the newer one.
+   * <p>Each delay is capped at {@link #MAX_DEFER}. {@link #MAX_DEFER_TOTAL} after the first one,
+   * the node replaces the version without asking. An exception, or no answer within two seconds,
+   * means no delay. The method is not called for a downgrade, if this release was yanked, or if the
+   * newer version is pinned.
    *
-   * @param next the version that would take the place of this one
-   * @return for how long that is to be put off; empty for not at all
+   * @param next the version that would replace this one
+   * @return how long to postpone the update; empty to allow it now
    */
   default Optional<Duration> defer(Version next) throws Exception {
     return Optional.empty();
   }
 
   /**
-   * Lets go of what {@link #start} took outside the context. It must end within the stop limit of
-   * the node, else the thread is interrupted and the node goes on with the unload.
+   * Releases the resources that {@link #start} acquired outside the context. If it exceeds the
+   * node's stop timeout, the thread is interrupted and the unload continues.
    */
   default void stop() throws Exception {}
 }

@@ -5,17 +5,16 @@ import java.lang.foreign.Arena;
 import java.util.concurrent.ExecutorService;
 
 /**
- * All that a node gives to a component, one small interface per concern. Everything taken from here
- * belongs to the slot and is closed by the node when the slot unloads. Safe for use by several
- * threads; calls block plainly and react to interruption.
+ * The facilities that a node provides to a component, one small interface per concern. Every
+ * resource obtained here belongs to the slot (one loaded version on one node), and the node closes
+ * it at unload. The context is thread-safe; calls block and are interruptible.
  *
- * <p>The first group is always there. Each accessor of the second group throws {@link
- * NotAvailableException} on a node that lacks the facility; it never returns something that does
- * nothing. After the slot has unloaded, every call throws {@link IllegalStateException}.
+ * <p>The accessors up to {@link #log} always work. The others throw {@link NotAvailableException}
+ * on a node that lacks the facility; they never return a no-op implementation. After the slot has
+ * unloaded, every call throws {@link IllegalStateException}.
  *
- * <p>What is taken around the context (threads, shutdown hooks, MBeans, timers of the JDK) is swept
- * as far as a node can; what it can't sweep keeps the component in memory and is reported as a
- * leak.
+ * <p>The node cleans up resources acquired outside the context (threads, shutdown hooks, MBeans,
+ * JDK timers) where it can. Any others keep the component in memory and are reported as a leak.
  */
 public interface ComponentContext {
   /** The component's own name. */
@@ -24,21 +23,21 @@ public interface ComponentContext {
   /** The loaded version. */
   Version version();
 
-  /** The node that runs this. */
+  /** The node that runs this slot. */
   NodeId node();
 
-  /** The load that this slot belongs to; it only grows for one component on one node. */
+  /** The number of this slot; it increases with each load of this component on this node. */
   long generation();
 
-  /** One virtual thread per task; interrupted and closed at unload. */
+  /** An executor with one virtual thread per task; interrupted and closed at unload. */
   ExecutorService executor();
 
-  /** Actions at a later time, once or again and again. */
+  /** Timers for delayed and periodic actions. */
   Timers timers();
 
   /**
-   * Memory outside the Java heap that every thread may use; freed when the arena is closed, at the
-   * latest at unload. It counts as memory of the component.
+   * Creates an arena of off-heap memory that any thread may use. The memory counts towards the
+   * component's usage, and is freed when the arena is closed, at the latest at unload.
    *
    * @param maxBytes the most that may be allocated from this arena; an allocation above it throws
    *     {@link IllegalStateException}
@@ -67,10 +66,10 @@ public interface ComponentContext {
   /** Passwords, tokens and keys that operators gave to this component. */
   Secrets secrets();
 
-  /** Figures that the node shows at {@code /metrics}. */
+  /** Metrics that the node exposes at {@code /metrics}. */
   Metrics metrics();
 
-  /** What this component offers to others and needs from them. */
+  /** The services that this component offers to other components or calls on them. */
   Services services();
 
   /** Messages and byte streams to the same component on other nodes. */
@@ -82,16 +81,16 @@ public interface ComponentContext {
   /** The component's own events in the fleet's audit log. */
   Audit audit();
 
-  /** What proves to others that the node speaks. */
+  /** Signatures and TLS credentials backed by the node's key. */
   Identity identity();
 
   /** The nodes of the fleet. */
   Members members();
 
-  /** Programs that the component runs beside the JVM. */
+  /** Operating system processes that the component runs outside the JVM. */
   Processes processes();
 
-  /** The addresses of nodes, and ports of the component's own. */
+  /** The addresses of nodes, and ports for the component's own servers. */
   default Endpoints endpoints() {
     throw new NotAvailableException(Facility.ENDPOINTS, "this context does not provide it");
   }

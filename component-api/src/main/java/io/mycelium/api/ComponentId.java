@@ -31,7 +31,7 @@ public record ComponentId(String value) implements Comparable<ComponentId> {
     return true;
   }
 
-  /** A hyphen or dot stands between others: neither last nor twice in a row. */
+  /** A hyphen or dot must be followed by a letter or digit. */
   private static boolean mayStandAt(String value, int index) {
     char c = value.charAt(index);
     boolean inner = c == '-' || c == '.';

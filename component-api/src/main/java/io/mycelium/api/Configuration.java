@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What the operator has set for this component on this node. It may change while the component
- * runs: each accessor reads the present value. A value that is not of the asked type throws {@link
- * IllegalArgumentException}, which names the key and the value, and never falls back silently. So
- * read a secret with {@link #text(String)} only: that says nothing of it.
+ * The operator's settings for this component on this node. They may change while the component
+ * runs; each accessor reads the current value. A value of the wrong type never falls back to the
+ * default: it causes an {@link IllegalArgumentException} that quotes the key and the value. So read
+ * sensitive values only with {@link #text(String)}, which never quotes them.
  */
 public interface Configuration {
   /** The most settings of one component. */
@@ -21,13 +21,13 @@ public interface Configuration {
   /** The longest value in characters. */
   int MAX_VALUE_LENGTH = 4096;
 
-  /** The number of the present settings; it only grows. */
+  /** The revision of the current settings; it only increases. */
   long revision();
 
   /** The keys that have a value. */
   Set<String> keys();
 
-  /** The value as it was written, or nothing. */
+  /** The value as it was written; empty if the key is not set. */
   Optional<String> text(String key);
 
   /** The value as text. */
@@ -45,19 +45,19 @@ public interface Configuration {
     return text(key).map(value -> ConfigurationValues.decimal(key, value)).orElse(orElse);
   }
 
-  /** The value as a switch: {@code true} or {@code false}. */
+  /** The value as a boolean: {@code true} or {@code false}. */
   default boolean flag(String key, boolean orElse) {
     return text(key).map(value -> ConfigurationValues.flag(key, value)).orElse(orElse);
   }
 
-  /** The value as a time: a whole number and one of {@code ms}, {@code s}, {@code m}, {@code h}. */
+  /** The value as a duration: an integer and {@code ms}, {@code s}, {@code m} or {@code h}. */
   default Duration duration(String key, Duration orElse) {
     return text(key).map(value -> ConfigurationValues.duration(key, value)).orElse(orElse);
   }
 
   /**
-   * Calls back after each change, on a virtual thread of the slot and one call at a time. Changes
-   * may be merged; the last one always comes.
+   * Calls the listener after each change, on a virtual thread of the slot and one call at a time.
+   * Changes may be coalesced; the latest is always delivered.
    */
   Registration onChange(Consumer<Configuration> listener);
 }

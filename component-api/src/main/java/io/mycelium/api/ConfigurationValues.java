@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the text of a setting as a type and names both when it is not one. */
+/** Parses the values of settings. An error names the key, the value and the expected type. */
 final class ConfigurationValues {
   private static final Pattern DURATION = Pattern.compile("(\\d{1,15}) ?(ms|s|m|h)");
 

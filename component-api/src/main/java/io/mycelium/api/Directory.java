@@ -3,21 +3,21 @@ package io.mycelium.api;
 import java.nio.file.Path;
 
 /**
- * A directory with a quota. The node does not hinder a write: a component asks {@link #freeBytes}
- * before it writes much. While a directory holds more than its quota, the node starts no task of
- * the component and says so; what files have grown is noticed within a second.
+ * A directory with a quota. The node does not block writes, so check {@link #freeBytes} before a
+ * large one. While the directory exceeds its quota, the node refuses to start tasks of the
+ * component and reports the reason. The node notices file growth within a second.
  */
 public interface Directory {
-  /** Where it is. */
+  /** The path of the directory. */
   Path path();
 
-  /** The most bytes that it may hold. */
+  /** The quota in bytes. */
   long quotaBytes();
 
   /** The bytes that its files hold now, measured by this call. */
   long usedBytes();
 
-  /** What is left of the quota; 0 when it is used up. */
+  /** The remaining quota in bytes; 0 when it is used up. */
   default long freeBytes() {
     return Math.max(0, quotaBytes() - usedBytes());
   }

@@ -19,10 +19,10 @@ public interface HttpRoutes {
   /**
    * A request.
    *
-   * @param method in capitals
+   * @param method the HTTP method, in upper case
    * @param path below the prefix, starting with a slash
    * @param query the decoded parameters
-   * @param principal who asks
+   * @param principal the authenticated caller
    * @param body the body, read once
    */
   record Request(
@@ -44,25 +44,25 @@ public interface HttpRoutes {
   /** Answers requests, each on a virtual thread of the slot. */
   @FunctionalInterface
   interface Handler {
-    /** What it throws becomes status 500; the text goes to the component's log. */
+    /** Handles a request. An exception becomes status 500 and goes to the component's log. */
     Response handle(Request request) throws Exception;
   }
 
   /**
-   * Serves requests. {@code GET} and {@code HEAD} need the role viewer, other methods operator.
+   * Adds a route. {@code GET} and {@code HEAD} need the role viewer, other methods operator.
    *
-   * @param method in capitals
+   * @param method the HTTP method, in upper case
    * @param path starts with a slash; {@code {name}} matches one segment
    */
   Registration route(String method, String path, Handler handler);
 
-  /** What an API token allows; each role includes those before it. */
+  /** The role of an API token; each role includes the rights of those before it. */
   enum Role {
-    /** Reads. */
+    /** May read. */
     VIEWER,
-    /** Changes what runs in the fleet. */
+    /** May change what runs in the fleet. */
     OPERATOR,
-    /** Everything. */
+    /** May do everything. */
     ADMIN
   }
 
@@ -92,7 +92,7 @@ public interface HttpRoutes {
   /** Answers exchanges, each on a virtual thread of the slot. */
   @FunctionalInterface
   interface ExchangeHandler {
-    /** What it throws becomes status 500, or aborts a response that has started. */
+    /** Handles an exchange. An exception becomes status 500, or aborts a started response. */
     void handle(Exchange exchange) throws Exception;
   }
 

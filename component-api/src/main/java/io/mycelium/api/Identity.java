@@ -8,12 +8,12 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 
-/** What proves to others that the node speaks. The private key never leaves the node. */
+/** Signatures and TLS credentials backed by the node's key. That key never leaves the node. */
 public interface Identity {
   /** The most bytes that are signed in one call. */
   int MAX_SIGNED_BYTES = 64 * 1024;
 
-  /** The node's certificate and those above it, up to the fleet's root. */
+  /** The node's certificate chain, up to the fleet's root. */
   List<X509Certificate> certificates();
 
   /**
@@ -41,17 +41,17 @@ public interface Identity {
     /** The key's certificate. */
     X509Certificate certificate();
 
-    /** Presents the certificate. */
+    /** A key manager that presents the certificate. */
     KeyManager keyManager();
 
     /** Accepts only this component on admitted nodes of this fleet, whatever the host name. */
     X509TrustManager trustManager();
 
-    /** A context with both. A server must still ask for client certificates. */
+    /** A context with both managers. A server must still ask for client certificates. */
     SSLContext context();
 
     /**
-     * The node behind a peer's certificate.
+     * The node that a peer's certificate belongs to.
      *
      * @throws CertificateException if the trust manager would refuse it
      */

@@ -6,11 +6,11 @@ import java.util.function.Consumer;
 
 /**
  * A small, durable, versioned store that all instances of one component in the fleet share. Each
- * call blocks until the fleet has answered; an answer means that it is on disk. A read waits while
- * the store is placed on another node, which takes up to a minute after a node fell silent. A call
- * that gets no answer in time throws {@link java.io.UncheckedIOException}: a write may have
- * happened then, and {@link #get} tells. A call after the unload throws {@link
- * IllegalStateException}, and so does a write of a node that has started again meanwhile.
+ * call blocks until the fleet answers, and an acknowledged write is on disk. A read waits while the
+ * store moves to another node, which takes up to a minute after a node stops responding. A call
+ * that times out throws {@link java.io.UncheckedIOException}; a write may still have happened, so
+ * check with {@link #get}. {@link IllegalStateException} is thrown by any call after the unload,
+ * and by a write from a node process that a restart of the node has superseded.
  */
 public interface KeyValueStore {
   /** The longest key in characters. */
@@ -32,16 +32,16 @@ public interface KeyValueStore {
    */
   record Entry(String key, byte[] value, long version, boolean deleted) {}
 
-  /** What a write did. */
+  /** The result of a conditional write. */
   sealed interface WriteResult {
-    /** It is on disk under this version. */
+    /** The write is on disk under this version. */
     record Written(long version) implements WriteResult {}
 
     /** The key was at another version; nothing has changed. */
     record Conflict(long actualVersion) implements WriteResult {}
   }
 
-  /** The entry now, or nothing when the key was never written. */
+  /** The current entry; empty if the key was never written. */
   Optional<Entry> get(String key);
 
   /** All live entries whose key starts with the prefix, in order of their keys. */
@@ -54,13 +54,13 @@ public interface KeyValueStore {
    */
   WriteResult put(String key, byte[] value, long expectedVersion);
 
-  /** Removes when the key is at the expected version. */
+  /** Deletes the key if it is at the expected version. */
   WriteResult delete(String key, long expectedVersion);
 
   /**
-   * Calls back, on a virtual thread of the slot and one call at a time, with the present entries
-   * under the prefix and then with each change. Changes may be merged; the last one always comes,
-   * also after the owner of the store has moved to another node.
+   * Calls the listener with the current entries under the prefix and then with each change, on a
+   * virtual thread of the slot and one call at a time. Changes may be coalesced; the latest is
+   * always delivered, even after the store has moved to another node.
    */
   Registration watch(String prefix, Consumer<Entry> listener);
 }

@@ -5,9 +5,9 @@ import java.util.Optional;
 /** Access to the Kubernetes cluster that the node runs or is attached to. */
 public interface Kubernetes {
   /**
-   * A kubeconfig with one context that names no files; nothing while the node lacks the capability
-   * {@code kubernetes}. It holds credentials, so keep it out of logs. Server and credentials can
-   * change: ask again when a request fails.
+   * A self-contained kubeconfig with one context; empty while the node lacks the capability {@code
+   * kubernetes}. It holds credentials, so keep it out of logs. Server and credentials can change:
+   * ask again when a request fails.
    */
   Optional<String> kubeconfig();
 }

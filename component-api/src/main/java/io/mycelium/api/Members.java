@@ -3,17 +3,17 @@ package io.mycelium.api;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The nodes of the fleet as this node knows them now: a hint, never proof. */
+/** This node's current view of the fleet's nodes. It is a hint and may be out of date. */
 public interface Members {
-  /** What a node is; a fact that changes by promotion. */
+  /** The kind of a node; a promotion changes it. */
   enum Kind {
     /** A client of the HTTP API. */
     HYPHA,
-    /** An adaptive node. */
+    /** An ordinary node. */
     RHIZOMORPH,
-    /** A promoted node. */
+    /** A node that was promoted to replace a lost backbone node. */
     DYNAMIC_SCLEROTIUM,
-    /** A permanent part of the backbone. */
+    /** A permanent backbone node; these host fleet-wide entities and witness the release log. */
     DEDICATED_SCLEROTIUM
   }
 
@@ -21,10 +21,10 @@ public interface Members {
    * One node.
    *
    * @param node its id
-   * @param kind what it is
-   * @param zone where it stands; empty when nobody said
+   * @param kind its kind
+   * @param zone its zone; empty if none is configured
    * @param reachable whether this node reaches it
-   * @param reputation from 0 to 1, for whom to ask first and nothing else
+   * @param reputation from 0 to 1, only for choosing which node to ask first
    */
   record Member(NodeId node, Kind kind, String zone, boolean reachable, double reputation) {}
 
@@ -35,8 +35,8 @@ public interface Members {
   List<Member> all();
 
   /**
-   * Calls back after each change, on a virtual thread of the slot and one call at a time. Changes
-   * may be merged; the last one always comes.
+   * Calls the listener after each change, on a virtual thread of the slot and one call at a time.
+   * Changes may be coalesced; the latest is always delivered.
    */
   Registration onChange(Consumer<List<Member>> listener);
 }

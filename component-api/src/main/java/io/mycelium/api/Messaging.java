@@ -6,24 +6,24 @@ import java.time.Duration;
 
 /**
  * Messages and byte streams to the same component on other nodes, over the node's authenticated
- * connections. Messages between two nodes arrive in order, at most once. Versions may differ: the
- * component states the version of its protocol in its bytes.
+ * connections. Messages between two nodes arrive in order, at most once. The two ends may run
+ * different versions, so include a protocol version in the payload.
  */
 public interface Messaging {
-  /** The largest message in bytes; what is larger goes as a stream. */
+  /** The largest message in bytes; use a stream for more. */
   int MAX_MESSAGE_BYTES = 32 * 1024;
 
   /** How long one read or write of a stream may block, unless another timeout is given. */
   Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
-  /** Takes a message from the same component on another node. */
+  /** Handles messages from the same component on other nodes. */
   @FunctionalInterface
   interface MessageHandler {
     /** Called on a virtual thread of the slot, one call per sender at a time. */
     void received(NodeId from, byte[] message);
   }
 
-  /** Takes a stream that the same component on another node opened. */
+  /** Handles streams that the same component on other nodes opens. */
   @FunctionalInterface
   interface StreamHandler {
     /**
@@ -47,18 +47,18 @@ public interface Messaging {
    */
   ByteChannel open(NodeId to, String name) throws IOException;
 
-  /** The same with another limit for how long one read or write may block. */
+  /** Like {@link #open(NodeId, String)}, with this timeout for each read or write. */
   default ByteChannel open(NodeId to, String name, Duration timeout) throws IOException {
     throw new UnsupportedOperationException("open with a timeout");
   }
 
-  /** Takes the messages; one handler at a time. */
+  /** Registers the handler for incoming messages; there can be one at a time. */
   Registration onMessage(MessageHandler handler);
 
-  /** Takes the streams; one handler at a time. */
+  /** Registers the handler for incoming streams; there can be one at a time. */
   Registration onStream(StreamHandler handler);
 
-  /** The same with another limit for how long one read or write may block. */
+  /** Like {@link #onStream(StreamHandler)}, with this timeout for each read or write. */
   default Registration onStream(Duration timeout, StreamHandler handler) {
     throw new UnsupportedOperationException("onStream with a timeout");
   }

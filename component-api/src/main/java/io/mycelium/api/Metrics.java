@@ -3,33 +3,33 @@ package io.mycelium.api;
 import java.time.Duration;
 
 /**
- * Figures that the node shows at {@code /metrics}, labelled with the component's name. A name has 1
- * to {@value #MAX_NAME_LENGTH} characters of a-z, 0-9 and underscore, starts with a letter, and
+ * Metrics that the node exposes at {@code /metrics}, labelled with the component's name. A name has
+ * 1 to {@value #MAX_NAME_LENGTH} characters of a-z, 0-9 and underscore, starts with a letter, and
  * ends with its unit ({@code _bytes}, {@code _seconds}, {@code _total}). Asking twice for one name
- * gives the same figure. All figures of a slot disappear at unload.
+ * gives the same metric. All metrics of a slot disappear at unload.
  */
 public interface Metrics {
   /** The longest name in characters. */
   int MAX_NAME_LENGTH = 64;
 
-  /** The most figures of one slot. */
+  /** The most metrics of one slot. */
   int MAX_METRICS = 256;
 
   /** A number that only grows. */
   interface Counter {
-    /** Adds; a negative amount is refused. */
+    /** Increments the counter; a negative amount is refused. */
     void add(long amount);
   }
 
   /** A number that goes up and down. */
   interface Gauge {
-    /** Replaces the number. */
+    /** Sets the value. */
     void set(double value);
   }
 
-  /** How long something takes. */
+  /** A metric that records durations. */
   interface Timer {
-    /** Records one more. */
+    /** Records one duration. */
     void record(Duration taken);
   }
 

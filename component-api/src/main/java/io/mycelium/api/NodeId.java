@@ -19,7 +19,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
     }
   }
 
-  // A loop: each event that is written or read makes several of these.
+  // A loop for speed: reading or writing any event creates several node ids.
   private static boolean isHex(String value) {
     for (int i = 0; i < value.length(); i++) {
       if (!isDigit(value.charAt(i))) {
@@ -33,7 +33,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
     return (character >= '0' && character <= '9') || (character >= 'a' && character <= 'f');
   }
 
-  /** The first digits, for people. */
+  /** The first digits, for display. */
   public String shortForm() {
     return value.substring(0, SHORT_LENGTH);
   }

@@ -1,9 +1,9 @@
 package io.mycelium.api;
 
 /**
- * The node does not have the facility that was asked for: it is not in this release of the node, or
- * the operator has not switched it on. Nothing was done. A component that can work without it
- * catches this; another one lets it end {@link Component#start}, so that the operator reads it.
+ * Thrown when the node lacks a requested facility, because this release of the node does not have
+ * it or the operator has not enabled it. The call had no effect. Catch it if the component can work
+ * without the facility; otherwise let {@link Component#start} throw it, for the operator to see.
  */
 public final class NotAvailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -11,7 +11,7 @@ public final class NotAvailableException extends RuntimeException {
   /** The facility that is missing. */
   private final Facility facility;
 
-  /** What a node can lend to a component. */
+  /** The optional facilities that a node can provide to a component. */
   public enum Facility {
     /** {@link ComponentContext#keyValue()}. */
     KEY_VALUE,
@@ -46,10 +46,10 @@ public final class NotAvailableException extends RuntimeException {
   }
 
   /**
-   * Names what is missing.
+   * Creates the exception.
    *
-   * @param facility what was asked for
-   * @param reason why it is not there and what to do
+   * @param facility the missing facility
+   * @param reason why it is missing, and how to fix that
    */
   public NotAvailableException(Facility facility, String reason) {
     super("facility " + facility + " is not available: " + reason);

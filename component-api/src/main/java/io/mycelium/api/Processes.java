@@ -11,29 +11,29 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Programs that the component runs beside the JVM, for example a virtual machine. A process belongs
- * to a task and may outlive the slot: when a slot is unloaded, the next one of the component on
- * this node may adopt what runs, within a minute. What nobody adopts is ended, and so is all when
- * the node ends. A program that ends takes with it what it has started.
+ * Operating system processes that the component runs outside the JVM, such as a virtual machine. A
+ * process belongs to a task and may outlive the slot: after an unload, the component's next slot on
+ * this node has a minute to adopt it. The node terminates processes that are not adopted, and all
+ * of them when the node stops. When a process exits, its descendants are terminated too.
  *
- * <p>It is the same for a component in a process of its own: the node keeps the programs, which
- * outlive that process too. What such a component starts as any Java program does ends with it. A
- * component in WebAssembly has no programs.
+ * <p>The same holds in the process tier: the node owns these processes, so they outlive the
+ * component's JVM. Processes started directly through the JDK end with that JVM. A WebAssembly
+ * component can't start processes.
  */
 public interface Processes {
   /** The most bytes of state that are kept for an adoption. */
   int MAX_STATE_BYTES = 32 * 1024;
 
   /**
-   * What to start.
+   * The specification of a process to start.
    *
    * @param task the task that owns the process
    * @param command the program and its arguments; no shell
    * @param environment all of its environment
-   * @param directory where it starts
-   * @param memoryBytes what each of its processes may hold privately ({@code RLIMIT_DATA}), at
-   *     least 1 MiB; where the node has control groups, all of them together hold at most twice
-   *     that and 64 MiB
+   * @param directory its working directory
+   * @param memoryBytes the private memory limit of each of its processes ({@code RLIMIT_DATA}), at
+   *     least 1 MiB; where the node has control groups, their total is limited to twice that plus
+   *     64 MiB
    */
   record Spec(
       TaskId task,
@@ -47,14 +47,14 @@ public interface Processes {
     /** The task that owns it. */
     TaskId task();
 
-    /** Its number in the operating system. */
+    /** The operating system's process id. */
     long pid();
 
-    /** What the component needs to go on with it; survives the slot. */
+    /** The state last passed to {@link #keep}; it survives the slot. */
     byte[] state();
 
     /**
-     * Replaces the state. It is there for whoever adopts the process, and goes with it.
+     * Replaces the state kept for the slot that adopts the process. It is dropped with the process.
      *
      * @throws IllegalArgumentException above {@link #MAX_STATE_BYTES}
      */
@@ -63,16 +63,16 @@ public interface Processes {
     /** Completes with the exit status; never after the slot that asked is unloaded. */
     CompletionStage<Integer> exit();
 
-    /** Asks it to end; after the grace it is killed with all that descends from it. */
+    /** Asks the process to exit, and kills it and its descendants after the grace period. */
     void stop(Duration grace) throws InterruptedException;
   }
 
   /**
-   * Starts a program. It reads nothing, and what it prints is discarded.
+   * Starts a program. Its standard input is empty, and its output is discarded.
    *
    * @throws IOException if the operating system refuses
-   * @throws IllegalArgumentException if the command or the environment is too long, the memory too
-   *     little, or the directory not there
+   * @throws IllegalArgumentException if the command or the environment is too long, the memory
+   *     limit is too low, or the directory does not exist
    * @throws IllegalStateException if the component runs 64 programs already, or its programs would
    *     ask for more memory together than the node gives them
    */
@@ -100,9 +100,9 @@ public interface Processes {
   }
 
   /**
-   * Takes the programs that unloaded slots of this component have left, each once. An older version
-   * that still drains beside this one leaves its programs when it is unloaded, so ask again, more
-   * often than once a minute, for as long as there may be some.
+   * Adopts the programs that unloaded slots of this component have left; each is returned once. An
+   * older version that is still draining leaves its programs only at its unload, so poll more often
+   * than once a minute for as long as there may be some.
    */
   List<Child> adopted();
 }

@@ -1,6 +1,6 @@
 package io.mycelium.api;
 
-/** Something that was registered, started or opened; closing it ends it. Closing twice is fine. */
+/** A handle whose close ends the registered, started or opened resource. Close is idempotent. */
 @FunctionalInterface
 public interface Registration extends AutoCloseable {
   @Override

@@ -1,15 +1,15 @@
 package io.mycelium.api;
 
 /**
- * A call of another component's service was made and has failed: the provider has thrown, took too
- * long, was unloaded meanwhile, or answered with something that a contract can't carry. Its text is
- * all that comes over: an exception of the provider would keep the provider in memory.
+ * Thrown when a call of another component's service was made and failed: the provider threw, timed
+ * out, was unloaded, or returned a value that can't be copied. Only the message is passed on,
+ * because the provider's own exception would keep the provider's classes in memory.
  */
 public final class ServiceFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Says what has failed.
+   * Creates the exception.
    *
    * @param reason which call, of which provider, and why
    */

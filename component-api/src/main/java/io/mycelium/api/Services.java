@@ -1,29 +1,29 @@
 package io.mycelium.api;
 
 /**
- * What this component offers to others and needs from them.
+ * The services that this component offers to other components or calls on them.
  *
- * <p>A contract is a public interface in an exported package. Its module is a jar that both
- * components bring along; both name the interface in their manifests, the provider under {@code
- * provides}, the consumer under {@code requires}. Each side has a copy of its own, so the two may
- * be of different versions.
+ * <p>A contract is a public interface in an exported package. Both components bundle the jar of its
+ * module and name the interface in their manifests, the provider under {@code provides} and the
+ * consumer under {@code requires}. Each side loads its own copy, so the versions may differ.
  *
- * <p>Values go over by copy: texts, numbers, times, arrays, lists, sets, maps, optionals, and
- * public records and enums of the contract's module. Records are matched by their names and the
- * names of their components: one that the other side does not know is left out, one that it knows
- * and does not get is an empty optional or refused.
+ * <p>Values are passed by copy: strings, numbers, times, arrays, lists, sets, maps, optionals, and
+ * public records and enums of the contract's module. Records and their components are matched by
+ * name. A record component that the receiver does not know is dropped; one that the receiver
+ * expects but does not get becomes an empty optional or is refused.
  *
- * <p>A call runs on a thread of the provider. The caller waits; if it is interrupted, so is the
- * call. When a provider is replaced, calls that run may end and new ones go to the new provider.
+ * <p>A call runs on a thread of the provider while the caller blocks; interrupting the caller
+ * interrupts the call. When a provider is replaced, running calls may finish and new calls go to
+ * the new provider.
  */
 public interface Services {
-  /** The longest call. */
+  /** The timeout of a call in seconds. */
   int MAX_CALL_SECONDS = 60;
 
-  /** The most calls of one offer at a time. */
+  /** The most concurrent calls of one offered service. */
   int MAX_CALLS = 1_024;
 
-  /** The most bytes of one direction of a call, in the form in which its values go over. */
+  /** The largest encoded size of a call's arguments, and of its result, in bytes. */
   int MAX_CALL_BYTES = 8 << 20;
 
   /**
@@ -35,10 +35,10 @@ public interface Services {
   <S> Registration offer(Class<S> contract, S implementation);
 
   /**
-   * The contract, bound at each call to the newest provider that the manifest's range allows. A
-   * call for which there is none waits a few seconds for one and then throws {@link
-   * NotAvailableException}; one that has failed throws {@link ServiceFailedException}; one with a
-   * value that can't be carried throws {@link IllegalArgumentException}.
+   * Returns a proxy that sends each call to the newest provider in the manifest's range. Without a
+   * provider, a call waits a few seconds and then throws {@link NotAvailableException}. A failed
+   * call throws {@link ServiceFailedException}, and one with a value that can't be copied throws
+   * {@link IllegalArgumentException}.
    *
    * @throws IllegalArgumentException when the manifest does not require the contract
    */

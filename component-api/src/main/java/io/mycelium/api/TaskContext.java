@@ -14,36 +14,36 @@ public interface TaskContext {
   TaskId task();
 
   /**
-   * The number of this attempt, from 1. What the node reports of the attempt carries it; what the
-   * component writes by itself does not. In the fleet-wide store a late writer is seen by its
-   * version, and a node that has started again by its incarnation.
+   * The number of this attempt, from 1. The node's reports about the attempt carry this number, but
+   * the component's own writes do not. The key-value store detects a stale writer by the entry's
+   * version, and a superseded node process by its incarnation (start number).
    */
   long attempt();
 
-  /** What to do: the operation's name, for example {@code search}. */
+  /** The name of the operation to run, for example {@code search}. */
   String operation();
 
   /** The input, at most {@link #MAX_INPUT_BYTES} bytes, by convention JSON. */
   byte[] input();
 
   /**
-   * Tells how far the task is. Reports are thinned out: only the last one of each interval is seen.
+   * Reports the task's progress. Reports are throttled: only the last of each interval is kept.
    *
    * @param fraction from 0 to 1
-   * @param message for people, cut at 256 characters
+   * @param message human-readable, cut at 256 characters
    */
   void progress(double fraction, String message);
 
   /** Appends a line to the log of the task, cut at 4,096 characters. */
   void log(String line);
 
-  /** Whether the task was told to stop; the thread was interrupted too. */
+  /** Whether the task was told to stop; if so, its thread was also interrupted. */
   boolean cancelled();
 
   /**
    * Waits until the task is told to stop.
    *
-   * @return whether it was told so within the time
+   * @return false if the timeout passed first
    */
   boolean awaitCancelled(Duration atMost) throws InterruptedException;
 }

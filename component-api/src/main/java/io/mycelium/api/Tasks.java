@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tasks that the component submits. All instances of the component share one set of names, and no
- * other task can be cancelled here. A task does not end with its parent. A call that gets no answer
- * in time throws {@link java.io.UncheckedIOException} and can be repeated.
+ * Submits and tracks child tasks. All instances of the component share one namespace of task names,
+ * and can cancel only those tasks. A task does not end with its parent. A call that times out
+ * throws {@link java.io.UncheckedIOException} and can be repeated.
  */
 public interface Tasks {
   /** The longest time that one call of {@link #await} waits. */
@@ -19,7 +19,7 @@ public interface Tasks {
   int MAX_PREFERRED = 16;
 
   /**
-   * What to run.
+   * The specification of a task to submit.
    *
    * @param name 1 to 60 characters of a task id; the same name with the same content is the same
    *     task, so that a later attempt of the parent finds it
@@ -45,49 +45,49 @@ public interface Tasks {
       return new Spec(name, parent, component, VersionRange.ANY, operation, input, Map.of());
     }
 
-    /** The same with one more option. */
+    /** A copy with one more option. */
     public Spec with(String option, String value) {
       Map<String, String> more = new HashMap<>(options);
       more.put(option, value);
       return new Spec(name, parent, component, versions, operation, input, more);
     }
 
-    /** The same on this node only. */
+    /** A copy that runs only on this node. */
     public Spec on(NodeId node) {
       return with("node", node.value());
     }
 
-    /** The same, but never on this node; may be repeated. */
+    /** A copy that never runs on this node; repeat the call to exclude more nodes. */
     public Spec notOn(NodeId node) {
       String before = options.get("not-on");
       return with("not-on", before == null ? node.value() : before + "," + node.value());
     }
   }
 
-  /** Where a task is in its life. */
+  /** The lifecycle state of a task. */
   enum State {
-    /** It waits for a node or for its component. */
+    /** The task waits for a node or for its component. */
     WAITING,
-    /** The operation runs. */
+    /** The operation is running. */
     RUNNING,
-    /** The result is there. */
+    /** The task has ended with a result. */
     SUCCEEDED,
-    /** It has ended without a result. */
+    /** The task has ended without a result. */
     FAILED,
-    /** It was stopped on request. */
+    /** The task was stopped on request. */
     CANCELLED
   }
 
   /**
-   * A task as it is now.
+   * The current status of a task.
    *
-   * @param id under which operators see it
-   * @param node where its attempt is
-   * @param detail why it waits, how far it is, or why it ended
-   * @param result empty unless it has succeeded
+   * @param id the id that operators see
+   * @param node the node of its attempt
+   * @param detail the reason for waiting, the progress, or the reason for ending
+   * @param result empty unless the task has succeeded
    */
   record Status(TaskId id, State state, Optional<NodeId> node, String detail, byte[] result) {
-    /** Whether nothing will change any more. */
+    /** Whether the task is in a final state. */
     public boolean ended() {
       return state != State.WAITING && state != State.RUNNING;
     }
@@ -118,7 +118,7 @@ public interface Tasks {
 
   /**
    * Whether a task that this component runs is open and not being cancelled. An attempt that is
-   * told to stop learns from it whether another attempt follows.
+   * told to stop can use this to learn whether another attempt follows.
    */
   default boolean isWanted(TaskId task) {
     throw new UnsupportedOperationException("isWanted");

@@ -3,8 +3,8 @@ package io.mycelium.api;
 import java.time.Duration;
 
 /**
- * Actions at a later time, each on a virtual thread of the slot. All of them end at unload. What an
- * action throws is written to the component's log; the next turn comes all the same.
+ * Runs delayed and periodic actions, each on a virtual thread of the slot. All timers end at
+ * unload. An exception from an action goes to the component's log and does not stop the timer.
  */
 public interface Timers {
   /** The shortest interval and delay. */
@@ -13,7 +13,7 @@ public interface Timers {
   /** The most timers of one slot at a time. */
   int MAX_TIMERS = 1024;
 
-  /** Runs the action again and again, the first time after one interval, never two at once. */
+  /** Runs the action periodically, starting after one interval. Runs never overlap. */
   Registration every(Duration interval, Runnable action);
 
   /** Runs the action once; closing the registration before that prevents it. */

@@ -5,23 +5,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fleet's available updates and its rollouts. The node applies the rules of versions, and
- * drives a rollout once it has started. A call that gets no answer in time throws {@link
+ * The fleet's available updates and its rollouts. The node applies the version rules, and drives a
+ * rollout once it has started. A call that gets no answer in time throws {@link
  * java.io.UncheckedIOException} and can be repeated.
  */
 public interface Updates {
-  /** What the update policy does about a newer version. */
+  /** The update policy's decision on a newer version. */
   enum Decision {
-    /** The next task takes it. */
+    /** The next task uses the newer version. */
     AUTOMATIC,
-    /** It is taken when a maintenance window opens. */
+    /** The newer version is used once a maintenance window opens. */
     WAITING,
-    /** It needs a rollout, or a change of the rules. */
+    /** The newer version needs a rollout, or a change of the rules. */
     HELD
   }
 
   /**
-   * An update, with all nodes for which the same holds.
+   * An available update, and the nodes that it applies to.
    *
    * @param loaded whether these nodes have the old version loaded, and not only on their disks
    */
@@ -57,11 +57,11 @@ public interface Updates {
 
   /** Whether a rollout has ended, and how. */
   enum State {
-    /** It is in progress, or is being rolled back. */
+    /** The rollout is in progress, or is being rolled back. */
     OPEN,
     /** The fleet has the version. */
     DONE,
-    /** It was rolled back or aborted. */
+    /** The rollout was rolled back or aborted. */
     ABANDONED
   }
 

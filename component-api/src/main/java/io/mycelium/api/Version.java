@@ -19,7 +19,7 @@ public record Version(int major, int minor, int patch, String preRelease)
   /** The longest text form. */
   public static final int MAX_LENGTH = 64;
 
-  /** Nine digits. */
+  /** The largest number with nine digits. */
   private static final int MAX_NUMBER = 999_999_999;
 
   private static final Pattern SHAPE =
@@ -35,7 +35,7 @@ public record Version(int major, int minor, int patch, String preRelease)
   /** Refuses parts that do not make a semantic version. */
   public Version {
     boolean numbers = isNumber(major) && isNumber(minor) && isNumber(patch);
-    // Most have no more than numbers, which need no pattern.
+    // Most versions have no pre-release part and need no pattern match.
     if (!numbers || !preRelease.isEmpty()) {
       String text = text(major, minor, patch, preRelease);
       if (text.length() > MAX_LENGTH || !SHAPE.matcher(text).matches()) {

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param upper the upper bound; null for none
  * @param upperIncluded whether {@code upper} itself is in the range
  */
-// An author needs no annotations on the module path: they say something to tools only.
+// The annotations are only for tools, so authors don't need them on the module path.
 @SuppressWarnings("exports")
 public record VersionRange(
     @Nullable Version lower, @Nullable Version upper, boolean upperIncluded) {
   /** Every release. */
   public static final VersionRange ANY = new VersionRange(null, null, false);
 
-  /** Refuses a range that holds nothing. */
+  /** Refuses an empty range. */
   public VersionRange {
     if (lower != null && upper != null) {
       int order = lower.compareTo(upper);
@@ -85,7 +85,7 @@ public record VersionRange(
     return version.isRelease() || sameNumbers(version, lower) || sameNumbers(version, upper);
   }
 
-  /** Whether the two ranges touch: neither ends before the other begins. */
+  /** Whether the two ranges overlap: neither ends before the other begins. */
   public boolean overlaps(VersionRange other) {
     return reaches(this, other) && reaches(other, this);
   }

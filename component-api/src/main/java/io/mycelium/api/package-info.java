@@ -1,5 +1,5 @@
 /**
- * What a component author compiles against.
+ * The API that components compile against.
  *
  * <p>A component is one class that implements {@link Component}. The node calls {@code start} with
  * a {@link ComponentContext}, {@code run} with a {@link TaskContext} for each attempt at a task,
@@ -8,10 +8,9 @@
  * <p>Inputs and results of tasks are JSON by convention; {@link io.mycelium.api.json.Json} reads
  * and writes it.
  *
- * <p>Only the types of this package and of the JDK cross the border between node and component.
- * What a component takes from its context is closed by the node at unload; what it takes elsewhere
- * it must give back in {@code stop}. A facility that a node lacks is refused with {@link
- * NotAvailableException}.
+ * <p>Only the types of this package and of the JDK pass between node and component. At unload, the
+ * node closes the resources obtained from the context; the component must release all others in
+ * {@code stop}. Asking for a facility that the node lacks throws {@link NotAvailableException}.
  *
  * <p>A minimal component:
  *

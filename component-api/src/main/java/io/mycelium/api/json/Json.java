@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes JSON (RFC 8259) as plain Java values, for the inputs and results of tasks.
  *
  * <table>
- *   <caption>What a value is on each side</caption>
+ *   <caption>The mapping between JSON and Java types</caption>
  *   <tr><th>JSON</th><th>read as</th><th>written from</th></tr>
  *   <tr><td>object</td><td>{@code Map<String, Object>} in the order of the text</td>
  *       <td>any {@code Map} with {@code String}s as keys</td></tr>
@@ -21,23 +21,22 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>true, false, null</td><td>{@code Boolean}, null</td><td>{@code Boolean}, null</td></tr>
  * </table>
  *
- * <p>The reader is strict: it refuses a key that comes twice, a nesting deeper than {@value
- * #MAX_DEPTH}, a number out of range, bytes that are not UTF-8 and anything after the value. The
- * writer holds the same depth and refuses objects of any other kind. Refusals are {@link
- * IllegalArgumentException}s whose message an operator can act on, so that a component may let them
- * end its task.
+ * <p>The reader is strict: it refuses duplicate keys, nesting deeper than {@value #MAX_DEPTH}, a
+ * number out of range, bytes that are not UTF-8 and anything after the value. The writer has the
+ * same depth limit and refuses all other types. Refusals are {@link IllegalArgumentException}s
+ * whose message an operator can act on, so that a component may let them end its task.
  */
-// An author needs no annotations on the module path: they say something to tools only.
+// The annotations are only for tools, so authors don't need them on the module path.
 @SuppressWarnings("exports")
 public final class Json {
-  /** How many objects and arrays may lie in one another below the outermost value. */
+  /** The deepest nesting of objects and arrays below the outermost value. */
   public static final int MAX_DEPTH = 16;
 
   private static final int MAX_SHOWN_LENGTH = 80;
 
   private Json() {}
 
-  /** Reads one object; no bytes at all, or only white space, are the empty object. */
+  /** Parses one JSON object; empty or blank input gives an empty map. */
   public static Map<String, @Nullable Object> object(byte[] bytes) {
     String text = decode(bytes);
     return new JsonReader(text.isBlank() ? "{}" : text).document();
@@ -48,7 +47,7 @@ public final class Json {
     return JsonWriter.compact(value).getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Writes a value as UTF-8 for people: each part on a line of its own, and a line end. */
+  /** Writes a value as indented UTF-8, one member per line, with a final newline. */
   public static byte[] indented(@Nullable Object value) {
     return JsonWriter.indented(value).getBytes(StandardCharsets.UTF_8);
   }
@@ -64,7 +63,7 @@ public final class Json {
     }
   }
 
-  /** The beginning of a text, for a message. */
+  /** Truncates a text for use in an error message. */
   static String shown(String text) {
     return text.length() <= MAX_SHOWN_LENGTH ? text : text.substring(0, MAX_SHOWN_LENGTH) + "...";
   }

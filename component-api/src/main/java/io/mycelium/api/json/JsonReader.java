@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one text, by one method for each rule of the grammar. */
+/** A recursive-descent parser for one JSON text. */
 final class JsonReader {
   private static final int ESCAPE_DIGITS = 4;
 
@@ -18,7 +18,7 @@ final class JsonReader {
     this.text = text;
   }
 
-  /** The object that is the whole text. */
+  /** Parses the whole text as one object. */
   Map<String, @Nullable Object> document() {
     skip();
     if (peek() != '{') {
@@ -78,7 +78,7 @@ final class JsonReader {
     return list;
   }
 
-  /** What stands between two members, or before the end. */
+  /** Consumes the comma after a member, if the end does not follow; refuses a trailing comma. */
   private void separate(char end) {
     skip();
     if (peek() == end) {

@@ -4,7 +4,7 @@ import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one value. */
+/** Serializes one value as JSON. */
 final class JsonWriter {
   private static final String INDENT = "  ";
 
@@ -109,7 +109,7 @@ final class JsonWriter {
     out.append('"');
   }
 
-  /** Half a character, which UTF-8 cannot hold. */
+  /** Whether the character is an unpaired surrogate, which UTF-8 cannot encode. */
   private static boolean isUnpaired(CharSequence text, int at) {
     char each = text.charAt(at);
     if (Character.isHighSurrogate(each)) {
