@@ -6,13 +6,13 @@ import java.util.Arrays;
 
 /** One {@code <acceptedPin>} of the POM, as Maven fills it in. */
 public final class AcceptedPin {
-  /** The kind of call, for example {@code shutdown-hook}. */
+  /** The id of the lint rule, for example {@code shutdown-hook}. */
   String rule = "";
 
   /** A class, or a package with {@code .*}. */
   String where = "";
 
-  /** Why it does no harm here. */
+  /** Why the finding is harmless in this component. */
   String reason = "";
 
   /** For Maven. */

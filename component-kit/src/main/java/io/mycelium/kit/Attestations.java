@@ -13,25 +13,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a bundle says of its parts and of how it was made, in the forms that other tools read: a
- * bill of materials in <a href="https://cyclonedx.org/docs/1.6/json/">CycloneDX 1.6</a>, and
- * provenance as an <a href="https://slsa.dev/spec/v1.0/provenance">SLSA 1.0</a> statement of
- * in-toto. They are files of the bundle, so its publisher signs them. The same jars give the same
- * bytes.
+ * A bundle's supply-chain attestations, in standard formats: a bill of materials in <a
+ * href="https://cyclonedx.org/docs/1.6/json/">CycloneDX 1.6</a>, and provenance as an <a
+ * href="https://slsa.dev/spec/v1.0/provenance">SLSA 1.0</a> statement of in-toto. They are files of
+ * the bundle, so its publisher signs them. The same jars give the same bytes.
  *
  * @param made the module that is built
- * @param parts the jars of the bundle, by their path in it; the module's own one, too
+ * @param parts the jars of the bundle, including the module's own, by their path in it
  */
 record Attestations(Part made, Map<String, Part> parts) {
-  /** Where the bill of materials is in a bundle. */
+  /** The path of the bill of materials in a bundle. */
   static final String SBOM = "sbom.cdx.json";
 
-  /** Where the provenance is in a bundle. */
+  /** The path of the provenance statement in a bundle. */
   static final String PROVENANCE = "provenance.intoto.json";
 
   private static final String KIT = "pkg:maven/io.mycelium/component-kit@" + Component.API_VERSION;
 
-  /** A jar, by the names that Maven gives it. */
+  /** A jar and its Maven coordinates. */
   record Part(String group, String name, String version, Path file) {
     private String url() {
       return "pkg:maven/%s/%s@%s".formatted(group, name, version);
@@ -53,7 +52,7 @@ record Attestations(Part made, Map<String, Part> parts) {
     }
   }
 
-  /** The files, by their path in the bundle, written into a folder. */
+  /** Writes both files into a folder, and returns them by their path in the bundle. */
   Map<String, Path> write(Path folder) throws IOException {
     return Map.of(
         SBOM, Files.write(folder.resolve(SBOM), Json.indented(billOfMaterials())),

@@ -60,7 +60,7 @@ public final class BundleMojo extends AbstractMojo {
   @Parameter(defaultValue = "${project}", readonly = true, required = true)
   MavenProject project;
 
-  /** Where the folder {@code bundle} and the signed file go. */
+  /** The directory that receives the folder {@code bundle} and the signed file. */
   @SuppressWarnings("NullAway.Init")
   @Parameter(defaultValue = "${project.build.directory}", readonly = true, required = true)
   File buildDirectory;
@@ -80,37 +80,37 @@ public final class BundleMojo extends AbstractMojo {
   /** The class that implements {@code io.mycelium.api.Component}; must be given. */
   @Parameter String mainClass = "";
 
-  /** The module that holds the main class; the jar says it, and must agree if it is given. */
+  /** The module of the main class. Optional; if given, it must match the jar's module name. */
   @Parameter String moduleName = "";
 
   /**
-   * The range of versions of the component API that it runs on; without it, the versions that are
+   * The range of component API versions that the component runs on. The default is the versions
    * compatible with the one that this module is compiled against.
    */
   @Parameter String api = "";
 
-  /** Where it runs: {@code any}, or like {@code linux-x86_64}. */
+  /** The platform that the component runs on: {@code any}, or such as {@code linux-x86_64}. */
   @Parameter(defaultValue = "any")
   String platform = "any";
 
   /** Components that must be loaded first, each with a range: {@code <acme.base>^1.0.0}. */
   @Parameter Properties dependencies = new Properties();
 
-  /** Services that it offers, each with its version: {@code <acme.Greeter>1.0.0}. */
+  /** Services that the component offers, each with its version: {@code <acme.Greeter>1.0.0}. */
   @Parameter Properties provides = new Properties();
 
-  /** Services that it needs, each with a range: {@code <acme.Clock>*}. */
+  /** Services that the component needs, each with a range: {@code <acme.Clock>*}. */
   @Parameter Properties requires = new Properties();
 
-  /** How long its files stay on a node after the last use: {@code 30s}, {@code 15m}, {@code 2h}. */
+  /** How long a node keeps the bundle after its last use: {@code 30s}, {@code 15m}, {@code 2h}. */
   @Parameter(defaultValue = "1h")
   String retention = "1h";
 
-  /** The memory that one instance is expected to use: {@code 64 MiB}; 0 says nothing. */
+  /** The memory that one instance is expected to use: {@code 64 MiB}; 0 for unspecified. */
   @Parameter(defaultValue = "0")
   String memory = "0";
 
-  /** How far it must be kept from the node at least: {@code layer} or {@code process}. */
+  /** The minimum isolation tier: {@code layer} or {@code process}. */
   @Parameter(defaultValue = "layer")
   String isolation = "layer";
 
@@ -124,23 +124,23 @@ public final class BundleMojo extends AbstractMojo {
   /** The inputs of operations: {@code <greet>name:text times?:number}. */
   @Parameter Properties inputs = new Properties();
 
-  /** The quota that its data directory needs: {@code 20 GiB}; 0 for the node's default. */
+  /** The quota of the data directory: {@code 20 GiB}; 0 for the node's default. */
   @Parameter(defaultValue = "0")
   String dataQuota = "0";
 
-  /** The same for its scratch directory. */
+  /** The quota of the scratch directory, in the format of {@code dataQuota}. */
   @Parameter(defaultValue = "0")
   String scratchQuota = "0";
 
   /**
-   * Its permissions: {@code submit-tasks}, {@code read-audit}, {@code manage-updates}, {@code
-   * kubernetes}.
+   * The component's permissions: {@code submit-tasks}, {@code read-audit}, {@code manage-updates},
+   * {@code kubernetes}.
    */
   @Parameter List<String> permissions = new ArrayList<>();
 
   /**
-   * Findings of the lint that do no harm here: each {@code <acceptedPin>} has a {@code <rule>}, a
-   * class or package {@code <where>} and a {@code <reason>}.
+   * Harmless findings of the lint for calls that prevent unloading. Each {@code <acceptedPin>} has
+   * a {@code <rule>}, a class or package {@code <where>} and a {@code <reason>}.
    */
   @Parameter List<AcceptedPin> acceptedPins = new ArrayList<>();
 
@@ -196,7 +196,7 @@ public final class BundleMojo extends AbstractMojo {
     if (!jars.classPathReason().isEmpty()) {
       getLog().info("the component will run on a class path: " + jars.classPathReason());
     }
-    // Beside the folder, which takes it over with the jars.
+    // Written next to the bundle folder, and copied into it with the jars.
     files.put(
         PinReport.PATH, Files.write(buildDirectory.toPath().resolve(PinReport.PATH), pins.json()));
     files.putAll(attestations(jars).write(buildDirectory.toPath()));

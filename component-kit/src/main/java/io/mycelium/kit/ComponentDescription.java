@@ -18,18 +18,18 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * What the author wrote into the POM. An empty text stands for what was left out.
+ * The component's configuration from the POM. An empty string stands for an omitted element.
  *
  * @param component the name of the component
  * @param version the version of the release
  * @param mainClass the class that implements the component; must be given
  * @param moduleName the module that holds it; if given, the jar must agree
  * @param api the range of versions of the component API; must be given
- * @param platform where it runs
- * @param retention how long its files stay, as {@link Retention#parse} reads it
- * @param memory what one instance uses, as {@link MemorySize#parse} reads it
+ * @param platform the platform that it runs on
+ * @param retention how long a node keeps the unused bundle, as {@link Retention#parse} reads it
+ * @param memory the memory use of one instance, as {@link MemorySize#parse} reads it
  * @param links dependencies and services
- * @param isolation how far it must be kept from the node, as {@link Isolation#parse} reads it
+ * @param isolation the minimum isolation tier, as {@link Isolation#parse} reads it
  * @param restricted whether only nodes that an operator has entitled may have the bundle
  * @param operations the operations with their descriptions
  */
@@ -47,7 +47,7 @@ record ComponentDescription(
     Links links,
     Map<String, String> operations) {
   /**
-   * What the component needs of others and gives to them, each name with a range of versions.
+   * The component's dependencies and services, each name with a version range.
    *
    * @param dependencies components that must be loaded first
    * @param provides services that it offers
@@ -58,7 +58,7 @@ record ComponentDescription(
       Map<String, String> provides,
       Map<String, String> requires) {}
 
-  /** The declaration that the bundle will carry; refuses what a bundle can't carry. */
+  /** Builds the bundle's declaration; refuses missing or invalid values. */
   Declaration declaration(ComponentJars jars) {
     if (mainClass.isBlank()) {
       throw new KitException(

@@ -28,7 +28,7 @@ record ComponentJars(List<JarContent> all, Map<String, Path> files, String class
   private static final String FOLDER = "lib/";
   private static final String API = "io.mycelium.api";
 
-  /** What the declaration says of a jar that has no usable module name. */
+  /** The module name to declare for a jar that has no usable one. */
   private static final String UNNAMED = "unnamed";
 
   /** Refuses jars that a node could not load together. */
@@ -112,7 +112,7 @@ record ComponentJars(List<JarContent> all, Map<String, Path> files, String class
     }
   }
 
-  /** A class path would hide a module that the author requires and does not bundle. */
+  /** Refuses a required module that is not bundled, an error that a class path would hide. */
   private static void refuseMissingModules(List<JarContent> jars) {
     if (jars.stream().map(JarContent::module).anyMatch(Optional::isEmpty)) {
       return; // The required module may be the jar whose name is unknown.

@@ -55,7 +55,7 @@ final class ComponentLinking {
     return warnings;
   }
 
-  /** Each foreign class that the jar extends or calls, with a class that does; the main first. */
+  /** Maps each external class that the jar uses to one user, preferably the main class. */
   private static Map<String, String> users(JarContent own, String mainClass) throws IOException {
     Map<String, String> users = new TreeMap<>();
     List<String> names = new ArrayList<>(own.classes().keySet());

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Holds a component's jars against the rules about pins and what its author accepts of them. */
+/** Lints a component's jars for pins (calls that prevent unloading), minus accepted ones. */
 final class ComponentPins {
   private final AcceptedPins accepted;
 

@@ -18,7 +18,7 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the goal needs to know of one jar.
+ * The classes and the module descriptor of one jar.
  *
  * @param file the jar
  * @param classes the name of each class that this JDK would load, with its checksum
@@ -83,7 +83,7 @@ record JarContent(Path file, Map<String, Long> classes, @Nullable ModuleDescript
     return descriptor != null && !descriptor.isAutomatic();
   }
 
-  /** The modules that it needs at run time. */
+  /** The names of the modules that the jar requires at run time. */
   List<String> requiredModules() {
     return module().stream()
         .flatMap(module -> module.requires().stream())

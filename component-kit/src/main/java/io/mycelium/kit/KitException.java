@@ -2,7 +2,7 @@ package io.mycelium.kit;
 
 import java.io.Serial;
 
-/** What the author has to change before there can be a bundle. */
+/** A problem that the component's author must fix before the bundle can be built. */
 final class KitException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 

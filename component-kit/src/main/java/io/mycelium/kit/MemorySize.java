@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How authors write an amount of memory. */
+/** Parses the sizes that authors write in the POM. */
 final class MemorySize {
   private static final Pattern SHAPE = Pattern.compile("(\\d{1,15})|(\\d{1,9}) ?(KiB|MiB|GiB)");
   private static final Map<String, Integer> SHIFTS = Map.of("KiB", 10, "MiB", 20, "GiB", 30);
@@ -16,7 +16,7 @@ final class MemorySize {
     return parse("memory", text);
   }
 
-  /** The same for another element of the POM. */
+  /** Like {@link #parse(String)}; an error names the given POM element. */
   static long parse(String element, String text) {
     Matcher matcher = SHAPE.matcher(text);
     if (!matcher.matches()) {

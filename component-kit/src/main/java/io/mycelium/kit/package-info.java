@@ -1,12 +1,11 @@
 /**
- * The Maven plugin of component authors. Its one goal, {@code bundle}, takes the jar of a module
- * and the jars that it needs at run time, checks what a node would refuse later, and leaves a
- * {@link io.mycelium.distribution.bundle.PreparedBundle} in {@code target/bundle}; with a
- * publisher's key it signs it too.
+ * The Maven plugin for component authors. Its one goal, {@code bundle}, takes a module's jar and
+ * runtime dependencies, checks them for problems that a node would refuse later, and writes a
+ * {@link io.mycelium.distribution.bundle.PreparedBundle} to {@code target/bundle}. Given a
+ * publisher's key, it also signs the bundle.
  *
- * <p>{@link io.mycelium.kit.BundleMojo} is the shell that speaks with Maven. What the author writes
- * is a {@code ComponentDescription}, what the build made are {@code ComponentJars}; both are plain
- * Java.
+ * <p>{@link io.mycelium.kit.BundleMojo} is the adapter to Maven. {@code ComponentDescription} holds
+ * the author's configuration and {@code ComponentJars} the built jars; neither depends on Maven.
  */
 @NullMarked
 package io.mycelium.kit;

@@ -4,7 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import io.mycelium.api.Component;
 import java.lang.management.ManagementFactory;
 
-/** Whether the JVM of the tests is like that of a node, and what to change where it is not. */
+/** Checks that the test JVM is set up like a node's, and explains how to fix it if not. */
 final class BootLayer {
   private static final String API = "io.mycelium.api";
   private static final String SOFT_REFERENCES = "SoftRefLRUPolicyMSPerMB";
@@ -19,7 +19,7 @@ final class BootLayer {
     throw new IllegalStateException(missing(Component.API_VERSION.toString()));
   }
 
-  /** What to add to a POM, as text. */
+  /** The error message for a missing API module, with the lines to add to the POM. */
   static String missing(String version) {
     return """
     module io.mycelium.api is not in the boot layer of this JVM, so that no module can be \
@@ -36,7 +36,7 @@ final class BootLayer {
         .formatted(version, version);
   }
 
-  /** What to try when an unload is not proven in a JVM that keeps soft references for long. */
+  /** A hint for an unverified unload; empty unless this JVM keeps soft references too long. */
   static String softReferenceHint() {
     String value =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)

@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a node would get of the component.
+ * The code and metadata of the component under test, as a node would receive them.
  *
  * @param component its name
  * @param version its version
- * @param mainClass the class that implements it, or the function of its module of WebAssembly
+ * @param mainClass the class that implements it, or the entry function of its WebAssembly module
  * @param files its own jar and its libraries, or that module
- * @param isolation how far it must be kept from the node at least
- * @param memoryBytes the memory that it is expected to use; 0 says nothing
+ * @param isolation its minimum isolation tier
+ * @param memoryBytes the memory that it is expected to use; 0 for unspecified
  * @param provides the services that it may offer
  * @param requires the services that it needs
- * @param permissions those of its manifest; all, if it has none
+ * @param permissions the permissions in its manifest; all of them if there is no manifest
  */
 record CodeUnderTest(
     ComponentId component,
@@ -41,7 +41,7 @@ record CodeUnderTest(
   private static final ComponentId UNNAMED = new ComponentId("component-under-test");
   private static final Version FIRST = Version.parse("1.0.0");
 
-  /** What is on the path of the test; its jars are made in the folder. */
+  /** Takes the component from the test's class or module path; writes jars into the folder. */
   static CodeUnderTest onPath(String mainClass, Path folder) {
     return new CodeUnderTest(
         UNNAMED,
@@ -69,7 +69,7 @@ record CodeUnderTest(
         permissions);
   }
 
-  /** The same code with services that a test has named. */
+  /** A copy with the services that the test has declared added. */
   CodeUnderTest with(HarnessServices services) {
     return new CodeUnderTest(
         component,
@@ -83,7 +83,7 @@ record CodeUnderTest(
         permissions);
   }
 
-  /** What a build has prepared. */
+  /** Reads the component from a prepared bundle folder. */
   static CodeUnderTest prepared(Path folder) {
     if (!Files.isDirectory(folder)) {
       throw new IllegalStateException(

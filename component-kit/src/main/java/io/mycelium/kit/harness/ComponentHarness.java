@@ -21,9 +21,9 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A node with one component for each test of a class, in a field with {@code @RegisterExtension}:
- * loads it in the tier that its manifest states, lends it what a node lends, and after the test
- * unloads it and fails the test when that is not proven.
+ * A JUnit extension that runs one component on a new test node for each test. It loads the
+ * component in the tier of its manifest and provides a node's facilities. After the test, it
+ * unloads the component, and fails the test if the unload can't be verified.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -35,8 +35,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }
  * }</pre>
  *
- * <p>Everything that goes wrong in the component comes out as text: its classes are not those of
- * the test, even where they have the same name.
+ * <p>Failures in the component are reported as text, because its classes are loaded separately from
+ * the test's, even where they have the same name.
  */
 public final class ComponentHarness implements BeforeEachCallback, AfterEachCallback {
   private final Map<String, String> secrets = new LinkedHashMap<>();
@@ -49,23 +49,24 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
   }
 
   /**
-   * A component that is on the path of the test, with the modules that its module requires. A jar
-   * or a folder without a module-info does not say what it needs, so that it gets nothing.
+   * Tests a component from the test's class or module path, with the modules that it requires. If
+   * its libraries are not all declared or can't be modules, it gets the test's path as a class
+   * path.
    */
   public static ComponentHarness of(String mainClass) {
     return new ComponentHarness(HarnessPlan.of(folder -> CodeUnderTest.onPath(mainClass, folder)));
   }
 
-  /** A component as the goal {@code bundle} has prepared it, for example {@code target/bundle}. */
+  /** Tests the bundle that the goal {@code bundle} has prepared, such as {@code target/bundle}. */
   public static ComponentHarness ofPrepared(Path folder) {
     return new ComponentHarness(HarnessPlan.of(jars -> CodeUnderTest.prepared(folder)));
   }
 
   /**
-   * Keeps components so far from the node at least, as an operator would: with {@link
-   * Isolation#PROCESS} each is loaded in a JVM of its own. Without it the manifest decides.
+   * Sets the minimum isolation tier, as an operator would. With {@link Isolation#PROCESS}, each
+   * slot runs in its own JVM. By default the manifest decides.
    *
-   * @throws IllegalArgumentException for {@link Isolation#WASM}, which is how a component is built
+   * @throws IllegalArgumentException for {@link Isolation#WASM}, which depends on the build
    */
   public ComponentHarness withIsolation(Isolation minimum) {
     if (minimum == Isolation.WASM) {
@@ -77,10 +78,7 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return this;
   }
 
-  /**
-   * Sets what an operator would have set before the component is loaded; {@link #settings} changes
-   * it later.
-   */
+  /** Sets a setting before the component is loaded; {@link #settings} changes it later. */
   public ComponentHarness withSetting(String key, String value) {
     plan = plan.withSetting(key, value);
     return this;
@@ -93,7 +91,7 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
   }
 
   /**
-   * Fault: the node does not lend a facility, so that the component is refused it by name.
+   * Fault: the node lacks a facility, so the component's request for it throws.
    *
    * @throws IllegalArgumentException for {@link Facility#SERVICES}, which every node has
    */
@@ -107,28 +105,28 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
   }
 
   /**
-   * Says that the component offers a service, as its manifest would; what a build has prepared says
-   * so by itself.
+   * Declares that the component offers a service, as its manifest would. A prepared bundle already
+   * has this declaration.
    *
-   * @param contract its interface, on the path of the test
-   * @param range the versions of it that are fulfilled
+   * @param contract the service's interface, on the test's path
+   * @param range the versions of the contract that the component implements
    */
   public ComponentHarness providing(Class<?> contract, String range) {
     plan = plan.withServices(plan.services().withProvided(HarnessServices.named(contract, range)));
     return this;
   }
 
-  /** Says that the component needs a service, as its manifest would. */
+  /** Declares that the component needs a service, as its manifest would. */
   public ComponentHarness requiring(Class<?> contract, String range) {
     plan = plan.withServices(plan.services().withRequired(HarnessServices.named(contract, range)));
     return this;
   }
 
   /**
-   * Offers a service in the place of another component, from before the load on. Its arguments and
-   * results go over by copy, and an exception as text, as between components.
+   * Offers a stub for another component's service before the component is loaded. As between
+   * components, arguments and results are copied, and exceptions are passed as text.
    *
-   * @param implementation whose misconduct, slowness for example, is a fault for the component
+   * @param implementation the stub; make it slow or failing to inject a fault
    */
   public <S> ComponentHarness withService(Class<S> contract, String version, S implementation) {
     plan =
@@ -139,7 +137,7 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return this;
   }
 
-  /** Limits what the component's data directory may hold. */
+  /** Sets the quota of the component's data directory. */
   public ComponentHarness withDataQuota(long bytes) {
     plan = plan.withDataQuota(bytes);
     return this;
@@ -151,13 +149,13 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return this;
   }
 
-  /** Says how long to wait for the proof of an unload; 10 s without it. */
+  /** Sets how long to wait for an unload to be verified; the default is 10 s. */
   public ComponentHarness withUnloadLimit(Duration limit) {
     plan = plan.withUnloadLimit(limit);
     return this;
   }
 
-  /** Leaves {@link #load} to the test, which may want to see it fail. */
+  /** Disables the automatic load, so that the test can call {@link #load} and see it fail. */
   public ComponentHarness loadedByTheTest() {
     plan = plan.loadedByTheTest();
     return this;
@@ -221,12 +219,12 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return loaded;
   }
 
-  /** Loads the same code as another version, beside what is loaded. */
+  /** Loads the same code as another version, next to the loaded slots. */
   public HarnessSlot loadBeside(String version) {
     return node().load(node().code().withVersion(Version.parse(version)));
   }
 
-  /** Loads what another build has prepared, beside what is loaded. */
+  /** Loads another prepared bundle, next to the loaded slots. */
   public HarnessSlot loadBeside(Path prepared) {
     return node().load(CodeUnderTest.prepared(prepared));
   }
@@ -239,14 +237,14 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return node().load(node().code(), other);
   }
 
-  /** Unloads a slot, with whatever runs there, and waits for the proof or the suspect. */
+  /** Unloads a slot, even with running tasks, and waits until it is verified or leaked. */
   public UnloadOutcome unload(HarnessSlot unloaded) {
     return node().unload(unloaded);
   }
 
   /**
-   * Fault: the node stops, with whatever runs there, and starts again. The data directory and the
-   * store stay.
+   * Fault: restarts the node, which stops any running tasks. The data directory and the store are
+   * kept.
    */
   public HarnessSlot restart() {
     UnloadOutcome _ = unload(slot());
@@ -264,15 +262,15 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
   }
 
   /**
-   * Offers a service from now on; of several that will do, the newest version is called. Fault:
-   * when the registration is closed, its provider has left.
+   * Offers a service from now on; the newest matching version gets the calls. Close the
+   * registration to simulate the loss of the provider.
    */
   public <S> Registration offer(Class<S> contract, String version, S implementation) {
     return node()
         .offer(new HarnessServices.Stub<>(contract, Version.parse(version), implementation));
   }
 
-  /** A service of a loaded component, for the test to call as another component would. */
+  /** A proxy for a loaded component's service, for the test to call as another component would. */
   public <S> S service(Class<S> contract, String range) {
     return node().service(contract, range);
   }
@@ -317,12 +315,12 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return node().audit();
   }
 
-  /** The figures of the slot that was loaded last. */
+  /** The metrics of the slot that was loaded last. */
   public HarnessMetrics metrics() {
     return slot().metrics();
   }
 
-  /** The node's log of the component, each line after its level: {@code INFO ready}. */
+  /** The component's log lines, each prefixed with its level: {@code INFO ready}. */
   public List<String> log() {
     return node().log();
   }
@@ -332,7 +330,7 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     node().fillData();
   }
 
-  /** Ends that fault. */
+  /** Undoes {@link #fillData}. */
   public void freeData() {
     node().freeData();
   }

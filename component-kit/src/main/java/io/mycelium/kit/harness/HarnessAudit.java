@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 /** The audit events of all components of a test, in memory. */
 final class HarnessAudit {
-  /** Small, so that tests meet the end of a page, and a page fits into a frame. */
+  /** Small, so that tests exercise paging and a page fits into a frame of the process tier. */
   private static final int PAGE = 4;
 
   private final List<Audit.Entry> entries = new ArrayList<>();

@@ -51,12 +51,12 @@ public final class HarnessHttp {
     this.headers = headers;
   }
 
-  /** The same with a token of another role; the token's name is {@code test}. */
+  /** A copy that calls with a token of another role; the token's name is {@code test}. */
   public HarnessHttp as(HttpRoutes.Role other) {
     return new HarnessHttp(exchange, component, other, headers);
   }
 
-  /** The same with one more header. */
+  /** A copy that sends one more header. */
   public HarnessHttp withHeader(String name, String value) {
     Map<String, List<String>> more = new HashMap<>(headers);
     more.put(name, List.of(value));

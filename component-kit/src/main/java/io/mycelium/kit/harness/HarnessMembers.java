@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The nodes that the node of the test knows: itself, and whom the test adds. */
+/** The members that the test node knows: itself and the nodes that the test adds. */
 public final class HarnessMembers implements Members {
   private static final double REPUTATION = 0.5;
 
@@ -22,7 +22,7 @@ public final class HarnessMembers implements Members {
     members.put(self, new Member(self, Kind.RHIZOMORPH, "", true, REPUTATION));
   }
 
-  /** Adds a node, or says something else of it, and tells the component. */
+  /** Adds or updates a node, and notifies the component. */
   public void set(Member member) {
     synchronized (this) {
       members.put(member.node(), member);
@@ -30,7 +30,7 @@ public final class HarnessMembers implements Members {
     tell();
   }
 
-  /** Takes a node away and tells the component; the node of the test stays. */
+  /** Removes a node and notifies the component; the test node can't be removed. */
   public void remove(NodeId node) {
     synchronized (this) {
       if (node.equals(self)) {

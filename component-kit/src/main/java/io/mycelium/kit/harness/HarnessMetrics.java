@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** The figures of one slot, held to the rules of a node and readable by the test. */
+/** The metrics of one slot, validated as on a node and readable by the test. */
 public final class HarnessMetrics implements Metrics {
   private static final Pattern NAME =
       Pattern.compile("[a-z][a-z0-9_]{0,%d}".formatted(MAX_NAME_LENGTH - 1));
@@ -31,13 +31,13 @@ public final class HarnessMetrics implements Metrics {
 
   HarnessMetrics() {}
 
-  /** The value of a counter or a gauge, or the seconds of a timer together; 0 when unknown. */
+  /** The value of a counter or gauge, or the total seconds of a timer; 0 if unknown. */
   public synchronized double value(String name) {
     Figure figure = figures.get(name);
     return figure == null ? 0 : figure.value;
   }
 
-  /** How often a figure was changed or a time recorded; 0 when it is unknown. */
+  /** How often a metric was updated; 0 if it is unknown. */
   public synchronized long count(String name) {
     Figure figure = figures.get(name);
     return figure == null ? 0 : figure.count;

@@ -64,7 +64,7 @@ public final class HarnessNetwork {
     exchange(node).close();
   }
 
-  /** Ends that fault. */
+  /** Undoes {@link #disconnect}. */
   public void reconnect(NodeId node) {
     cutOff.remove(node);
   }

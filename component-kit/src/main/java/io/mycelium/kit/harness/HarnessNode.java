@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** The node of one test: its tiers with all that it lends, and the slots that it has loaded. */
+/** The node of one test: its isolation tiers, its facilities and its loaded slots. */
 final class HarnessNode {
   private static final NodeId SELF = new NodeId("a1".repeat(32));
   private static final long SCRATCH_QUOTA_BYTES = 64L * 1024 * 1024;
@@ -218,7 +218,7 @@ final class HarnessNode {
     return plan.lacking().contains(facility) ? null : given;
   }
 
-  /** Unloads a slot and keeps in mind whether that is proven. */
+  /** Unloads a slot, and records a leak if the unload is not verified. */
   UnloadOutcome unload(HarnessSlot slot) {
     UnloadOutcome outcome = slot.unload();
     if (loaded.remove(slot.name()) != null && outcome instanceof UnloadOutcome.Leaked(var path)) {
@@ -236,7 +236,7 @@ final class HarnessNode {
 
   void fillData() {
     try (var file = new java.io.RandomAccessFile(data().resolve(FILLER).toFile(), "rw")) {
-      // Only its length counts; nothing of it is written.
+      // A sparse file is enough, because the quota counts only its length.
       file.setLength(plan.dataQuotaBytes() + 1);
     } catch (IOException e) {
       throw new UncheckedIOException("the data directory can't be filled", e);
@@ -251,7 +251,7 @@ final class HarnessNode {
     }
   }
 
-  /** Unloads what is left; returns what is not proven to be gone, as text. */
+  /** Unloads the remaining slots; returns a description of all leaks, if there are any. */
   Optional<String> close() {
     List.copyOf(loaded.values()).forEach(this::unload);
     network.close();

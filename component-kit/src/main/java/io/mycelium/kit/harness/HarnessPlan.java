@@ -12,16 +12,16 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * What a test wants its node to be like.
+ * The configuration of a test's node.
  *
- * @param code finds the code; gets a folder for jars that have to be made
- * @param isolation how far the operator wants components kept from the node at least
- * @param settings what the operator has set
- * @param services the services around it
- * @param lacking the facilities that the node does not lend
- * @param dataQuotaBytes the most that the component's directory may hold
- * @param limits of time
- * @param unloadLimit when an unload that is not proven counts as a leak
+ * @param code finds the component's code, given a folder for generated jars
+ * @param isolation the operator's minimum isolation tier
+ * @param settings the operator's settings
+ * @param services the declared services and the stubs
+ * @param lacking the facilities that the node does not provide
+ * @param dataQuotaBytes the quota of the component's data directory
+ * @param limits the runtime's timeouts and intervals
+ * @param unloadLimit the time after which an unverified unload counts as a leak
  * @param loadsAtOnce whether the component is loaded before the test begins
  */
 record HarnessPlan(
@@ -37,7 +37,7 @@ record HarnessPlan(
   private static final long DATA_QUOTA_BYTES = 64L * 1024 * 1024;
   private static final Duration UNLOAD_LIMIT = Duration.ofSeconds(10);
 
-  /** Collections are forced sooner than on a node, for nobody's task waits for them. */
+  /** Garbage collections are forced more often than on a node, since they delay no real task. */
   private static final Duration COLLECTION_INTERVAL = Duration.ofMillis(100);
 
   HarnessPlan {

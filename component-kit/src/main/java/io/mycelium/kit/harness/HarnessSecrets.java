@@ -20,7 +20,7 @@ public final class HarnessSecrets {
     this.component = component;
   }
 
-  /** Sets a secret and tells the component. */
+  /** Sets a secret and notifies the component. */
   public synchronized void set(String name, byte[] value) {
     if (value.length > Secrets.MAX_SECRET_BYTES) {
       throw new IllegalArgumentException(
@@ -31,7 +31,7 @@ public final class HarnessSecrets {
     versions.changed(component, name, ++changes);
   }
 
-  /** Removes a secret and tells the component. */
+  /** Removes a secret and notifies the component. */
   public synchronized void remove(String name) {
     if (values.remove(name) != null) {
       versions.changed(component, name, ++changes);

@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The services around the component under test.
+ * The services that the component under test declares, and the test's stubs.
  *
- * @param provides what its manifest says that it offers
- * @param requires what its manifest says that it needs
- * @param stubs what the test offers in the place of other components
+ * @param provides the services that the component offers
+ * @param requires the services that the component needs
+ * @param stubs the services that the test offers in place of other components
  */
 record HarnessServices(List<Contract> provides, List<Contract> requires, List<Stub<?>> stubs) {
   static final HarnessServices NONE = new HarnessServices(List.of(), List.of(), List.of());
@@ -31,15 +31,13 @@ record HarnessServices(List<Contract> provides, List<Contract> requires, List<St
   }
 
   /**
-   * An implementation that the test brings.
+   * A service implementation that the test supplies.
    *
    * @param contract its interface; the component has its own copy of it
-   * @param version which it fulfils
+   * @param version the version of the contract that it implements
    */
   record Stub<S>(Class<S> contract, Version version, S implementation) {
-    /**
-     * Offers it until the registration is closed. Values go over by copy, as between components.
-     */
+    /** Offers the stub until the registration is closed. Values are passed by copy. */
     Registration offer(ServiceEndpoint door, long number) {
       return door.offer(
           named(contract, version.toString()),
@@ -56,7 +54,7 @@ record HarnessServices(List<Contract> provides, List<Contract> requires, List<St
     return new Contract(contract.getName(), VersionRange.parse(range));
   }
 
-  /** The contract as the component offers it, for the test to call. */
+  /** A proxy through which the test calls the component's service. */
   static <S> S of(ServiceEndpoint door, Class<S> contract, String range) {
     return ServiceProxy.of(contract, door, named(contract, range), TEST.value());
   }

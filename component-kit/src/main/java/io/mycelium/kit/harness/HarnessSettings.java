@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The settings of the component on the node of the test, which the test changes while it runs. What
- * is above a limit of {@link Configuration} is refused as on a node.
+ * The component's settings on the test node, which the test can change at any time. The limits of
+ * {@link Configuration} are enforced as on a node.
  */
 public final class HarnessSettings implements Configuration {
   private final HeldConfiguration held;
@@ -19,14 +19,14 @@ public final class HarnessSettings implements Configuration {
     held = new HeldConfiguration(initial);
   }
 
-  /** Gives a key another value and tells the component. */
+  /** Sets a value and notifies the component. */
   public synchronized void set(String key, String value) {
     Map<String, String> values = HeldConfiguration.valuesOf(held);
     values.put(key, value);
     held.replace(values);
   }
 
-  /** Takes a key away and tells the component. */
+  /** Removes a key and notifies the component. */
   public synchronized void remove(String key) {
     Map<String, String> values = HeldConfiguration.valuesOf(held);
     values.remove(key);

@@ -40,12 +40,12 @@ public final class HarnessSlot {
     return component.name();
   }
 
-  /** How far it is kept from the JVM of the test. */
+  /** The isolation tier that the slot runs in. */
   public Isolation isolation() {
     return isolation;
   }
 
-  /** Its figures. */
+  /** The slot's metrics. */
   public HarnessMetrics metrics() {
     HarnessTiers.requireLent(isolation, Facility.METRICS);
     return metrics;
@@ -57,8 +57,8 @@ public final class HarnessSlot {
   }
 
   /**
-   * Starts an operation and returns at once. What the slot does not take fails, as on a node:
-   * because it unloads, runs too many tasks, or the component has used up its quota.
+   * Starts an operation and returns at once. As on a node, the task fails if the slot is unloading
+   * or runs too many tasks, or if the component has exceeded its quota.
    */
   public HarnessTask submit(String operation, String json) {
     String id = "t-" + tasks.incrementAndGet();
@@ -79,7 +79,7 @@ public final class HarnessSlot {
     }
   }
 
-  /** A task that was over before it began. */
+  /** A task that the slot refused to start. */
   private record Refused(String reason) implements RunningTask {
     @Override
     public CompletableFuture<TaskOutcome> outcome() {
@@ -90,7 +90,7 @@ public final class HarnessSlot {
     public void cancel() {}
   }
 
-  /** Stops and unloads it, with whatever runs there, and waits for the proof or the suspect. */
+  /** Unloads the slot, even with running tasks, and waits until it is verified or leaked. */
   public UnloadOutcome unload() {
     long limit = unloadLimit.toSeconds() + EXTRA_SECONDS;
     try {

@@ -12,9 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * The key-value store of a fleet in memory, with the limits and refusals of the real one, shared by
- * all slots of one test and kept while they come and go. Its faults are those that a fleet has: an
- * answer that is lost, an owner that is silent.
+ * An in-memory key-value store with the limits and errors of the real one. All slots of a test
+ * share it, and it survives their unload. It can simulate a fleet's faults: lost answers and an
+ * unresponsive store.
  */
 public final class HarnessStore implements KeyValueStore {
   /** The most bytes of all values, as in a fleet. */
@@ -37,14 +37,14 @@ public final class HarnessStore implements KeyValueStore {
 
   HarnessStore() {}
 
-  /** Fault: so many writes from now on happen, but their answer is lost. */
+  /** Fault: this many of the next writes take effect, but their answers are lost. */
   public synchronized void loseAnswers(int writes) {
     lostAnswers = writes;
   }
 
   /**
-   * Fault: no call is answered, and each fails at once as it would in a fleet after its time is
-   * over. Nothing is written. Watches stay open and hear nothing.
+   * Fault: each call fails at once, with the exception of a timeout in a fleet. Nothing is written.
+   * Watches stay open but receive no changes.
    */
   public synchronized void fallSilent() {
     answering = Answering.NEVER;
@@ -68,7 +68,7 @@ public final class HarnessStore implements KeyValueStore {
     return watchers.size();
   }
 
-  /** The value of a key as text, past all faults; nothing when it is not there. */
+  /** The value of a key as text, bypassing all faults; empty if the key is absent. */
   public synchronized Optional<String> text(String key) {
     Entry entry = entries.get(key);
     return entry == null || entry.deleted()
@@ -76,7 +76,7 @@ public final class HarnessStore implements KeyValueStore {
         : Optional.of(new String(entry.value(), java.nio.charset.StandardCharsets.UTF_8));
   }
 
-  /** Writes past all faults, as the same component on another node would. */
+  /** Writes a value, bypassing all faults, as the component on another node would. */
   public synchronized void set(String key, byte[] value) {
     Entry written = change(key, value, versionOf(key), false);
     tell(written);

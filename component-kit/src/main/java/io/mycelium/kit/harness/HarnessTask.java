@@ -13,9 +13,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A task that was given to a slot: what it has told so far, and how it ends. */
+/** A task that was submitted to a slot, with its progress, log and outcome. */
 public final class HarnessTask {
-  /** How long a test waits for anything that a task does. */
+  /** The timeout of every wait for a task. */
   public static final Duration WAIT_LIMIT = Duration.ofSeconds(30);
 
   private final String name;
@@ -30,14 +30,14 @@ public final class HarnessTask {
   }
 
   /**
-   * How far a task said it is.
+   * One progress report of a task.
    *
    * @param fraction from 0 to 1
-   * @param message for people
+   * @param message human-readable text
    */
   public record Report(double fraction, String message) {}
 
-  /** What a task tells while it runs. */
+  /** Collects the progress reports and log lines of a running task. */
   static final class Reports implements TaskInvocation.Listener {
     private final List<Report> progress = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class HarnessTask {
     }
   }
 
-  /** The reports of progress, thinned out as on a node. */
+  /** The progress reports so far, throttled as on a node. */
   public List<Report> progress() {
     synchronized (reports) {
       return List.copyOf(reports.progress);
@@ -93,7 +93,7 @@ public final class HarnessTask {
         () -> reports.lines.stream().anyMatch(line -> line.contains(part)));
   }
 
-  /** Waits until the task has reported that it is at least so far. */
+  /** Waits until the task has reported at least this progress. */
   public void awaitProgress(double fraction) {
     await(
         "progress of " + fraction,
@@ -117,12 +117,12 @@ public final class HarnessTask {
     return outcome == null ? "runs" : "ended as " + text(outcome);
   }
 
-  /** Tells the task to stop, as a user or the end of its time limit does. */
+  /** Tells the task to stop, as a user's cancellation or an expired time limit does. */
   public void cancel() {
     running.cancel();
   }
 
-  /** Waits for its end. */
+  /** Waits for the task to end and returns its outcome. */
   public TaskOutcome outcome() {
     try {
       return running.outcome().get(WAIT_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
@@ -137,7 +137,7 @@ public final class HarnessTask {
     }
   }
 
-  /** Waits for its success and returns the result as text; fails the test otherwise. */
+  /** Waits for the task to succeed and returns the result as text; fails the test otherwise. */
   public String result() {
     return switch (outcome()) {
       case TaskOutcome.Succeeded(byte[] result) -> new String(result, StandardCharsets.UTF_8);
@@ -145,7 +145,7 @@ public final class HarnessTask {
     };
   }
 
-  /** Waits for its failure and returns the reason; fails the test otherwise. */
+  /** Waits for the task to fail and returns the reason; fails the test otherwise. */
   public String failure() {
     return switch (outcome()) {
       case TaskOutcome.Failed(String reason) -> reason;

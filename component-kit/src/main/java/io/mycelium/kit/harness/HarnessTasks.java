@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** The tasks that the component has submitted. Nothing runs them: the test says how each goes. */
+/** The tasks that the component has submitted. They never run: the test sets their states. */
 public final class HarnessTasks {
   private final ComponentId component;
   private final Map<String, Spec> specs = new LinkedHashMap<>();
@@ -34,12 +34,12 @@ public final class HarnessTasks {
     this.component = component;
   }
 
-  /** What was submitted, in order. */
+  /** The submitted tasks, in order. */
   public synchronized List<Spec> submitted() {
     return List.copyOf(specs.values());
   }
 
-  /** How a task is now. */
+  /** The current status of a task. */
   public synchronized Status status(String name) {
     Status status = statuses.get(name);
     if (status == null) {
@@ -48,7 +48,7 @@ public final class HarnessTasks {
     return status;
   }
 
-  /** Says that a task runs on a node. */
+  /** Marks a task as running on a node. */
   public synchronized void start(String name, NodeId node) {
     set(name, new Status(status(name).id(), State.RUNNING, Optional.of(node), "", new byte[0]));
   }
@@ -63,7 +63,7 @@ public final class HarnessTasks {
     end(name, State.FAILED, reason, new byte[0]);
   }
 
-  /** Says that a task which the component runs is cancelled or over; until then it is wanted. */
+  /** Makes {@link Tasks#isWanted} return false for a task, as if it were cancelled or over. */
   public void withdraw(TaskId task) {
     withdrawn.add(task);
   }

@@ -28,14 +28,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** The tiers of isolation that a node has, and the programs beside its JVM, for one test. */
+/** The isolation tiers and the child processes of one test's node. */
 final class HarnessTiers {
   private static final Programs.Later LATER =
       (after, action) ->
           CompletableFuture.delayedExecutor(after.toMillis(), TimeUnit.MILLISECONDS)
               .execute(action);
 
-  /** What a module of WebAssembly can import, beside its logs. */
+  /** The facilities that a WebAssembly module can import, besides logging. */
   private static final Set<Facility> OF_MODULES =
       EnumSet.of(Facility.KEY_VALUE, Facility.CONFIGURATION);
 
@@ -47,7 +47,7 @@ final class HarnessTiers {
   private final Programs programs;
 
   /**
-   * @param limits of time for components
+   * @param limits the timeouts for components
    * @param folder where processes have their sockets and working folders; heap dumps are made
    *     beside it
    */
@@ -73,7 +73,7 @@ final class HarnessTiers {
   }
 
   /**
-   * Refuses what a component can't have where it runs.
+   * Refuses a facility that the isolation tier does not provide.
    *
    * @throws NotAvailableException with the name of the tier
    */
@@ -94,7 +94,7 @@ final class HarnessTiers {
     };
   }
 
-  /** Where components of all tiers offer and call services. */
+  /** The endpoint through which components of all tiers offer and call services. */
   ServiceEndpoint services() {
     return layers.services();
   }
@@ -103,16 +103,16 @@ final class HarnessTiers {
     return programs.of(component);
   }
 
-  /** The names of the slots in this JVM whose unload is not proven although its time is over. */
+  /** The names of the slots in this JVM whose unload was not verified in time. */
   List<String> leaked() {
     return layers.leaked();
   }
 
-  /** Ends what still runs; returns the processes that are left all the same. */
+  /** Stops all tiers and processes; returns the ids of the processes that survived. */
   List<Long> close() {
     layers.close();
     dumps.close();
-    // They may still write into the folder that is deleted next. The waits end: a kill has a limit.
+    // Wait, since processes may write into the folder that is deleted next. Kills have a timeout.
     var _ = programs.end().join();
     List<Long> left = processes.endLeftovers().join();
     calls.shutdownNow();

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the component and its libraries on the class path and the module path of the test, and
- * makes jars of what are folders there, for a node only loads jars.
+ * packs class folders into jars, because a node loads only jars.
  */
 final class ModulesOnPath {
   private static final List<Class<?>> NODE =
@@ -41,7 +41,7 @@ final class ModulesOnPath {
 
   private final Path folder;
 
-  /** Jars that are made go into the folder. */
+  /** Creates a finder that writes the jars that it packs into the folder. */
   ModulesOnPath(Path folder) {
     this.folder = folder;
   }
@@ -60,7 +60,7 @@ final class ModulesOnPath {
         .orElseGet(() -> classPath(own, path));
   }
 
-  /** Empty if an automatic module is needed, since that does not say what it needs in turn. */
+  /** The required modules' jars; empty if one is automatic, since its own needs are unknown. */
   private Optional<List<Path>> modules(Path own, ModuleDescriptor start, List<Path> path) {
     if (start.isAutomatic()) {
       return Optional.empty();
@@ -86,7 +86,7 @@ final class ModulesOnPath {
     return Optional.of(List.copyOf(jars.values()));
   }
 
-  /** What a module requires, and the providers of its services, such as a JDBC driver. */
+  /** The modules that a module requires, and its service providers, such as a JDBC driver. */
   private static List<ModuleReference> needed(
       ModuleDescriptor module, Map<String, ModuleReference> known) {
     List<ModuleReference> needed = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** What the tests of the harness run. */
+/** Sample components for the tests of the harness. */
 @NullMarked
 package io.mycelium.kit.harness.sample;
 
