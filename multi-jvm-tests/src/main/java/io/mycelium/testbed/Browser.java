@@ -95,7 +95,7 @@ public final class Browser implements AutoCloseable {
     }
   }
 
-  /** Goes to an address. */
+  /** Navigates to a URL. */
   public void open(String url) {
     post("/url", Map.of("url", url));
   }
@@ -111,7 +111,7 @@ public final class Browser implements AutoCloseable {
     return script(all + ".map(each => each.innerText).join('\\n')", selector).asText();
   }
 
-  /** Waits until those elements have each of these texts. */
+  /** Waits until the elements that a CSS selector finds contain each of these texts. */
   public void await(String selector, String... texts) {
     try {
       Waiting.awaitTrue(

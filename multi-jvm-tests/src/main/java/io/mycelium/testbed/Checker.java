@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What must be true of a fleet after any faults, once they are undone and its tasks are over. */
+/** The invariants that a fleet must satisfy once all faults are undone and all tasks ended. */
 public enum Checker {
   /** Each task that was accepted, and each outcome that a client was told, is in the log. */
   NOTHING_LOST(LogChecks::lost),
@@ -31,12 +31,12 @@ public enum Checker {
     this.check = check;
   }
 
-  /** What this checker finds wrong; empty if nothing is. */
+  /** The violations of this invariant; empty if there are none. */
   public List<String> violations(Observation fleet) {
     return check.apply(fleet);
   }
 
-  /** What any checker finds wrong, each line after the checker's name. */
+  /** The violations of all invariants, each prefixed with the checker's name. */
   public static List<String> all(Observation fleet) {
     List<String> wrong = new ArrayList<>();
     for (Checker checker : values()) {
@@ -46,9 +46,9 @@ public enum Checker {
   }
 
   /**
-   * Observes a fleet until no checker finds anything, for a fleet needs time to come to rest.
+   * Polls a fleet until no checker finds a violation, since a fleet needs time to settle.
    *
-   * @return what was still wrong after the limit
+   * @return the violations that remained at the timeout
    */
   public static List<String> awaitAll(Supplier<Observation> fleet, Duration limit) {
     AtomicReference<List<String>> wrong = new AtomicReference<>(List.of());

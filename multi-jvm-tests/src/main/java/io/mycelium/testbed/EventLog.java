@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The event log of a fleet, read where it is kept: no node is asked, so none is woken by it. */
+/** Reads a fleet's event log directly from the journal, so that reading wakes no entity. */
 public final class EventLog implements AutoCloseable {
   private static final CBORMapper CBOR = new CBORMapper();
   private static final int PAGE = 1_000;
@@ -30,7 +30,7 @@ public final class EventLog implements AutoCloseable {
     return new EventLog(JournalStores.reader(connectionFile));
   }
 
-  /** All events of all entities whose id begins so, in their order. */
+  /** The events of all entities whose id has this prefix, in log order. */
   public List<LoggedEvent> events(String idPrefix) {
     List<LoggedEvent> events = new ArrayList<>();
     long after = 0;
@@ -73,12 +73,12 @@ public final class EventLog implements AutoCloseable {
     return events("Component|" + node.id() + "/" + component);
   }
 
-  /** How the bundle of a release came to a node, as its instance has written it down. */
+  /** The download evidence that a node's instance recorded when it cached this version. */
   public JsonNode evidence(FleetNode node, String component, String version) {
     return evidence(ofInstance(node, component), version);
   }
 
-  /** How the bundle of a release came to the node of a host. */
+  /** The download evidence that the instance on a host recorded when it cached this version. */
   public JsonNode evidence(HostNode node, String component, String version) {
     return evidence(ofInstance(node, component), version);
   }
@@ -102,7 +102,7 @@ public final class EventLog implements AutoCloseable {
         () -> ofTask(task).stream().filter(wanted).findFirst().or(Optional::empty));
   }
 
-  /** What is wrong with the chains of all entities; empty if nothing is. */
+  /** The defects in the hash chains of all entities; empty if there are none. */
   public List<String> brokenChains() {
     return Chains.broken(journal);
   }

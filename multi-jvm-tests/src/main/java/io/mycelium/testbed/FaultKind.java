@@ -21,7 +21,7 @@ public enum FaultKind {
   FREEZE_HOST,
   /** A host loses power. */
   POWER_OFF,
-  /** The largest minority is cut off from the other nodes; all reach the store and the client. */
+  /** The largest minority is cut off from the other nodes; store and client stay reachable. */
   PARTITION,
   /** The packets from one host to the other nodes are dropped. */
   ONE_WAY_PARTITION,
@@ -55,7 +55,7 @@ public enum FaultKind {
     }
   }
 
-  /** Injects the fault at the first of the nodes, which are all nodes in any order. */
+  /** Injects the fault at the first node of the list, which holds all nodes in any order. */
   Injected inject(HostFleet fleet, List<HostNode> nodes) {
     HostNode node = nodes.getFirst();
     Host host = node.host();
@@ -115,7 +115,7 @@ public enum FaultKind {
     }
   }
 
-  /** Its name in reports, for example {@code power-off}. */
+  /** The name used in reports, for example {@code power-off}. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A fleet that runs: a warden and its nodes, each a process, in one directory. */
+/** A running fleet on this machine: a warden process and its node processes, in one directory. */
 public final class Fleet implements AutoCloseable {
   private static final Pattern READY = Pattern.compile("(?m)^READY (\\S+) (\\S+) process (\\d+) ");
 
@@ -86,7 +86,7 @@ public final class Fleet implements AutoCloseable {
         .toList();
   }
 
-  /** Where the project is. */
+  /** The root directory of the checkout or installation under test. */
   public Path projectHome() {
     return home;
   }
@@ -101,17 +101,17 @@ public final class Fleet implements AutoCloseable {
     return data;
   }
 
-  /** Its command line. */
+  /** The command line for this fleet. */
   public Verbs verbs() {
     return verbs;
   }
 
-  /** Who signs and publishes its components. */
+  /** The publisher that signs and publishes the fleet's components. */
   public Publisher publisher() {
     return publisher;
   }
 
-  /** Its nodes, in the order of their names. */
+  /** The nodes, sorted by name. */
   public List<FleetNode> nodes() {
     return nodes;
   }
@@ -147,12 +147,12 @@ public final class Fleet implements AutoCloseable {
     return nodes.stream().filter(node -> !left.contains(node)).toList();
   }
 
-  /** Its tasks. */
+  /** A client for the fleet's tasks. */
   public Tasks tasks() {
     return new Tasks(() -> anyReady().api());
   }
 
-  /** Its event log, read without asking any node; to be closed. */
+  /** Opens the event log, which is read without asking any node; the caller closes it. */
   public EventLog openLog() {
     return EventLog.open(data.resolve("journal/journal.connection"));
   }
@@ -169,7 +169,7 @@ public final class Fleet implements AutoCloseable {
     }
   }
 
-  /** What a node says of all nodes, by their ids. */
+  /** The facts of all nodes as the viewer reports them; empty if the request fails. */
   public List<JsonNode> described(FleetNode viewer) {
     NodeApi.Reply reply = viewer.api().get("/v1/nodes");
     return reply.isDone()
@@ -185,7 +185,7 @@ public final class Fleet implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /** The processes of the nodes, in their order. */
+  /** The process ids of the nodes, in the order of {@link #nodes()}. */
   public List<Long> pids() {
     return nodes.stream().map(FleetNode::pid).toList();
   }
@@ -202,12 +202,12 @@ public final class Fleet implements AutoCloseable {
     all.forEach(pid -> Processes.kill(pid, Waiting.LIMIT));
   }
 
-  /** Starts it again, after its end or after that of its warden. */
+  /** Starts the fleet again after the whole fleet, or only its warden, has stopped. */
   public void up() {
     verbs.done("up", "--detach");
   }
 
-  /** Undoes what was done to its nodes, and waits until each of them sees all of them up. */
+  /** Thaws, releases and resumes all nodes, and waits until each sees all of them up. */
   public void heal() {
     nodes.forEach(FleetNode::heal);
     nodes.forEach(FleetNode::awaitReady);
@@ -225,12 +225,12 @@ public final class Fleet implements AutoCloseable {
     }
   }
 
-  /** The ends of all its logs. */
+  /** The tails of all the fleet's logs. */
   public String logs() {
     return FleetLogs.tails(data);
   }
 
-  /** Ends it, and kills what did not end by itself. */
+  /** Stops the fleet, and kills the processes that did not exit. */
   @Override
   public void close() {
     try {
@@ -243,7 +243,7 @@ public final class Fleet implements AutoCloseable {
     }
   }
 
-  /** Removes its files. */
+  /** Deletes the fleet's files. */
   public void delete() {
     try (Stream<Path> files = Files.walk(work)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

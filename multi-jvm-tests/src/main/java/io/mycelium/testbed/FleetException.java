@@ -1,15 +1,15 @@
 package io.mycelium.testbed;
 
-/** The fleet, or the machine below it, did not do what the test needs. */
+/** Thrown when the fleet or the machine that runs it does not do what the test needs. */
 public final class FleetException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** What went wrong. */
+  /** Creates the exception with a message. */
   public FleetException(String message) {
     super(message);
   }
 
-  /** What went wrong, and why. */
+  /** Creates the exception with a message and a cause. */
   public FleetException(String message, Throwable cause) {
     super(message, cause);
   }

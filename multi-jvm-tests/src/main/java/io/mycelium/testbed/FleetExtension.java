@@ -10,9 +10,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * One fleet for the tests of a class, in a static field with {@code @RegisterExtension}: started
- * before the first, healed after each, judged and ended after the last. With a failure come the
- * ends of its logs, and its directory stays.
+ * A JUnit extension, for a static field, that runs one fleet for a test class. The fleet starts
+ * before the first test, is healed after each, and is checked and stopped after the last. A failure
+ * carries the tails of the logs, and the fleet's directory is kept.
  */
 public final class FleetExtension
     implements BeforeAllCallback,
@@ -27,7 +27,7 @@ public final class FleetExtension
     this.plan = plan;
   }
 
-  /** An extension that starts this. */
+  /** An extension that starts a fleet with this plan. */
   public static FleetExtension of(FleetPlan plan) {
     return new FleetExtension(plan);
   }
@@ -85,7 +85,7 @@ public final class FleetExtension
     }
   }
 
-  /** Holds the whole log against what must be true of any log. */
+  /** Checks the whole event log for broken hash chains and violations of {@link History}. */
   private static void judge(Fleet fleet) {
     List<String> wrong = new ArrayList<>();
     try (EventLog log = fleet.openLog()) {

@@ -3,7 +3,7 @@ package io.mycelium.testbed;
 import java.net.URI;
 import java.nio.file.Path;
 
-/** One node of a fleet, by its name on this machine. */
+/** One node of a {@link Fleet}, with methods that kill, hold and freeze its process. */
 public final class FleetNode {
   private final Fleet fleet;
   private final String name;
@@ -16,27 +16,27 @@ public final class FleetNode {
     this.id = id;
   }
 
-  /** Its name on this machine. */
+  /** The node's name on this machine. */
   public String name() {
     return name;
   }
 
-  /** Its node id, which it keeps over all of its starts. */
+  /** The node id, which stays the same across restarts. */
   public String id() {
     return id;
   }
 
-  /** Its process now. */
+  /** The id of the node's current process. */
   public long pid() {
     return entry().pid();
   }
 
-  /** Its own directory. */
+  /** The node's own directory. */
   public Path directory() {
     return fleet.directory().resolve("nodes").resolve(name);
   }
 
-  /** The address that it listens on for other members. */
+  /** The address on which the node listens for other members. */
   public String host() {
     return entry().host();
   }
@@ -45,7 +45,7 @@ public final class FleetNode {
     return fleet.warden().node(name);
   }
 
-  /** Whether its process runs, takes requests, and is not frozen. */
+  /** Whether the node's process runs, takes requests, and is not frozen. */
   public boolean isReady() {
     WardenFile.Entry entry = entry();
     return entry.isReady()
@@ -53,7 +53,7 @@ public final class FleetNode {
         && ProcessHandle.of(entry.pid()).filter(ProcessHandle::isAlive).isPresent();
   }
 
-  /** Its API, at the port of its present start. */
+  /** The node's HTTP API, at the port of its current process. */
   public NodeApi api() {
     WardenFile.Entry entry = entry();
     if (!entry.isReady()) {
@@ -62,25 +62,25 @@ public final class FleetNode {
     return new NodeApi(URI.create("http://127.0.0.1:" + entry.httpPort()), fleet.token());
   }
 
-  /** Ends its process as a power failure would, and waits until it is gone. */
+  /** Kills the node's process as a power failure would, and waits until it is gone. */
   public FleetNode kill() {
     Processes.kill(pid(), Waiting.LIMIT);
     return this;
   }
 
-  /** It will stay down after its next end. */
+  /** Tells the warden not to restart the node after its next exit. */
   public FleetNode hold() {
     fleet.verbs().done("node-process", "hold", name);
     return this;
   }
 
-  /** It may start again. */
+  /** Lets the warden restart the node again; undoes {@link #hold}. */
   public FleetNode release() {
     fleet.verbs().done("node-process", "release", name);
     return this;
   }
 
-  /** Stops its process where it is; nothing of it ends, and nothing of it goes on. */
+  /** Suspends the node's process with SIGSTOP. */
   public FleetNode freeze() {
     long pid = pid();
     Processes.signal("STOP", pid);
@@ -88,7 +88,7 @@ public final class FleetNode {
     return this;
   }
 
-  /** Lets a frozen process go on; does nothing for one that is not frozen or has ended. */
+  /** Resumes a frozen process; does nothing if it is not frozen or has exited. */
   public FleetNode thaw() {
     if (frozen != 0 && ProcessHandle.of(frozen).filter(ProcessHandle::isAlive).isPresent()) {
       Processes.signal("CONT", frozen);
@@ -97,13 +97,13 @@ public final class FleetNode {
     return this;
   }
 
-  /** Waits until it is ready again. */
+  /** Waits until the node is ready. */
   public FleetNode awaitReady() {
     Waiting.awaitTrue(name + " to be ready", Waiting.LIMIT, this::isReady);
     return this;
   }
 
-  /** Lets it go on, whatever was done to it. */
+  /** Undoes {@link #freeze} and {@link #hold}. */
   void heal() {
     thaw();
     if (entry().phase().equals("held") || !isReady()) {

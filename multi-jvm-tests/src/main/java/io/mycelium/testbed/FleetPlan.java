@@ -15,12 +15,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a fleet is made of.
+ * The configuration of a test fleet.
  *
- * @param nodes how many
- * @param settings what its operator sets, by key
- * @param components prepared components of the project that are signed and published, by their
- *     names, with their retention
+ * @param nodes the number of nodes
+ * @param settings the operator's settings, by key
+ * @param components the retention of each first-party component to sign and publish, by name
  */
 public record FleetPlan(int nodes, Map<String, String> settings, Map<String, String> components) {
   /** Copies the maps. */
@@ -29,26 +28,26 @@ public record FleetPlan(int nodes, Map<String, String> settings, Map<String, Str
     components = Map.copyOf(components);
   }
 
-  /** No test waits for the proof of an unload, or sees a download that it did not cause. */
+  /** Defaults that verify unloads quickly and prevent downloads that the test did not cause. */
   private static final Map<String, String> SETTINGS =
       Map.of("mycelium.unload.collection-interval", "2s", "mycelium.cache.heal-after", "0s");
 
-  /** A plan for three nodes that publish nothing. */
+  /** A plan for three nodes and no published components. */
   public static FleetPlan aFleet() {
     return new FleetPlan(3, SETTINGS, Map.of());
   }
 
-  /** The same with so many nodes. */
+  /** A copy with this number of nodes. */
   public FleetPlan withNodes(int count) {
     return new FleetPlan(count, settings, components);
   }
 
-  /** The same with one more line in the operator's file. */
+  /** A copy with one more setting in {@code mycelium.conf}. */
   public FleetPlan withSetting(String key, String value) {
     return new FleetPlan(nodes, with(settings, key, value), components);
   }
 
-  /** The same with one more component that is published, for example {@code network-services}. */
+  /** A copy that publishes one more component, for example {@code network-services}. */
   public FleetPlan publishing(String component, String retention) {
     return new FleetPlan(nodes, settings, with(components, component, retention));
   }
@@ -59,7 +58,7 @@ public record FleetPlan(int nodes, Map<String, String> settings, Map<String, Str
     return more;
   }
 
-  /** Starts it in a new directory; returns when all of its nodes are ready. */
+  /** Starts the fleet in a new directory; returns when all nodes are ready. */
   public Fleet start() {
     Path work = newFolder("fleet-");
     Path data = work.resolve("fleet");
@@ -82,12 +81,12 @@ public record FleetPlan(int nodes, Map<String, String> settings, Map<String, Str
     }
   }
 
-  /** Creates a fleet directory that holds only the operator's file. */
+  /** Creates a fleet directory that holds only {@code mycelium.conf}. */
   void writeSettings(Path data) {
     List<String> lines = new ArrayList<>();
     settings.forEach((key, value) -> lines.add(key + " = " + value));
     try {
-      // Forced, since a host may lose power.
+      // Synced to disk, since a host may lose power.
       Files.write(
           Files.createDirectories(data).resolve("mycelium.conf"),
           lines,

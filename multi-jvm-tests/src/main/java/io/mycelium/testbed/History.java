@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Judges what happened, from the log alone, whatever was done to the fleet meanwhile.
+ * Checks an event log against the invariants that must hold under any faults.
  *
  * <ul>
  *   <li>The attempts of a task are 1, 2, 3, …, and each begins after the one before was lost.
@@ -38,7 +38,7 @@ public final class History {
   private final Map<String, Set<String>> alive = new HashMap<>();
   private final Set<String> granted = new HashSet<>();
 
-  /** What is known of one task at a place in the log. */
+  /** The state of one task at the current position in the log. */
   private static final class TaskSoFar {
     private long attempt;
     private boolean open;
@@ -47,7 +47,7 @@ public final class History {
 
   private History() {}
 
-  /** What is wrong with events that are in their order; empty if nothing is. */
+  /** The violations in these events, which must be in log order; empty if there are none. */
   public static List<String> violations(List<LoggedEvent> events) {
     History history = new History();
     events.forEach(history::accept);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * It also sees the files of the real machine, but not the disks of other hosts.
  */
 public final class Host {
-  /** Variables that would lead a host to the fleet of the person who runs the test. */
+  /** Environment variables that would point a host at the fleet of the user who runs the test. */
   private static final List<String> OF_THE_USER =
       List.of("MYCELIUM_DATA", "MYCELIUM_CONFIG", "MYCELIUM_TOKEN", "XDG_CONFIG_HOME");
 
@@ -46,17 +46,17 @@ public final class Host {
     this.disk = HostDisk.create(folder);
   }
 
-  /** Its host name, which all hosts of the network resolve. */
+  /** The host name, which all hosts of the network resolve. */
   public String name() {
     return name;
   }
 
-  /** Its IPv4 address. */
+  /** The host's IPv4 address. */
   public String address() {
     return Router.address(number);
   }
 
-  /** The root of its disk, as its programs see it: their home and their first folder. */
+  /** The root of the host's disk as its programs see it: their home and working directory. */
   public Path directory() {
     return disk.mountPoint();
   }
@@ -66,7 +66,7 @@ public final class Host {
     return namespaces().fromOutside(directory().resolve(relative));
   }
 
-  /** Whether it has power. */
+  /** Whether the host has power. */
   public boolean isOn() {
     return running != null;
   }
@@ -118,12 +118,12 @@ public final class Host {
     return folder.resolve("output.log");
   }
 
-  /** Sets what starts the host's programs again when {@link #powerOff} or {@link #kill} ends. */
+  /** Sets the action that restarts programs when {@link #powerOff} or {@link #kill} is undone. */
   public void onRestart(Runnable start) {
     service = start;
   }
 
-  /** Its processes, with the ids that they have on the real machine. */
+  /** The host's processes, with the ids that they have on the real machine. */
   public List<ProcessHandle> processes() {
     Namespaces namespaces = running;
     return namespaces == null ? List.of() : namespaces.processes();
@@ -153,7 +153,7 @@ public final class Host {
         .socket();
   }
 
-  /** Kills all its processes. Its kernel stays, so peers see their connections end. */
+  /** Kills all the host's processes. The kernel stays up, so peers see their connections end. */
   public Fault kill() {
     Signals.kill(this::processes);
     return network.fault("kill " + name, this::restartService);
@@ -165,14 +165,14 @@ public final class Host {
     }
   }
 
-  /** Stops all its processes with SIGSTOP. Its kernel still accepts connections and data. */
+  /** Suspends the host's processes with SIGSTOP. Its kernel still accepts connections and data. */
   public Fault freeze() {
     return network.fault("freeze " + name, Signals.freeze(this::processes));
   }
 
   /**
-   * Cuts its power: no further packet leaves it, its processes end, and its disk loses what was not
-   * forced. The reverse boots it with no connections and runs {@link #onRestart}.
+   * Cuts the host's power: it sends no more packets, its processes end, and its disk loses unsynced
+   * writes. Undoing the fault boots it with no connections and runs {@link #onRestart}.
    */
   public synchronized Fault powerOff() {
     if (isOn()) {
@@ -193,7 +193,7 @@ public final class Host {
     }
   }
 
-  /** Leaves no free block on its disk. Space that its programs free later can be used. */
+  /** Fills the host's disk. Space that its programs free later can be used. */
   public synchronized Fault fillDisk() {
     disk.fill(namespaces());
     diskFaults++;
@@ -206,7 +206,7 @@ public final class Host {
     }
   }
 
-  /** Drops all packets between it and any other host. */
+  /** Drops all packets between this host and any other. */
   public Fault isolate() {
     return network.drop("isolate " + name, "ip saddr " + address(), "ip daddr " + address());
   }
@@ -220,7 +220,7 @@ public final class Host {
         "ip saddr %s tcp sport %s".formatted(address(), port));
   }
 
-  /** Drops a share of the packets from and to it. The kernel chooses them, without a seed. */
+  /** Drops a share of the host's packets in both directions, chosen at random without a seed. */
   public Fault losePackets(int percent) {
     Network.requireRange("the loss in percent", percent, 1, 99);
     String chance = " numgen random mod 100 < " + percent;
@@ -230,7 +230,7 @@ public final class Host {
         "ip daddr " + address() + chance);
   }
 
-  /** Delays each packet from and to it, so a round trip takes twice this time longer. */
+  /** Delays the host's packets in both directions, so a round trip grows by twice this time. */
   public Fault delay(Duration time) {
     Network.requireRange("the delay in milliseconds", time.toMillis(), 1, 60_000);
     return network.fault(
@@ -241,8 +241,8 @@ public final class Host {
   synchronized void boot() {
     Namespaces namespaces = Namespaces.create();
     try {
-      // JVMs name their files in hsperfdata by process id, and the ids of hosts overlap.
-      // So do the names of interfaces, by which wireguard-go names its sockets.
+      // JVMs name their files in hsperfdata by process id, and the ids of hosts overlap. Interface
+      // names overlap too, and wireguard-go names its sockets after them.
       namespaces.run(
           """
           echo "$1" >/proc/sys/kernel/hostname
@@ -297,7 +297,7 @@ public final class Host {
     }
   }
 
-  /** The ends of its output and of the logs of its last boot. */
+  /** The tails of the host's output and of the logs of its last boot. */
   synchronized String logs() {
     saveLogs();
     List<String> parts = new ArrayList<>();

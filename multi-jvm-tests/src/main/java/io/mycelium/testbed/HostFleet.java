@@ -109,7 +109,7 @@ public final class HostFleet implements AutoCloseable {
     return adopt(host);
   }
 
-  /** Takes in the ready node of a host; the founder must come first. */
+  /** Registers the ready node of a host; the founder must come first. */
   HostNode adopt(Host host) {
     if (nodes.isEmpty()) {
       Path data = host.file(HostNode.DATA);
@@ -146,12 +146,12 @@ public final class HostFleet implements AutoCloseable {
     return network.work();
   }
 
-  /** Its network, for partitions. */
+  /** The fleet's network, for partitions. */
   public Network network() {
     return network;
   }
 
-  /** The host of Cassandra. Any fault of this host takes the store away. */
+  /** The host of Cassandra. Any fault of this host makes the store unavailable. */
   public Host store() {
     return store.host();
   }
@@ -175,7 +175,7 @@ public final class HostFleet implements AutoCloseable {
     return publisher;
   }
 
-  /** Its nodes, in the order in which they joined; the founder is the first. */
+  /** The nodes, in the order in which they joined; the founder is the first. */
   public List<HostNode> nodes() {
     return List.copyOf(nodes);
   }
@@ -211,17 +211,17 @@ public final class HostFleet implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Its tasks. */
+  /** A client for the fleet's tasks. */
   public Tasks tasks() {
     return new Tasks(() -> anyReady().api());
   }
 
-  /** Its event log, read from Cassandra whatever the network faults; to be closed. */
+  /** Opens the event log in Cassandra, bypassing network faults; the caller closes it. */
   public EventLog openLog() {
     return store.openLog();
   }
 
-  /** What a node says of all nodes; empty if it does not answer. */
+  /** The facts of all nodes as the viewer reports them; empty if it does not answer. */
   public List<JsonNode> described(HostNode viewer) {
     return Json.items(viewer.api().get("/v1/nodes").body().path("items")).stream()
         .map(each -> each.path("facts"))
@@ -278,7 +278,7 @@ public final class HostFleet implements AutoCloseable {
     }
   }
 
-  /** The ends of the logs of all hosts. */
+  /** The tails of the logs of all hosts. */
   public String logs() {
     return network.logs();
   }
@@ -292,7 +292,7 @@ public final class HostFleet implements AutoCloseable {
     }
   }
 
-  /** Removes its files, after {@link #close}. */
+  /** Deletes the fleet's files; call it after {@link #close}. */
   public void delete() {
     try {
       FileTree.delete(work());

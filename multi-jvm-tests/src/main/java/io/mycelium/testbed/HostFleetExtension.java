@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 /**
  * One {@link HostFleet} for the tests of a class, in a static field with
  * {@code @RegisterExtension}. It is healed after each test, and its event log is checked after the
- * last. A failure carries the ends of the logs, and the fleet's folder is kept.
+ * last. A failure carries the tails of the logs, and the fleet's folder is kept.
  */
 public final class HostFleetExtension
     implements BeforeAllCallback,

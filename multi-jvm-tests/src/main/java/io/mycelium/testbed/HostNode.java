@@ -86,37 +86,37 @@ public final class HostNode {
     }
   }
 
-  /** Its name in the fleet. */
+  /** The node's name in the fleet. */
   public String name() {
     return name;
   }
 
-  /** Its node id, which it keeps over all of its starts. */
+  /** The node id, which stays the same across restarts. */
   public String id() {
     return id;
   }
 
-  /** The host that it runs on. */
+  /** The host that the node runs on. */
   public Host host() {
     return host;
   }
 
-  /** Its API, reached over TLS from the fleet's client host. */
+  /** The node's HTTP API, reached over TLS from the fleet's client host. */
   public NodeApi api() {
     return api;
   }
 
-  /** The command line on its host, with its fleet directory. */
+  /** The command line on the node's host, with that host's fleet directory. */
   public Verbs verbs() {
     return fleet.verbsOn(host);
   }
 
-  /** Whether it tells the client host within seconds that it takes requests. */
+  /** Whether the node passes a readiness probe from the client host within seconds. */
   public boolean isReady() {
     return host.isOn() && api.isReady(PROBE_LIMIT);
   }
 
-  /** Waits until it is ready. */
+  /** Waits until the node is ready. */
   public HostNode awaitReady() {
     Waiting.awaitTrue(this + " to be ready", Waiting.LIMIT, this::isReady);
     return this;
@@ -134,7 +134,7 @@ public final class HostNode {
     return fleet.network().fault("freeze the node of " + host, Signals.freeze(() -> jvm));
   }
 
-  /** Kills the warden only; the reverse starts a new one, which adopts the node. */
+  /** Kills the warden only; undoing the fault starts a new one, which adopts the node. */
   public Fault killWarden() {
     ProcessHandle warden = process("warden", () -> WardenFile.read(host.file(DATA)).pid());
     Processes.kill(warden.pid(), Waiting.LIMIT);

@@ -157,7 +157,7 @@ public final class KubernetesApi implements AutoCloseable {
     return folder.resolve("servers.log");
   }
 
-  /** Where the API is served. */
+  /** The URL of the API server. */
   public URI address() {
     return address;
   }

@@ -3,21 +3,21 @@ package io.mycelium.testbed;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * One event of the log, without the classes of the program.
+ * One event of the log, decoded without the program's event classes.
  *
- * @param ordering its place in the order of all events
- * @param entity whose it is, for example {@code Task|t-1}
- * @param number its place among those of the entity
+ * @param ordering its position in the whole log
+ * @param entity the id of its entity, for example {@code Task|t-1}
+ * @param number its sequence number within the entity
  * @param type for example {@code task.placed}
- * @param fields what it says
+ * @param fields its payload
  */
 public record LoggedEvent(long ordering, String entity, long number, String type, JsonNode fields) {
-  /** A number that it says. */
+  /** The value of a numeric field. */
   public long number(String field) {
     return fields.path(field).asLong();
   }
 
-  /** A text that it says. */
+  /** The value of a text field. */
   public String text(String field) {
     return fields.path(field).asText();
   }

@@ -64,7 +64,7 @@ public final class Network implements AutoCloseable {
     return host;
   }
 
-  /** Its hosts, in the order of their addresses. */
+  /** The hosts, in the order of their addresses. */
   public List<Host> hosts() {
     return List.copyOf(hosts);
   }
@@ -102,12 +102,12 @@ public final class Network implements AutoCloseable {
     faults().reversed().forEach(Fault::undo);
   }
 
-  /** Copies the hosts' logs from their disks to the network's folder, and returns their ends. */
+  /** Copies the hosts' logs from their disks to the network's folder, and returns their tails. */
   public String logs() {
     return hosts.stream().map(Host::logs).collect(Collectors.joining());
   }
 
-  /** Its folder on the real machine, which the test and all hosts see. */
+  /** The network's folder on the real machine, which the test and all hosts see. */
   public Path work() {
     return work;
   }

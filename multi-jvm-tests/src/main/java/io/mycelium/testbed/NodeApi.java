@@ -12,7 +12,7 @@ import java.time.Duration;
 
 /** The HTTP API of one node, with the token of the fleet's operator. */
 public final class NodeApi {
-  /** How long a node may take for an answer; it gives up before that by itself. */
+  /** The request timeout; a node's own timeouts are shorter. */
   public static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
 
   private static final HttpClient LOOPBACK = clientBuilder().build();
@@ -22,23 +22,23 @@ public final class NodeApi {
   private final String token;
 
   /**
-   * What a node answered.
+   * A node's response.
    *
-   * @param status 0 if it did not answer at all
-   * @param body JSON, or an error like that of a node
+   * @param status the HTTP status; 0 if the node did not answer
+   * @param body the JSON body; without an answer, an error in the node's format
    */
   public record Reply(int status, JsonNode body) {
-    /** Whether the node did what it was told. */
+    /** Whether the request succeeded with status 200. */
     public boolean isDone() {
       return status == 200;
     }
 
-    /** Whether it can't say now, so that asking again may help. */
+    /** Whether the node is unreachable or temporarily unavailable, so that a retry may help. */
     public boolean isUnavailable() {
       return status == 0 || status == 429 || status == 503;
     }
 
-    /** Why it refused; empty if it did not. */
+    /** The error message; empty if there is none. */
     public String message() {
       return body.path("error").path("message").asText();
     }
@@ -64,13 +64,13 @@ public final class NodeApi {
     return send(request("/health/ready").timeout(limit).build()).isDone();
   }
 
-  /** Reads. */
+  /** Sends a GET request. */
   public Reply get(String path) {
     return send(request(path).build());
   }
 
   /**
-   * Reads what is no JSON, for example {@code /metrics}.
+   * Gets a resource that is not JSON, for example {@code /metrics}.
    *
    * @throws FleetException if the node does not answer with 200
    */
@@ -90,7 +90,7 @@ public final class NodeApi {
     }
   }
 
-  /** Orders. */
+  /** Sends a POST request with a JSON body. */
   public Reply post(String path, Object body) {
     return send(
         request(path)
@@ -99,7 +99,7 @@ public final class NodeApi {
             .build());
   }
 
-  /** Orders what the path alone says. */
+  /** Sends a POST request without a body. */
   public Reply post(String path) {
     return send(request(path).POST(HttpRequest.BodyPublishers.noBody()).build());
   }

@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a {@link Checker} judges: a fleet that has come to rest. Resources are named like {@code
+ * A snapshot of a settled fleet, the input of a {@link Checker}. Resources are named like {@code
  * nodes/ID}, {@code instances/NODE/COMPONENT} and {@code tasks/ID}.
  *
  * @param events the whole event log, in its order
  * @param acknowledged the tasks that the fleet accepted, each with the last state that a client was
  *     told
- * @param views for each node by its id, the facts that it gives of all nodes by theirs; empty for a
- *     node that does not answer
+ * @param views each node's view of all nodes, keyed by node id on both levels; empty for a node
+ *     that does not answer
  * @param live the facts of resources, as their entities give them
  * @param replayed the facts of resources, as a replay of the log gives them
  */
@@ -59,7 +59,7 @@ public record Observation(
       Map<String, Map<String, JsonNode>> views,
       EventLog log,
       Map<String, String> acknowledged) {
-    // First, so that no question wakes an entity that the fleet itself has forgotten to wake.
+    // Read the log first: a query could wake an entity that the fleet itself failed to wake.
     List<LoggedEvent> events = log.events("");
     Map<String, JsonNode> replayed = new TreeMap<>();
     Map<String, JsonNode> live = new TreeMap<>();
@@ -71,7 +71,7 @@ public record Observation(
             .forEach((name, facts) -> live.put(kind + "/" + name, facts));
       }
     }
-    // The list of tasks is a replay too, so each entity is asked.
+    // The task list also comes from a replay, so each task's entity is queried directly.
     for (String name : replayed.keySet()) {
       if (name.startsWith("tasks/") && !isOpen(replayed.getOrDefault(name, Json.parse("{}")))) {
         live.put(name, api.get("/v1/" + name).body().path("facts"));

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Somebody to whom the fleet delegates names: signs bundles and publishes them. */
+/** A test publisher, to which the fleet delegates component names. Signs and publishes bundles. */
 public final class Publisher {
   private final Verbs verbs;
   private final Path home;
@@ -27,7 +27,7 @@ public final class Publisher {
     this.work = work;
   }
 
-  /** The private half of its key; made when it is needed first. */
+  /** The publisher's private key file, generated on first use. */
   public Path key() {
     Path key = work.resolve("publisher.key");
     if (!Files.exists(key)) {
@@ -36,12 +36,12 @@ public final class Publisher {
     return key;
   }
 
-  /** What the build of a component of the project has prepared. */
+  /** The prepared bundle folder of a first-party component. */
   public Path prepared(String component) {
     return home.resolve("components").resolve(component).resolve("target/bundle");
   }
 
-  /** Gets the name of a prepared component, signs it, and publishes it. */
+  /** Signs a prepared component, delegates its name to this publisher, and publishes it. */
   public Path publish(String component, String retention) {
     Path bundle = sign(prepared(component), retention, component + ".bundle");
     Stream<String> delegate =
@@ -51,7 +51,7 @@ public final class Publisher {
     return bundle;
   }
 
-  /** Signs what was prepared. */
+  /** Signs a prepared bundle folder and returns the bundle file. */
   public Path sign(Path prepared, String retention, String file) {
     Path bundle = work.resolve(file);
     verbs.done(
@@ -67,7 +67,7 @@ public final class Publisher {
     return bundle;
   }
 
-  /** Signs a release of this version with one more file, so that its content is another. */
+  /** Signs the component as this version, with an extra file so that its content differs. */
   public Path signChanged(String component, String version, String retention) {
     Path prepared = prepared(component);
     Path folder = work.resolve(component + "-" + version);
@@ -88,7 +88,7 @@ public final class Publisher {
     return sign(folder, retention, component + "-" + version + ".bundle");
   }
 
-  /** Publishes a bundle whose name it has. */
+  /** Publishes a bundle whose component name is already delegated to this publisher. */
   public void release(Path bundle) {
     verbs.done("release", "publish", bundle.toString(), "--key", key().toString());
   }

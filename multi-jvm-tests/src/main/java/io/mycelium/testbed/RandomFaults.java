@@ -15,11 +15,11 @@ import org.awaitility.Awaitility;
 
 /**
  * Injects faults into a fleet of at least three hosts, in rounds of one or two. After each round
- * the faults are undone, and the fleet must become whole by itself. The seed decides kinds, victims
- * and durations, but not the timing inside the fleet.
+ * the faults are undone, and the fleet must recover by itself. The seed decides kinds, victims and
+ * durations, but not the timing inside the fleet.
  */
 public final class RandomFaults {
-  /** From well below the time in which the cluster removes a node to above it. */
+  /** Durations range from well below the time that the cluster takes to remove a node to above. */
   private static final int MIN_SECONDS = 3;
 
   private static final int MAX_SECONDS = 25;
@@ -38,7 +38,7 @@ public final class RandomFaults {
     }
   }
 
-  /** A round that was run, until the fleet was whole again; {@code fired} had their effect. */
+  /** A completed round, including recovery; {@code fired} lists the faults that took effect. */
   public record Done(Round round, List<FaultKind> fired, Instant from, Instant until) {}
 
   private RandomFaults() {}
@@ -70,7 +70,7 @@ public final class RandomFaults {
     return copy;
   }
 
-  /** Runs the rounds, and tells {@code progress} of each. */
+  /** Runs the rounds, and reports the start of each to {@code progress}. */
   public static List<Done> run(HostFleet fleet, List<Round> rounds, Consumer<String> progress) {
     List<Done> done = new ArrayList<>();
     for (Round round : rounds) {

@@ -10,11 +10,11 @@ import java.util.UUID;
  *
  * @param id its id
  * @param kind its kind
- * @param component what it runs, empty for kinds that name it themselves
- * @param versions which will do
- * @param operation what the component shall do
- * @param input as JSON
- * @param options what else the kind takes
+ * @param component the component to run; empty if the kind implies it
+ * @param versions the acceptable version range
+ * @param operation the operation to run
+ * @param input the fields of the JSON input
+ * @param options further options of the kind
  */
 public record TaskOrder(
     String id,
@@ -35,47 +35,47 @@ public record TaskOrder(
     return new TaskOrder(id, kind, component, "*", operation, Map.of(), Map.of());
   }
 
-  /** A task of network services. */
+  /** A task of the kind {@code network-coordination}. */
   public static TaskOrder coordination(String operation) {
     return of("network-coordination", "", operation);
   }
 
-  /** A task of any component. */
+  /** A task that runs an operation of this component. */
   public static TaskOrder running(String component, String operation) {
     return of("run-component", component, operation);
   }
 
-  /** A task of any kind. */
+  /** A task of this kind, which implies the component. */
   public static TaskOrder ofKind(String kind, String operation) {
     return of(kind, "", operation);
   }
 
-  /** The same under this id. */
+  /** A copy with this id. */
   public TaskOrder withId(String name) {
     return new TaskOrder(name, kind, component, versions, operation, input, options);
   }
 
-  /** The same with these versions. */
+  /** A copy with this version range. */
   public TaskOrder withVersions(String range) {
     return new TaskOrder(id, kind, component, range, operation, input, options);
   }
 
-  /** The same with this input. */
+  /** A copy with this input. */
   public TaskOrder with(Map<String, Object> fields) {
     return new TaskOrder(id, kind, component, versions, operation, fields, options);
   }
 
-  /** The same, to run on the node of this host only. */
+  /** A copy that runs only on the node of this host. */
   public TaskOrder on(HostNode node) {
     return withOption("node", node.id());
   }
 
-  /** The same, to run on this node only. */
+  /** A copy that runs only on this node. */
   public TaskOrder on(FleetNode node) {
     return withOption("node", node.id());
   }
 
-  /** The same with one more option, for example {@code on-cut-off}. */
+  /** A copy with one more option, for example {@code on-cut-off}. */
   public TaskOrder withOption(String key, String value) {
     Map<String, String> more = new LinkedHashMap<>(options);
     more.put(key, value);

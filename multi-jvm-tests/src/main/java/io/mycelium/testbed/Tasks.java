@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Gives tasks to a fleet through whichever node takes requests, or through a given one. */
+/** Submits and tracks a fleet's tasks through any ready node, or through a given one. */
 public final class Tasks {
   private static final Set<String> OVER = Set.of("succeeded", "failed", "cancelled");
 
@@ -19,17 +19,17 @@ public final class Tasks {
     this.anyReady = anyReady;
   }
 
-  /** Offers a task to one node, once. */
+  /** Submits a task to one node, without retries. */
   public NodeApi.Reply offer(FleetNode node, TaskOrder task) {
     return node.api().post("/v1/tasks", task.body());
   }
 
-  /** Offers a task to the node of one host, once. */
+  /** Submits a task to the node of one host, without retries. */
   public NodeApi.Reply offer(HostNode node, TaskOrder task) {
     return node.api().post("/v1/tasks", task.body());
   }
 
-  /** Submits a task; while the fleet can't say, it is offered again, which is the same task. */
+  /** Submits a task and returns its id; retries with that id while the fleet is unavailable. */
   public String submit(TaskOrder task) {
     return Waiting.awaitPresent(
         "the submission of " + task.id(),
@@ -58,13 +58,13 @@ public final class Tasks {
             : task.path("result").asText());
   }
 
-  /** What any node says of a task; nothing while none can say. */
+  /** The facts of a task from any ready node; empty if the request fails. */
   public Optional<JsonNode> described(String id) {
     NodeApi.Reply reply = anyReady.get().get("/v1/tasks/" + id);
     return reply.isDone() ? Optional.of(reply.body().path("facts")) : Optional.empty();
   }
 
-  /** Waits until a task is so; returns what is said of it then. */
+  /** Waits until a task's facts match, and returns them; throws if the task ends first. */
   public JsonNode await(String id, String what, Duration limit, Predicate<JsonNode> wanted) {
     return Waiting.awaitPresent(
         "task %s to be %s".formatted(id, what),
@@ -79,7 +79,7 @@ public final class Tasks {
     return false;
   }
 
-  /** Waits until a task runs and has said how far it is. */
+  /** Waits until a task runs and has reported progress. */
   public JsonNode awaitProgress(String id) {
     return await(
         id,

@@ -33,7 +33,7 @@ public final class Verbs {
   private final @Nullable Host host;
 
   /**
-   * What a verb left.
+   * The result of a finished command.
    *
    * @param code its exit code
    * @param output all that it printed
@@ -58,12 +58,12 @@ public final class Verbs {
     this.environment = environment;
   }
 
-  /** The same, used by whoever has this token. */
+  /** A copy that authenticates with this API token. */
   public Verbs withToken(String token) {
     return new Verbs(home, work, data, Map.of("MYCELIUM_TOKEN", token), host);
   }
 
-  /** Runs a verb to its end. */
+  /** Runs a command to its end. */
   public Ended run(String... verb) {
     // A fleet inherits the flags and class path of "up", and an installation has its own version.
     boolean needsProcess =
@@ -99,12 +99,12 @@ public final class Verbs {
     }
   }
 
-  /** Starts a verb that goes on until it is ended; all that it prints goes to the file. */
+  /** Starts a long-running command, whose output goes to the file. */
   public Process start(Path output, String... verb) throws IOException {
     return builder(Map.of(), verb).redirectOutput(output.toFile()).start();
   }
 
-  /** Prepares a verb with more variables in its environment. */
+  /** Prepares a command with additional environment variables. */
   ProcessBuilder builder(Map<String, String> variables, String... verb) {
     List<String> command = new ArrayList<>(List.of(launcher().toString()));
     command.addAll(arguments(verb));
@@ -130,12 +130,12 @@ public final class Verbs {
     return Files.exists(installed) ? installed : home.resolve("mycelium");
   }
 
-  /** Runs a verb that must be done; returns what it printed. */
+  /** Runs a command that must exit with 0; returns its output. */
   public String done(String... verb) {
     return ended(0, verb);
   }
 
-  /** Runs a verb that must be refused; returns the refusal. */
+  /** Runs a command that must be refused with exit code 1; returns its output. */
   public String refused(String... verb) {
     return ended(1, verb);
   }

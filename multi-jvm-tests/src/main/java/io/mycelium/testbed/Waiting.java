@@ -7,16 +7,16 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Waits that end, and say what they waited for. */
+/** Polling waits with a timeout, whose errors name the awaited condition. */
 public final class Waiting {
-  /** How long anything may take on a busy machine. */
+  /** The default timeout, long enough for a busy machine. */
   public static final Duration LIMIT = Duration.ofSeconds(90);
 
   private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
   private Waiting() {}
 
-  /** Looks again and again until there is something. */
+  /** Polls until the supplier returns a value, and returns that value. */
   public static <T> T awaitPresent(String what, Duration limit, Supplier<Optional<T>> look) {
     try {
       return Awaitility.await(what)
@@ -30,7 +30,7 @@ public final class Waiting {
     }
   }
 
-  /** Looks again and again until it is so. */
+  /** Polls until the condition is true. */
   public static void awaitTrue(String what, Duration limit, BooleanSupplier look) {
     awaitPresent(
         what, limit, () -> look.getAsBoolean() ? Optional.of(Boolean.TRUE) : Optional.empty());
