@@ -1,10 +1,10 @@
 /**
  * The benchmarks of {@code ./mycelium bench}; they are not part of the installed program.
  *
- * <p>A bench runs on fleets of its own, in directories of its own, and prints rows: {@code bench,
+ * <p>Each benchmark starts its own fleets in its own directories, and prints rows: {@code bench,
  * metric, unit, value, baseline, ratio, limit, holds}. Values are medians of several rounds; rows
- * without a limit are for information and always hold. What is compared is measured in the same
- * run, its rounds interleaved, so that a busy machine hits both sides alike.
+ * without a limit are informational and always pass. The two sides of a comparison are measured in
+ * the same run, in interleaved rounds, so that a busy machine affects both alike.
  */
 @NullMarked
 package io.mycelium.benchmarks;

@@ -1,14 +1,14 @@
 /**
- * A swarm in virtual time: thousands of nodes, each with the {@link
- * io.mycelium.distribution.swarm.TransferScheduler} that a real download uses, on links that are
- * numbers. The same {@link io.mycelium.benchmarks.simulation.SwarmScenario} gives the same {@link
- * io.mycelium.benchmarks.simulation.SwarmFigures}, to the byte.
+ * Simulates a swarm download in virtual time: thousands of nodes on modelled links, each with the
+ * real {@link io.mycelium.distribution.swarm.TransferScheduler}. The same {@link
+ * io.mycelium.benchmarks.simulation.SwarmScenario} always gives identical {@link
+ * io.mycelium.benchmarks.simulation.SwarmFigures}.
  *
- * <p>Coarse and honest: a node's upload is shared equally by the connections that have something to
- * send, its download takes chunks one after the other, and latency is a constant for each pair of
- * zones. Left out are TCP's slow start and losses, the time to hash and to write, bottlenecks
- * between the links of the nodes, and that a full download slows the uploads that feed it: what the
- * receiver cannot take waits in the network.
+ * <p>The model is coarse: a node's upload bandwidth is shared equally by the connections that have
+ * data to send, a node receives one chunk at a time, and latency is constant for each pair of
+ * zones. It omits TCP slow start, packet loss, hashing and write times, bottlenecks between the
+ * nodes' links, and backpressure: data that a saturated receiver cannot take waits in the network
+ * and does not slow the sender.
  */
 @NullMarked
 package io.mycelium.benchmarks.simulation;

@@ -1,20 +1,20 @@
 /**
  * Measures how bundles reach many nodes: {@code bench swarm}.
  *
- * <p>A {@link io.mycelium.benchmarks.swarm.Race} has a few processes that have a file and some that
- * want it. They run on {@link io.mycelium.benchmarks.swarm.Hosts}: addresses of the loopback
- * interface, or network namespaces whose links have a rate. All speak one protocol of lines over
- * their standard streams, ours and rivals alike:
+ * <p>A {@link io.mycelium.benchmarks.swarm.Race} consists of a few processes that have a file and
+ * some that download it. They run on {@link io.mycelium.benchmarks.swarm.Hosts}: addresses of the
+ * loopback interface, or network namespaces with rate-limited links. Mycelium and the tools it is
+ * compared with use the same line protocol on their standard streams:
  *
  * <pre>
- * process: ready CARD            what others need to know of it, without blanks
- * bench:   go CARD CARD ...      the cards of all, in the order of the hosts
- * process: at BYTES              how far it is; may be left out
- * process: done FIGURES          it has everything, verified; NAME=NUMBER each, or none
+ * process: ready CARD            its contact details for the others, without spaces
+ * bench:   go CARD CARD ...      the cards of all processes, in host order
+ * process: at BYTES              progress; optional
+ * process: done FIGURES          download verified; zero or more NAME=NUMBER pairs
  * process: failed TEXT
  * </pre>
  *
- * <p>One of ours can take part in several races, so these lines are around each:
+ * <p>A Mycelium process can take part in several races, so these lines enclose each race:
  *
  * <pre>
  * bench:   enter ARGUMENTS       its role, with tabs between the arguments
@@ -22,8 +22,8 @@
  * process: left                  cache and connections are closed
  * </pre>
  *
- * <p>The bench takes the times, so nobody measures itself. A process serves on after it is done,
- * and ends with its standard input, so none outlives a bench that was killed.
+ * <p>The benchmark does all the timing. A process keeps serving after its download, and exits when
+ * its standard input closes, so none outlives a killed benchmark.
  */
 @NullMarked
 package io.mycelium.benchmarks.swarm;
