@@ -25,13 +25,13 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * The root of the hands of one JVM: starts the spore client, the reader of the release log, the
- * resource monitor and the component manager, and passes on what concerns more than one of them.
+ * The root actor of the node agent, one per JVM. It starts the spore client, the release log
+ * reader, the resource monitor and the component manager, and routes messages between them.
  */
 public final class NodeAgent {
-  /** What the agent is told. */
+  /** The commands of the node agent. */
   public sealed interface Command {
-    /** An order of an instance of this node. */
+    /** A command from a {@code ComponentActor} of this node, for the component manager. */
     record Order(AgentCommand order) implements Command {}
 
     /** The node has started under this incarnation. */
@@ -40,10 +40,10 @@ public final class NodeAgent {
     /** The node shuts down: running attempts are cancelled, and report no outcome. */
     record Stopping() implements Command {}
 
-    /** The release log is said to have this head; it is read now. */
+    /** The release log was appended to through this node: read it now, up to this head. */
     record ReadReleases(LogHead head) implements Command {}
 
-    /** The node says this of itself from now on. */
+    /** Changes the facts that this node publishes on its card. */
     record Describe(UnaryOperator<CardFacts> change) implements Command {}
   }
 
@@ -54,13 +54,13 @@ public final class NodeAgent {
   private record SporesChanged() implements Command {}
 
   /**
-   * What the agent is made of; the functions give what its children tell the agent back to it.
+   * The children of the agent. Each function takes a callback into the agent.
    *
-   * @param spores where the spore client shows what it hears
+   * @param spores the board on which the spore client publishes received cards
    * @param sporeClient the spore client
-   * @param reader makes the reader of the release log, which announces heads
-   * @param monitor makes the resource monitor, which tells what is left
-   * @param manager makes the component manager under the incarnation of the node
+   * @param reader creates the release log reader, which announces heads
+   * @param monitor creates the resource monitor, which reports free capacity
+   * @param manager creates the component manager from a supplier of the node's incarnation
    */
   public record Parts(
       SporeBoard spores,
@@ -76,7 +76,7 @@ public final class NodeAgent {
   private final ActorRef<ReleaseReader.Command> reader;
   private final ActorRef<DynamicComponentManager.Message> manager;
 
-  /** What was added to the release log by way of this node, so that it is the first to know. */
+  /** The head after an append through this node, which announces it as soon as it is read. */
   private Optional<LogHead> added = Optional.empty();
 
   private NodeAgent(ActorContext<Command> context, AtomicLong incarnation, Parts parts) {
@@ -93,9 +93,9 @@ public final class NodeAgent {
   }
 
   /**
-   * The agent of a node.
+   * Creates the agent of a node.
    *
-   * @param incarnation where the present start of the node is written, 0 before it is known
+   * @param incarnation receives the node's current incarnation; 0 until that is known
    */
   public static Behavior<Command> create(AtomicLong incarnation, Parts parts) {
     return Behaviors.setup(
@@ -116,7 +116,7 @@ public final class NodeAgent {
         });
   }
 
-  /** The hands of the node as its instances see them. */
+  /** Adapts the agent to the port that the node's {@code ComponentActor}s use. */
   public static AgentPort hands(NodeId node, AtomicLong incarnation, ActorRef<Command> agent) {
     return new AgentPort() {
       @Override

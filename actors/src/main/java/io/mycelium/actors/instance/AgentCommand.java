@@ -8,27 +8,27 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * An order to the node. Orders may be repeated after a recovery; the hands then continue what they
- * do, or report again what they did, to the newest {@code replyTo}.
+ * A command from a {@link ComponentActor} to the node agent. It may be repeated after a recovery;
+ * the agent then continues the work, or repeats its report, for the newest {@code replyTo}.
  */
 public sealed interface AgentCommand {
-  /** Which component. */
+  /** The component that the command concerns. */
   ComponentId component();
 
   /**
-   * Who orders: the writer number of the instance. The hands refuse an order under a lower number
-   * than they have seen for the component.
+   * The writer number of the sending entity. The node agent refuses a command with a lower number
+   * than it has already seen for the component.
    */
   long writer();
 
-  /** Who hears of it. */
+  /** The recipient of the reports. */
   ActorRef<AgentReport> replyTo();
 
   /**
-   * Fetches what is missing, verifies, and loads under the generation; calls off a scheduled
-   * removal of the bundle. Ends with {@code Loaded}, {@code LoadFailed} or {@code Quarantined}.
+   * Fetches missing content, verifies the bundle and loads it under the generation; cancels its
+   * scheduled removal. Ends with {@code Loaded}, {@code LoadFailed} or {@code Quarantined}.
    *
-   * @param isolation how far it must be kept from the node at least
+   * @param isolation the minimum isolation tier
    */
   record Ensure(
       ComponentId component,
@@ -41,7 +41,7 @@ public sealed interface AgentCommand {
       implements AgentCommand {}
 
   /**
-   * Fetches a bundle that nobody loads yet, and calls off its scheduled removal. Ends with {@code
+   * Fetches a bundle without loading it, and cancels its scheduled removal. Ends with {@code
    * Fetched} or {@code FetchFailed}.
    */
   record Fetch(
@@ -54,7 +54,7 @@ public sealed interface AgentCommand {
 
   /**
    * Stops and unloads a generation within the deadline. Ends with {@code Unloaded} or {@code
-   * Leaked}; a generation that is not there is unloaded.
+   * Leaked}; an unknown generation counts as unloaded.
    */
   record Unload(
       ComponentId component,
@@ -65,8 +65,8 @@ public sealed interface AgentCommand {
       implements AgentCommand {}
 
   /**
-   * Says how many leases of a generation there are now: what has one is not evicted. Nothing comes
-   * back; a generation that is not there has none.
+   * Updates the number of leases on a generation; a leased slot is not evicted. There is no report,
+   * and an unknown generation has no leases.
    */
   record Hold(
       ComponentId component,
@@ -78,7 +78,7 @@ public sealed interface AgentCommand {
 
   /**
    * Schedules the removal of a bundle that no slot uses, by its retention policy. Ends with {@code
-   * Removed}, unless {@code Ensure} comes first; a bundle that is not there is removed.
+   * Removed}, unless {@code Ensure} comes first; a missing bundle counts as removed.
    */
   record Remove(
       ComponentId component,
@@ -89,8 +89,8 @@ public sealed interface AgentCommand {
       implements AgentCommand {}
 
   /**
-   * Asks the component of a slot whether a newer version may take its place. Ends with {@code
-   * DeferAnswered}; a slot that is not there puts nothing off.
+   * Asks the component in a slot whether a newer version may replace it. Ends with {@code
+   * DeferAnswered}; an unknown slot does not defer.
    */
   record AskDefer(
       ComponentId component,

@@ -11,32 +11,32 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** What the node did, with its evidence. Reports of an older generation are refused. */
+/** A report of the node agent, with its evidence. Reports of older generations are refused. */
 public sealed interface AgentReport extends ComponentCommand {
 
-  /** Bytes arrive; sent at the start and then at most a few times a second. */
+  /** Download progress; sent at the start and then at most a few times a second. */
   record Downloading(long generation, Download download) implements AgentReport {}
 
-  /** All bytes are here and are judged. */
+  /** The download is complete and the bundle is being verified. */
   record Verifying(long generation) implements AgentReport {}
 
-  /** The bundle is on disk, genuine and allowed; not sent when it was there already. */
+  /** The bundle is on disk, authentic and allowed; not sent if it was already cached. */
   record Cached(long generation, BundleEvidence evidence) implements AgentReport {}
 
-  /** Bytes of a bundle arrive that is only to be kept; sent as {@link Downloading} is. */
+  /** Progress of an {@link AgentCommand.Fetch}; sent as often as {@link Downloading}. */
   record Fetching(Download download) implements AgentReport {}
 
   /**
-   * A bundle that is only to be kept is on disk.
+   * The bundle of an {@link AgentCommand.Fetch} is on disk.
    *
-   * @param evidence why it was accepted; null when it was there already
+   * @param evidence why the bundle was accepted; null if it was already cached
    */
   record Fetched(Holding holding, @Nullable BundleEvidence evidence) implements AgentReport {}
 
   /**
-   * A bundle that is only to be kept could not be had.
+   * An {@link AgentCommand.Fetch} has failed.
    *
-   * @param forged whether it is not what was published
+   * @param forged whether the bundle differs from the published one
    */
   record FetchFailed(Version version, String reason, boolean forged) implements AgentReport {
     /** Limits the text. */
@@ -45,7 +45,7 @@ public sealed interface AgentReport extends ComponentCommand {
     }
   }
 
-  /** The slot that is about to work is kept from the node by more than a layer, and why. */
+  /** The loading slot gets a stronger isolation tier than a module layer, for this reason. */
   record Isolated(long generation, Isolation isolation, String why) implements AgentReport {
     /** Limits the text. */
     public Isolated {
@@ -53,7 +53,7 @@ public sealed interface AgentReport extends ComponentCommand {
     }
   }
 
-  /** The slot did not end its start in time; that it does not work is told next. */
+  /** The component did not start in time; a {@link LoadFailed} follows. */
   record Stalled(long generation, String evidence) implements AgentReport {
     /** Limits the text. */
     public Stalled {
@@ -61,7 +61,7 @@ public sealed interface AgentReport extends ComponentCommand {
     }
   }
 
-  /** The process of a slot that worked has ended by itself; nothing of it is left. */
+  /** The process of a running slot has exited by itself; nothing of the slot remains. */
   record Died(long generation, String reason) implements AgentReport {
     /** Limits the text. */
     public Died {
@@ -69,7 +69,7 @@ public sealed interface AgentReport extends ComponentCommand {
     }
   }
 
-  /** The slot has ended the JVM of the node in which it was, before the present start. */
+  /** The slot terminated the JVM of an earlier incarnation of the node. */
   record EndedNode(Version version, long generation, String evidence) implements AgentReport {
     /** Limits the text. */
     public EndedNode {
@@ -77,22 +77,22 @@ public sealed interface AgentReport extends ComponentCommand {
     }
   }
 
-  /** The slot works. */
+  /** The slot is loaded and can run tasks. */
   record Loaded(long generation, ActorRef<RunnerCommand> runner, long durationMs, long memoryBytes)
       implements AgentReport {}
 
-  /** The slot works, or is about to, and wants to be asked before it is replaced. */
+  /** The component of a loaded or loading slot wants to be asked before it is replaced. */
   record MayDefer(long generation) implements AgentReport {}
 
   /**
-   * What a slot has said about its replacement.
+   * The answer to {@link AgentCommand.AskDefer}.
    *
-   * @param next by which version
-   * @param deferMs for how long it wants to put that off, unbounded; 0 for not
+   * @param next the version that would replace the slot
+   * @param deferMs the delay that the component asks for, before any limit; 0 for none
    */
   record DeferAnswered(long generation, Version next, long deferMs) implements AgentReport {}
 
-  /** The slot does not work. */
+  /** The slot could not be loaded. */
   record LoadFailed(long generation, Stage stage, String reason, boolean retryable)
       implements AgentReport {
     /** Limits the text. */
@@ -101,7 +101,7 @@ public sealed interface AgentReport extends ComponentCommand {
     }
   }
 
-  /** The bundle is not what was published, or was signed by a stranger. */
+  /** The bundle differs from the published one, or its signer is not trusted. */
   record Quarantined(long generation, String evidence) implements AgentReport {
     /** Limits the text. */
     public Quarantined {
@@ -113,7 +113,7 @@ public sealed interface AgentReport extends ComponentCommand {
   record Unloaded(long generation, long durationMs, long freedBytes, int collections)
       implements AgentReport {}
 
-  /** Something holds the slot in memory: the path from a root to it. */
+  /** The slot is still referenced after its unload; {@code path} leads from a root to it. */
   record Leaked(long generation, String path) implements AgentReport {
     /** Limits the text. */
     public Leaked {
@@ -121,7 +121,7 @@ public sealed interface AgentReport extends ComponentCommand {
     }
   }
 
-  /** The files of the bundle are gone, and why, for people. */
+  /** The bundle's files are deleted; {@code why} is human-readable. */
   record Removed(Version version, Digest root, long freedBytes, String why) implements AgentReport {
     /** A node of an earlier build does not say why. */
     public Removed {
@@ -129,16 +129,16 @@ public sealed interface AgentReport extends ComponentCommand {
     }
   }
 
-  /** The bundle was to go and stays for now, and why, for people. */
+  /** The bundle's scheduled removal is postponed; {@code why} is human-readable. */
   record Kept(Version version, Digest root, String why) implements AgentReport {}
 
   /**
-   * What is on the node now.
+   * The slots and bundles that are on the node now.
    *
    * @param loaded the slots of the component
-   * @param holdings its bundles, as far as the node knows whose they are: after a start it may not
-   *     have read the release log yet
-   * @param roots all complete bundles, whosever they are
+   * @param holdings the bundles that the node can attribute to the component; after a start it may
+   *     not have read the release log yet
+   * @param roots the roots of all complete bundles, of any component
    */
   record InventoryIs(List<LoadedSlot> loaded, List<Holding> holdings, Set<Digest> roots)
       implements AgentReport {
@@ -149,7 +149,7 @@ public sealed interface AgentReport extends ComponentCommand {
       roots = Set.copyOf(Objects.requireNonNullElse(roots, rootsOf(holdings)));
     }
 
-    /** The same where nothing else is on the disk. */
+    /** The inventory of a disk that has no other bundles. */
     public InventoryIs(List<LoadedSlot> loaded, List<Holding> holdings) {
       this(loaded, holdings, rootsOf(holdings));
     }
@@ -159,7 +159,7 @@ public sealed interface AgentReport extends ComponentCommand {
     }
   }
 
-  /** Where a load failed. */
+  /** The stage at which a load failed. */
   enum Stage {
     /** Before the bundle was on disk. */
     FETCH,
@@ -168,13 +168,13 @@ public sealed interface AgentReport extends ComponentCommand {
     /** With the bundle on disk: all memory for components is in use. */
     MEMORY,
     /**
-     * Before or after the bundle was on disk: this node may not have it, or has no key to read it.
-     * Other nodes do better until somebody changes that.
+     * Before or after the bundle was on disk: this node is not allowed to have it, or has no key to
+     * decrypt it. Until an operator changes that, other nodes are the better choice.
      */
     UNENTITLED
   }
 
-  /** A slot in memory that works. */
+  /** A loaded slot that can run tasks. */
   record LoadedSlot(
       long generation, Version version, ActorRef<RunnerCommand> runner, long memoryBytes) {}
 
@@ -182,17 +182,17 @@ public sealed interface AgentReport extends ComponentCommand {
   record Holding(Version version, Digest root, long contentBytes) {}
 
   /**
-   * Why a bundle was accepted.
+   * The evidence on which a bundle was accepted.
    *
-   * @param root of its content
+   * @param root the root digest of its content
    * @param envelope the digest of its signed manifest
-   * @param key the publisher
-   * @param verdict what policy said
+   * @param key the publisher's key
+   * @param verdict the verdict of the policy
    * @param sources bytes per source; empty when nothing had to be fetched
-   * @param contentBytes its size
-   * @param durationMs from the order to the verdict
-   * @param boundMs in which its sources together would have given it, see {@link Download}
-   * @param duplicateBytes what came twice
+   * @param contentBytes the size of the content
+   * @param durationMs the time from the command to the verdict
+   * @param boundMs the time that all sources together would have needed, see {@link Download}
+   * @param duplicateBytes the bytes that were received twice
    */
   record BundleEvidence(
       Digest root,

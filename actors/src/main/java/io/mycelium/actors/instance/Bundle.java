@@ -4,16 +4,16 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 
 /**
- * One bundle of an instance, on its node.
+ * The state of one bundle of an instance on its node.
  *
- * @param version its release
- * @param root of its content
- * @param phase how far it is
- * @param detail the evidence of the phase, for people
- * @param failures how often it failed in a row
- * @param retryAtEpochMs before which it is not tried again
+ * @param version the version of the release
+ * @param root the root digest of the content
+ * @param phase the lifecycle phase
+ * @param detail the human-readable evidence of the phase
+ * @param failures the number of consecutive failures
+ * @param retryAtEpochMs the earliest time of the next try
  * @param yanked whether the release may not be used any more
- * @param lasting whether the last failure is one that waiting does not mend
+ * @param lasting whether the last failure is permanent, so that waiting will not help
  */
 public record Bundle(
     Version version,
@@ -25,29 +25,29 @@ public record Bundle(
     boolean yanked,
     boolean lasting) {
 
-  /** The life of a bundle on a node; no bundle is {@code Absent}. */
+  /** The lifecycle of a bundle on a node; an unknown bundle has no phase. */
   public enum Phase {
-    /** Who has it is being asked. */
+    /** The node is looking for sources. */
     DISCOVERING,
-    /** Bytes arrive, each chunk verified before it is written. */
+    /** Chunks are arriving, and each is verified before it is written. */
     DOWNLOADING,
     /** Signatures, log and policy are checked. */
     VERIFYING,
-    /** It is complete on disk. */
+    /** The bundle is complete on disk. */
     CACHED,
-    /** Its files are gone. */
+    /** The bundle's files are deleted. */
     REMOVED,
-    /** It could not be had and may be tried again later. */
+    /** The fetch failed and may be retried later. */
     FAILED,
-    /** It is not what was published. */
+    /** The bundle differs from the published one, or its release is revoked. */
     QUARANTINED;
 
-    /** Whether it is expected on disk. */
+    /** Whether the bundle is being fetched or verified. */
     boolean isUnderWay() {
       return this == DISCOVERING || this == DOWNLOADING || this == VERIFYING;
     }
 
-    /** Whether nothing of it is on disk, or will be. */
+    /** Whether the bundle is neither on disk nor being fetched. */
     boolean isAbsent() {
       return this == REMOVED || this == FAILED;
     }
@@ -69,7 +69,7 @@ public record Bundle(
     return new Bundle(version, root, next, because, failures + 1, retryAt, yanked, forGood);
   }
 
-  /** A slot was or is made of it, so it is on disk; that is not told when it was there already. */
+  /** Marks the bundle of a slot as cached; the agent does not report one that it already had. */
   Bundle used() {
     return phase.isUnderWay() ? at(Phase.CACHED, "found on disk") : this;
   }

@@ -21,9 +21,9 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
- * The event-sourced entity of one instance. It grants leases, and orders loads and unloads from the
- * node agent. Its rules are in {@link LeaseDecisions}, {@link LoadDecisions} and {@link
- * Reconciling}; the effects of stored events are in {@link InstanceEffects}.
+ * The event-sourced entity of one instance, which is one component on one node. It grants leases
+ * and sends loads and unloads to the node agent. Its rules are in {@link LeaseDecisions}, {@link
+ * LoadDecisions} and {@link Reconciling}, and its effects in {@link InstanceEffects}.
  */
 public final class ComponentActor
     extends AuditedEntity<ComponentCommand, ComponentEvent, ComponentState> {
@@ -31,7 +31,7 @@ public final class ComponentActor
   public static final EntityTypeKey<ComponentCommand> KEY =
       EntityTypeKey.create(ComponentCommand.class, "Component");
 
-  /** How events are stored. */
+  /** The codec of the stored events. */
   public static final EventCodec<ComponentEvent> EVENTS =
       EventCodec.of(ComponentEvent.class)
           .withUpcast("component.bundle-cached", 1, ComponentStateForms::withLinks)
@@ -49,7 +49,7 @@ public final class ComponentActor
   private final ActorRef<ComponentCommand> self;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final LeaseDecisions leasing;
-  private final InstanceEffects aftermath;
+  private final InstanceEffects effects;
   private final boolean atHome;
   private final ReportDecisions reporting;
   private final EarlyRequests early;
@@ -75,19 +75,19 @@ public final class ComponentActor
         new LeaseDecisions(id, ports.releases(), deferring, () -> ports.drains().holds(id.node()));
     this.backlog = new Backlog(ports.nanos());
     this.early = new EarlyRequests(id.component());
-    this.aftermath =
+    this.effects =
         new InstanceEffects(
             id, settings, ports, context.getSelf().narrow(), this::writer, deferring);
     this.reporting =
-        new ReportDecisions(settings, ports.clock()::millis, leasing, aftermath, deferring);
+        new ReportDecisions(settings, ports.clock()::millis, leasing, effects, deferring);
     this.atHome = ports.hands().node().equals(id.node());
     this.busyAtNanos = ports.nanos().getAsLong();
   }
 
   /**
-   * The entity of an instance.
+   * Creates the entity of an instance.
    *
-   * @param shard is asked to let it sleep when there is nothing to do
+   * @param shard is asked to passivate the entity when it is idle
    */
   public static Behavior<ComponentCommand> create(
       InstanceId id,
@@ -141,13 +141,13 @@ public final class ComponentActor
     return Cause.of("node:" + id.node(), command.getClass().getSimpleName());
   }
 
-  /** Holders that were told of a loss just before a crash may not have heard: tells them again. */
+  /** Notifies the holders of voided leases again, since a crash may have lost the messages. */
   @Override
   protected void recovered(ComponentState state) {
     reconciled = false;
     backlog.clear();
-    aftermath.tellVoided(state);
-    aftermath.startWatching(state);
+    effects.tellVoided(state);
+    effects.startWatching(state);
     if (state.registered()) {
       askForInventory();
     }
@@ -190,7 +190,7 @@ public final class ComponentActor
                   id.node(),
                   id.component(),
                   atHome,
-                  aftermath.waiting().size(),
+                  effects.waiting().size(),
                   state,
                   reporting.downloads(state),
                   atHome ? ports.hands().settings(id.component()) : Map.of()));
@@ -207,7 +207,7 @@ public final class ComponentActor
   private Decision.Proceed<ComponentEvent, ComponentState> persist(PendingEvents draft) {
     List<ComponentEvent> events = draft.events();
     return Decision.<ComponentEvent, ComponentState>persistAll(events)
-        .thenRun(after -> aftermath.carryOut(events, after));
+        .thenRun(after -> effects.carryOut(events, after));
   }
 
   private Decision<ComponentEvent, ComponentState> acquire(
@@ -235,10 +235,10 @@ public final class ComponentActor
       loadCauses.awaited(generation, causeOf(acquire));
     }
     List<ComponentEvent> events = draft.events();
-    // The answer first: a task waits for it.
+    // The reply goes first, because a task is waiting for it.
     return Decision.<ComponentEvent, ComponentState>persistAll(events)
-        .thenRun(after -> aftermath.answer(verdict, request, acquire.replyTo()))
-        .thenRun(after -> aftermath.carryOut(events, after));
+        .thenRun(after -> effects.answer(verdict, request, acquire.replyTo()))
+        .thenRun(after -> effects.carryOut(events, after));
   }
 
   private Decision<ComponentEvent, ComponentState> preheat(
@@ -262,7 +262,7 @@ public final class ComponentActor
     self.tell(new ComponentCommand.Sweep());
   }
 
-  /** Who holds no lease yet hears of a loss only here: a start that is lost does not come back. */
+  /** Refuses while off its node. Only here does a task without a lease learn of a final loss. */
   private Decision<ComponentEvent, ComponentState> away(
       ComponentState state, ComponentCommand.Acquire acquire, LeaseReply.Asked asked) {
     if (!state.registered()) {
@@ -285,10 +285,10 @@ public final class ComponentActor
           "this process is incarnation %d of node %s, known is %d"
               .formatted(ports.hands().incarnation(), id.node().shortForm(), state.incarnation()));
     }
-    if (early.size() + aftermath.waiting().size() >= Waiting.MAX_WAITING) {
+    if (early.size() + effects.waiting().size() >= Waiting.MAX_WAITING) {
       return Optional.of(
           "instance %s has %d requests waiting, allowed are %d"
-              .formatted(id, early.size() + aftermath.waiting().size(), Waiting.MAX_WAITING));
+              .formatted(id, early.size() + effects.waiting().size(), Waiting.MAX_WAITING));
     }
     return Optional.empty();
   }
@@ -296,7 +296,7 @@ public final class ComponentActor
   private Decision<ComponentEvent, ComponentState> keepEarly(
       ComponentState state, ComponentCommand.Acquire acquire) {
     early.keep(acquire);
-    // Asked for while the node is waited for.
+    // Starts the lookup of the update rules, so that it overlaps with the wait for the node.
     var _ = ports.releases().awaits(id.component(), this::wake);
     if (state.registered()) {
       askForInventory();
@@ -327,9 +327,9 @@ public final class ComponentActor
         .thenRun(
             after -> {
               if (held) {
-                aftermath.renewed(renew, after);
+                effects.renewed(renew, after);
               } else {
-                aftermath.lost(renew.lease(), after, "the lease has ended");
+                effects.lost(renew.lease(), after, "the lease has ended");
               }
             });
   }
@@ -354,7 +354,7 @@ public final class ComponentActor
     return persist(draft).thenRun(after -> tellNode(new NodeCommand.Unregister(id.component())));
   }
 
-  /** Away it waits: the node says it until this entity has come home. */
+  /** Off its node, the entity only waits: the node repeats this until the entity is back. */
   private Decision<ComponentEvent, ComponentState> stocked(ComponentState state) {
     if (state.registered()) {
       askForInventory();
@@ -390,7 +390,7 @@ public final class ComponentActor
     }
     Reconciling.lost(draft, incarnation);
     if (draft.events().isEmpty()) {
-      return Decision.<ComponentEvent, ComponentState>none().thenRun(aftermath::tellVoided);
+      return Decision.<ComponentEvent, ComponentState>none().thenRun(effects::tellVoided);
     }
     return persist(draft);
   }
@@ -413,18 +413,18 @@ public final class ComponentActor
         .thenRun(
             after -> {
               reconciled = true;
-              inventory.loaded().forEach(slot -> aftermath.works(slot.generation(), slot.runner()));
-              aftermath.driveAgain(after, loaded, inventory.holdings());
+              inventory.loaded().forEach(slot -> effects.works(slot.generation(), slot.runner()));
+              effects.driveAgain(after, loaded, inventory.holdings());
               early.takeUp(self);
             });
   }
 
   private Decision<ComponentEvent, ComponentState> sweep(PendingEvents draft) {
-    aftermath.expireSilent(draft, backlog::renews);
+    effects.expireSilent(draft, backlog::renews);
     if (atHome && reconciled) {
-      aftermath.replace(draft, release -> leasing.prepare(draft, release, ports.clock().millis()));
-      aftermath.prove(draft);
-      aftermath.unloadIdle(draft);
+      effects.replace(draft, release -> leasing.prepare(draft, release, ports.clock().millis()));
+      effects.prove(draft);
+      effects.unloadIdle(draft);
       LoadDecisions.withdraw(draft, id.component(), ports.releases());
     }
     reconciled &= ports.hands().incarnation() <= draft.state().incarnation();
@@ -448,7 +448,7 @@ public final class ComponentActor
   }
 
   private Decision<ComponentEvent, ComponentState> stop() {
-    aftermath.refuseAll("the instance is being moved or passivated: try again");
+    effects.refuseAll("the instance is being moved or passivated: try again");
     early.refuse(id + ": the instance is being moved or passivated: try again");
     return Decision.stop();
   }

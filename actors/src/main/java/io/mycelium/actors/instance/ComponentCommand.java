@@ -8,19 +8,19 @@ import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code ComponentActor} understands; the reports of the hands belong to it. */
+/** The commands of {@code ComponentActor}, including the reports of the node agent. */
 public sealed interface ComponentCommand extends WireMessage
     permits ComponentCommand.Request, AgentReport {
 
-  /** What others than the hands may say. */
+  /** Commands from tasks, operators and the node, as opposed to reports of the node agent. */
   sealed interface Request extends ComponentCommand {}
 
   /**
    * Asks for a lease on a slot in the range; may be repeated.
    *
    * @param incarnation the incarnation of the node that the task was placed on
-   * @param suspicion why the attempt may end the node that it runs on, which is why it gets a slot
-   *     in a process where there can be one; empty if nothing says so
+   * @param suspicion why the attempt is suspected of crashing its node, in which case it gets a
+   *     slot in the process tier if possible; empty if it is not
    */
   record Acquire(
       VersionRange range,
@@ -30,7 +30,7 @@ public sealed interface ComponentCommand extends WireMessage
       Cause cause,
       ActorRef<LeaseReply> replyTo)
       implements Request {
-    /** A node of an earlier build has none. */
+    /** A node of an earlier build sends no suspicion. */
     public Acquire {
       suspicion = Objects.requireNonNullElse(suspicion, "");
     }
@@ -40,45 +40,44 @@ public sealed interface ComponentCommand extends WireMessage
   record Release(Lease lease, Cause cause) implements Request {}
 
   /**
-   * The holder lives and uses the lease.
+   * Renews a lease that its holder still uses.
    *
-   * @param range the versions that its holder has asked for, which the instance forgets when it
-   *     recovers; null from the runner of the slot, which does not know them, and from a node of an
-   *     earlier build
+   * @param range the versions that the holder asked for, which the instance does not persist; null
+   *     from the slot's runner, which does not know them, and from a node of an earlier build
    */
   record Renew(Lease lease, @Nullable VersionRange range) implements Request {}
 
-  /** The node knows this instance; the answer to its registration. */
+  /** The {@code NodeActor} has listed this instance; the reply to its registration. */
   record Registered(long incarnation) implements Request {}
 
-  /** The node asks whether anything is here: it answers by registering, or by leaving the list. */
+  /** A probe from the {@code NodeActor}; the instance answers by registering or unregistering. */
   record StillHere() implements Request {}
 
-  /** The disk of the node has bundles of it, and nobody has asked for them since its start. */
+  /** The node found bundles of the component at startup and has not heard from the instance. */
   record Stocked() implements Request {}
 
   /** The node cannot list this instance. */
   record RegistrationRefused(String reason) implements Request {}
 
-  /** The node has started anew: whatever belonged to an older start is gone. */
+  /** The node has restarted; the slots and leases of older incarnations are gone. */
   record Incarnated(long incarnation) implements Request {}
 
-  /** The node is lost with this start and everything of it. */
+  /** This incarnation of the node is lost, with its slots and leases. */
   record Lost(long incarnation) implements Request {}
 
   /** The release was yanked by the entry at this index of the release log. */
   record Yanked(Version version, long logIndex) implements Request {}
 
-  /** Unloads the slot now if nobody holds it; the node needs its memory. */
+  /** Unloads the slot now if it has no lease, because the node needs its memory. */
   record Evict(long generation, String reason) implements Request {}
 
-  /** Wants the bundle of a release on the disk of the node, without a slot; may be repeated. */
+  /** Fetches the bundle of a release to the node's disk without loading it; may be repeated. */
   record Preheat(Version version, Cause cause, ActorRef<PreheatReply> replyTo) implements Request {}
 
-  /** Asks what is here. */
+  /** Asks for a description of the instance. */
   record Describe(ActorRef<ComponentDescription> replyTo) implements Request {}
 
-  /** Time has passed. */
+  /** Timer: expires leases, replaces and unloads slots, and passivates an idle entity. */
   record Sweep() implements Request {}
 
   /** Stops before the shard moves or the entity is passivated. */

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * One instance as it is now.
+ * The current status of one instance.
  *
- * @param atHome whether it lives on its node
+ * @param atHome whether the entity runs on the node that it describes
  * @param waiting how many requests wait for a slot
- * @param state its bundles, slots and leases
- * @param downloads how the bundles came, as far as this instance has heard of it since it woke
- * @param settings the keys that the operator has set for it, each with where; no values
+ * @param state the instance's bundles, slots and leases
+ * @param downloads the downloads that were reported since the entity started
+ * @param settings the keys that the operator has set, each with its origin; no values
  */
 public record ComponentDescription(
     NodeId node,
@@ -25,7 +25,7 @@ public record ComponentDescription(
     List<Download> downloads,
     Map<String, String> settings)
     implements WireMessage {
-  /** Copies the collections; a node of an earlier build says nothing of them. */
+  /** Copies the collections, which a node of an earlier build omits. */
   public ComponentDescription {
     downloads = List.copyOf(Objects.requireNonNullElse(downloads, List.of()));
     settings = Map.copyOf(Objects.requireNonNullElse(settings, Map.of()));

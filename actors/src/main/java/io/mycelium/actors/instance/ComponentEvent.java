@@ -7,29 +7,29 @@ import io.mycelium.distribution.bundle.Isolation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to an instance; each carries its evidence. */
+/** The events of {@link ComponentActor}; each carries its evidence. */
 public sealed interface ComponentEvent {
 
-  /** The node lists this instance; the first event of each. */
+  /** The {@code NodeActor} has listed this instance; always the first event. */
   @EventType(name = "component.registered")
   record Registered(long incarnation) implements ComponentEvent {}
 
-  /** Nothing is here any more, and the node needs the place in its list; the next use registers. */
+  /** The empty instance leaves the node's list to make room; its next use registers it again. */
   @EventType(name = "component.unregistered")
   record Unregistered() implements ComponentEvent {}
 
-  /** A bundle that is not on this node is looked for. */
+  /** The node has begun to look for sources of a bundle that it lacks. */
   @EventType(name = "component.discovery-started")
   record DiscoveryStarted(Version version, Digest root, long logIndex) implements ComponentEvent {}
 
   /**
-   * A bundle is wanted on this node before anybody needs it. One that is there already is kept from
-   * now on for as long as a new one.
+   * A bundle is fetched ahead of its use. If it is already cached, its retention period starts
+   * again.
    */
   @EventType(name = "component.preheat-started")
   record PreheatStarted(Version version, Digest root, long logIndex) implements ComponentEvent {}
 
-  /** Its bytes arrive. */
+  /** The download of a bundle has started. */
   @EventType(name = "component.download-started")
   record DownloadStarted(Version version, List<String> sources, long totalBytes)
       implements ComponentEvent {
@@ -39,36 +39,36 @@ public sealed interface ComponentEvent {
     }
   }
 
-  /** Its bytes are judged. */
+  /** The verification of a bundle has started. */
   @EventType(name = "component.verification-started")
   record VerificationStarted(Version version) implements ComponentEvent {}
 
-  /** It is on disk, genuine and allowed. */
+  /** A bundle is on disk, authentic and allowed. */
   @EventType(name = "component.bundle-cached", version = 2)
   record BundleCached(Version version, AgentReport.BundleEvidence evidence)
       implements ComponentEvent {}
 
-  /** It was on disk before this instance knew of it. */
+  /** The node's inventory has a bundle that the instance had not recorded. */
   @EventType(name = "component.bundle-found")
   record BundleFound(Version version, Digest root, long contentBytes) implements ComponentEvent {}
 
-  /** It was wanted on disk before anybody needs it, and could not be had. */
+  /** The fetch of a preheated bundle has failed. */
   @EventType(name = "component.fetch-failed")
   record FetchFailed(Version version, String reason) implements ComponentEvent {}
 
-  /** It is not what was published; it is never loaded. */
+  /** A bundle differs from the published one or is revoked; it is never loaded. */
   @EventType(name = "component.bundle-quarantined")
   record BundleQuarantined(Version version, String evidence) implements ComponentEvent {}
 
-  /** Its files are to go once retention allows. */
+  /** A bundle's files will be deleted once its retention policy allows. */
   @EventType(name = "component.removal-scheduled")
   record RemovalScheduled(Version version, Digest root) implements ComponentEvent {}
 
-  /** Its files were to go and stay for now, and why, for people. */
+  /** The removal of a bundle is postponed; {@code why} is human-readable. */
   @EventType(name = "component.bundle-kept")
   record BundleKept(Version version, Digest root, String why) implements ComponentEvent {}
 
-  /** Its files are gone, and why, for people. */
+  /** A bundle's files are deleted; {@code why} is human-readable. */
   @EventType(name = "component.bundle-removed", version = 2)
   record BundleRemoved(Version version, Digest root, long freedBytes, String why)
       implements ComponentEvent {}
@@ -77,33 +77,33 @@ public sealed interface ComponentEvent {
   @EventType(name = "component.release-yanked")
   record ReleaseYanked(Version version, long logIndex) implements ComponentEvent {}
 
-  /** The release may be used again: the directors of the fleet allow it by now. */
+  /** The release may be used again, because the directors' bounds now allow it. */
   @EventType(name = "component.release-allowed")
   record ReleaseAllowed(Version version, long logIndex) implements ComponentEvent {}
 
-  /** A slot is being made. */
+  /** The load of a new slot has started. */
   @EventType(name = "component.load-started")
   record LoadStarted(Version version, long generation, Digest root, long logIndex)
       implements ComponentEvent {}
 
-  /** It works. */
+  /** A slot is loaded and can be leased. */
   @EventType(name = "component.slot-activated")
   record SlotActivated(long generation, long durationMs, long memoryBytes)
       implements ComponentEvent {}
 
   /**
-   * A slot in use has put off its replacement by a newer version.
+   * A slot in use has deferred its replacement by a newer version.
    *
-   * @param from its version
-   * @param to the version that was to take its place
-   * @param untilEpochMs until when it is not replaced
+   * @param from the slot's version
+   * @param to the version that was to replace it
+   * @param untilEpochMs the time before which the slot is not replaced
    */
   @EventType(name = "component.update-deferred")
   record UpdateDeferred(
       Version from, long generation, Version to, long atEpochMs, long untilEpochMs)
       implements ComponentEvent {}
 
-  /** It does not work. */
+  /** A slot could not be loaded. */
   @EventType(name = "component.load-failed")
   record LoadFailed(
       Version version,
@@ -114,50 +114,50 @@ public sealed interface ComponentEvent {
       long retryAtEpochMs)
       implements ComponentEvent {}
 
-  /** It takes no new lease. */
+  /** A slot grants no new leases. */
   @EventType(name = "component.drain-started")
   record DrainStarted(long generation, String reason) implements ComponentEvent {}
 
-  /** Nobody holds it; it leaves memory. */
+  /** A slot has no leases left and is being unloaded. */
   @EventType(name = "component.unload-started")
   record UnloadStarted(long generation, String reason) implements ComponentEvent {}
 
-  /** Nothing of it is left in memory. */
+  /** Nothing of a slot is left in memory. */
   @EventType(name = "component.slot-unloaded")
   record SlotUnloaded(long generation, long durationMs, long freedBytes, int collections)
       implements ComponentEvent {}
 
-  /** Something holds it in memory. */
+  /** A slot is still referenced after its unload. */
   @EventType(name = "component.slot-leaked")
   record SlotLeaked(long generation, String path) implements ComponentEvent {}
 
-  /** It went with its process. */
+  /** A slot was lost with the process that held it. */
   @EventType(name = "component.slot-lost")
   record SlotLost(long generation, String reason) implements ComponentEvent {}
 
-  /** It is kept from the node by more than a layer, and why. */
+  /** A slot gets a stronger isolation tier than a module layer, for this reason. */
   @EventType(name = "component.slot-isolated")
   record SlotIsolated(long generation, Isolation isolation, String why) implements ComponentEvent {}
 
-  /** It did not end its start in time, in the JVM of the node. */
+  /** A slot in the node's JVM did not start in time. */
   @EventType(name = "component.slot-stalled")
   record SlotStalled(Version version, long generation, String evidence) implements ComponentEvent {}
 
-  /** It ended the JVM of the node, and all that ran there with it. */
+  /** A slot terminated the node's JVM, and everything that ran in it. */
   @EventType(name = "component.slot-ended-node")
   record SlotEndedNode(Version version, long generation, String evidence)
       implements ComponentEvent {}
 
-  /** It works for so long that earlier deaths of its release no longer count. */
+  /** A slot has run so long that earlier crashes of its release no longer count. */
   @EventType(name = "component.slot-proven")
   record SlotProven(Version version, long generation, long workedMs) implements ComponentEvent {}
 
-  /** Its process has ended by itself; nothing of it is left. */
+  /** A slot's process has exited by itself; nothing of the slot remains. */
   @EventType(name = "component.slot-died")
   record SlotDied(Version version, long generation, String reason, long retryAtEpochMs)
       implements ComponentEvent {}
 
-  /** From its next load on, this release is kept further from the node on this instance. */
+  /** From its next load on, this instance runs the release in a stronger isolation tier. */
   @EventType(name = "component.isolation-raised")
   record IsolationRaised(Version version, Isolation from, Isolation to, String evidence)
       implements ComponentEvent {}
@@ -166,23 +166,23 @@ public sealed interface ComponentEvent {
   @EventType(name = "component.lease-granted")
   record LeaseGranted(Lease lease) implements ComponentEvent {}
 
-  /** Its holder gave it back. */
+  /** The holder has released a lease. */
   @EventType(name = "component.lease-released")
   record LeaseReleased(Lease lease) implements ComponentEvent {}
 
-  /** A newer attempt of the same task came. */
+  /** A lease has ended because a newer attempt of the same task asked for one. */
   @EventType(name = "component.lease-superseded")
   record LeaseSuperseded(Lease lease, long byAttempt) implements ComponentEvent {}
 
-  /** Its holder was silent for too long. */
+  /** A lease was not renewed in time. */
   @EventType(name = "component.lease-expired")
   record LeaseExpired(Lease lease, long silentMs) implements ComponentEvent {}
 
-  /** It ended with the slot or with the start of the node that it was granted under. */
+  /** A lease has ended with its slot, or with the incarnation that it was granted under. */
   @EventType(name = "component.lease-voided")
   record LeaseVoided(Lease lease, String reason) implements ComponentEvent {}
 
-  /** The node started anew. */
+  /** The node has restarted under a new incarnation. */
   @EventType(name = "component.incarnated")
   record Incarnated(long incarnation) implements ComponentEvent {}
 
@@ -191,11 +191,11 @@ public sealed interface ComponentEvent {
   record NodeLost(long incarnation) implements ComponentEvent {}
 
   /**
-   * Somebody acted under an older number and was refused.
+   * A command with an outdated number was refused.
    *
-   * @param command what was tried
-   * @param number which number was old: {@code attempt}, {@code generation}, {@code incarnation}
-   * @param holder who tried; null for the hands
+   * @param command the name of the refused command
+   * @param number the outdated number: {@code attempt}, {@code generation} or {@code incarnation}
+   * @param holder the sender; null if the command came from the node
    */
   @EventType(name = "component.stale-refused")
   record StaleRefused(

@@ -11,22 +11,22 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What an instance remembers. The ref count of a slot is the size of the set of its leases and is
+ * The state of {@link ComponentActor}. A slot's reference count is the number of its leases and is
  * stored nowhere else.
  *
- * @param incarnation the start of the node that is known; 0 before the first
+ * @param incarnation the node's latest known incarnation; 0 before the first
  * @param lost the last incarnation that is known to be lost; 0 for none
- * @param generation the last that was used
- * @param bundles by version, the oldest first; of those that no slot uses and that are not on their
- *     way the oldest are forgotten, wherever their files are: the disk has its own limits
- * @param slots by generation, the oldest first; the last few that ended are kept for readers
- * @param leases the live ones, the oldest first
- * @param attempts the highest attempt of the tasks that came last
- * @param voided the leases that ended with the last loss or new start of the node, whose holders
- *     are told again after a recovery
- * @param conducts how releases have behaved that did not always behave well, the oldest first
- * @param refused what was refused last, so that a repetition is not stored again
- * @param deferrals the slots that work and have put off their replacement, the oldest first
+ * @param generation the last generation that was assigned to a slot
+ * @param bundles by version, oldest first; the oldest that are neither in use nor being fetched are
+ *     dropped even if their files remain, since the disk cache has its own limits
+ * @param slots by generation, oldest first; the last few that ended are kept for descriptions
+ * @param leases the live leases, oldest first
+ * @param attempts the highest attempt number of each recent task
+ * @param voided the leases that ended with the node's last loss or restart, whose holders are
+ *     notified again after a recovery
+ * @param conducts the failure history of each release that has failed here, oldest first
+ * @param refused the latest refusals, so that a repetition is not stored again
+ * @param deferrals the running slots that have deferred their replacement, oldest first
  */
 @EventType(name = "component.state", version = 4)
 public record ComponentState(
@@ -48,7 +48,7 @@ public record ComponentState(
   /** The most slots that have not ended. */
   public static final int MAX_LIVE_SLOTS = 8;
 
-  /** The most bundles that are remembered, and the most that are on their way for no slot. */
+  /** The most bundles that are recorded, and the most that are fetched without a slot. */
   public static final int MAX_BUNDLES = 64;
 
   static final int MAX_REMEMBERED_SLOTS = 16;
@@ -76,7 +76,7 @@ public record ComponentState(
     leases = List.copyOf(leases);
     voided = List.copyOf(voided);
     refused = List.copyOf(refused);
-    // A node of an earlier build says nothing about them.
+    // A node of an earlier build omits these fields.
     conducts = List.copyOf(Objects.requireNonNullElse(conducts, List.of()));
     deferrals = List.copyOf(Objects.requireNonNullElse(deferrals, List.of()));
   }
@@ -91,12 +91,12 @@ public record ComponentState(
     return incarnation > 0;
   }
 
-  /** Whether the start of the node has ended under which the lease was granted. */
+  /** Whether the incarnation under which the lease was granted has ended. */
   boolean hasEndedUnder(Lease lease) {
     return lease.incarnation() < incarnation || lease.incarnation() <= lost;
   }
 
-  /** Whether a process with the version was refused here of late; it may be too large for one. */
+  /** Whether a recent process-tier load of the version failed; it may be too large for one. */
   boolean lacksProcess(Version version) {
     return slots.stream()
         .filter(slot -> slot.version().equals(version) && slot.isolation() == Isolation.PROCESS)
@@ -108,7 +108,7 @@ public record ComponentState(
     return bundles.stream().filter(bundle -> bundle.version().equals(version)).findFirst();
   }
 
-  /** How a release has behaved here. */
+  /** The failure history of a release on this instance. */
   public FailureHistory conduct(Version version) {
     return conducts.stream()
         .filter(conduct -> conduct.version().equals(version))
@@ -121,7 +121,7 @@ public record ComponentState(
     return slots.stream().filter(slot -> slot.generation() == ofGeneration).findFirst();
   }
 
-  /** That a slot has put off its replacement. */
+  /** The deferral of a slot's replacement, if there is one. */
   public Optional<Deferral> deferral(long ofGeneration) {
     return deferrals.stream().filter(is -> is.generation() == ofGeneration).findFirst();
   }
@@ -131,34 +131,34 @@ public record ComponentState(
     return slots.stream().filter(slot -> !slot.phase().isFinal()).toList();
   }
 
-  /** Who holds the slot. */
+  /** The leases on a slot. */
   public List<Lease> leasesOf(long ofGeneration) {
     return leases.stream().filter(lease -> lease.generation() == ofGeneration).toList();
   }
 
-  /** How many hold the slot. */
+  /** The number of leases on a slot. */
   public int refCount(long ofGeneration) {
     return leasesOf(ofGeneration).size();
   }
 
-  /** The highest attempt of the task that came here; 0 for none that is remembered. */
+  /** The task's highest attempt number seen here; 0 if none is recorded. */
   public long attemptOf(TaskId task) {
     return attempts.of(task);
   }
 
-  /** Whether something is loaded, leased or under way, so that the entity must stay awake. */
+  /** Whether a slot, lease or fetch is live, so that the entity must not be passivated. */
   public boolean busy() {
     return !leases.isEmpty()
         || !liveSlots().isEmpty()
         || bundles.stream().anyMatch(bundle -> bundle.phase().isUnderWay());
   }
 
-  /** Whether something is here that the start or the loss of the node concerns. */
+  /** Whether the instance has anything that a restart or loss of the node would affect. */
   public boolean present() {
     return busy() || bundles.stream().anyMatch(bundle -> bundle.phase() != Bundle.Phase.REMOVED);
   }
 
-  /** Whether one more bundle that is on the disk can be remembered without forgetting another. */
+  /** Whether one more cached bundle can be recorded without dropping another. */
   boolean hasRoom() {
     return bundles.stream().filter(bundle -> !bundle.phase().isAbsent()).count() < MAX_BUNDLES;
   }

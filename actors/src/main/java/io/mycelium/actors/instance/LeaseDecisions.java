@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Who may hold what. */
+/** The rules by which an instance grants, renews and ends leases. */
 final class LeaseDecisions {
-  /** The newest; of one version that which is nearest to the node, for others may share it. */
+  /** Prefers the newest version, then the weakest isolation, since others may share that slot. */
   private static final Comparator<Slot> BEST =
       Comparator.comparing(Slot::version)
           .thenComparing(Slot::isolation, Comparator.reverseOrder())
@@ -33,9 +33,9 @@ final class LeaseDecisions {
   private final BooleanSupplier drained;
 
   /**
-   * Leases of one instance.
+   * Creates the rules for one instance.
    *
-   * @param drained whether its node takes no new tasks
+   * @param drained whether the instance's node takes no new tasks
    */
   LeaseDecisions(InstanceId id, Releases releases, Deferring deferring, BooleanSupplier drained) {
     this.id = id;
@@ -133,9 +133,9 @@ final class LeaseDecisions {
   }
 
   /**
-   * Whoever placed the task had not heard of the drain yet. An attempt that has had a lease here is
-   * no new task: it has lost what it needs and goes on. A drained node still serves its API, for
-   * which it needs the policy engine, and its data.
+   * Refuses a new task that was placed before the drain became known. An attempt that has had a
+   * lease here is not new: it is replacing a lost lease. A drained node also still serves its data
+   * and its API, which needs the policy engine.
    */
   private Optional<LeaseVerdict> refusedByDrain(ComponentState state, LeaseHolder holder) {
     return drained.getAsBoolean()
@@ -157,7 +157,7 @@ final class LeaseDecisions {
         .map(slot -> grant(draft, slot, request.holder()));
   }
 
-  /** The slots that are so far and may be had for a request. */
+  /** The slots in this phase whose isolation suits the request. */
   private static Stream<Slot> slots(ComponentState state, Slot.Phase phase, LeaseRequest request) {
     return state.slots().stream()
         .filter(slot -> slot.phase() == phase)
@@ -167,7 +167,7 @@ final class LeaseDecisions {
                     || !wantsProcess(state, request, slot.version()));
   }
 
-  /** Whether a version is to have a process for a request that it would not have otherwise. */
+  /** Whether the request's suspicion moves the version from a layer to the process tier. */
   private static boolean wantsProcess(ComponentState state, LeaseRequest request, Version version) {
     return !request.suspicion().isEmpty()
         && state.conduct(version).isolation() == Isolation.LAYER
@@ -175,8 +175,8 @@ final class LeaseDecisions {
   }
 
   /**
-   * An older version is better than the chosen one that can't be had now: the newest that works, or
-   * else the newest that is on the disk.
+   * Falls back to an older version while the chosen one is unavailable: the newest active one, or
+   * else the newest on disk.
    */
   private Optional<LeaseVerdict> older(
       PendingEvents draft, LeaseRequest request, Releases.Choice.Take take, long nowEpochMs) {
@@ -217,7 +217,7 @@ final class LeaseDecisions {
         : Optional.of(load(draft, request, release));
   }
 
-  /** Grants a slot that works; refuses when there are too many leases. */
+  /** Grants a lease on an active slot; refuses when there are too many leases. */
   LeaseVerdict grant(PendingEvents draft, Slot slot, LeaseHolder holder) {
     ComponentState state = draft.state();
     if (state.leases().size() >= ComponentState.MAX_LEASES) {
@@ -319,7 +319,7 @@ final class LeaseDecisions {
     return generation;
   }
 
-  /** Loads a release for those who will have to leave another, unless it can't be had now. */
+  /** Loads the release that will replace another, unless it can't be loaded now. */
   void prepare(PendingEvents draft, Release release, long nowEpochMs) {
     ComponentState state = draft.state();
     boolean isUnderWay =
@@ -353,7 +353,7 @@ final class LeaseDecisions {
     return held;
   }
 
-  /** Ends a lease whose holder was silent. */
+  /** Ends a lease that was not renewed in time. */
   static void expire(PendingEvents draft, Lease lease, long silentMs) {
     if (draft.state().leases().contains(lease)) {
       draft.add(new LeaseExpired(lease, silentMs));

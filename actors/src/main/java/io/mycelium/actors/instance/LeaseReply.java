@@ -7,18 +7,18 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** The answers to {@link ComponentCommand.Acquire}. */
 public sealed interface LeaseReply extends WireMessage {
-  /** What is answered, so that who asked several can tell the answers apart. */
+  /** The request that is answered, so that a sender of several can match the replies. */
   Asked asked();
 
   /**
-   * What was asked for.
+   * Identifies a request for a lease.
    *
-   * @param component a slot of which component
-   * @param holder for whom
+   * @param component the requested component
+   * @param holder the task attempt that asked
    */
   record Asked(ComponentId component, LeaseHolder holder) {}
 
-  /** The lease is on disk; the runner takes orders that carry it. */
+  /** The lease is persisted; the runner accepts commands that carry it. */
   record Granted(Lease lease, ActorRef<RunnerCommand> runner) implements LeaseReply {
     @Override
     public Asked asked() {
@@ -27,22 +27,22 @@ public sealed interface LeaseReply extends WireMessage {
   }
 
   /**
-   * Work goes on; another answer follows.
+   * The slot is being prepared; another reply follows.
    *
-   * @param phase for people, for example {@code downloading, 3 of 32 bytes}
-   * @param fraction how far the phase is, from 0 to 1; 0 while nobody knows
+   * @param phase human-readable, for example {@code downloading, 3 of 32 bytes}
+   * @param fraction the progress of the phase, from 0 to 1; 0 while unknown
    */
   record Preparing(Asked asked, String phase, double fraction) implements LeaseReply {
-    /** A phase of which nobody knows how far it is. */
+    /** A phase with unknown progress. */
     static Preparing of(Asked asked, String phase) {
       return new Preparing(asked, phase, 0);
     }
   }
 
   /**
-   * No lease.
+   * The lease is refused.
    *
-   * @param reason for people; names the value and the limit
+   * @param reason human-readable; names the value and the limit
    * @param retryable whether the same request may succeed later
    */
   record Refused(Asked asked, String reason, boolean retryable, Kind kind) implements LeaseReply {
@@ -61,7 +61,7 @@ public sealed interface LeaseReply extends WireMessage {
   enum Kind {
     /** The component can't be loaded on this node, and waiting will not help. */
     LOAD_FAILED,
-    /** The start of the node that the attempt was placed on has ended. */
+    /** The incarnation that the attempt was placed on has ended. */
     NODE_ENDED,
     /** The node was drained before the attempt reached it. */
     DRAINED,

@@ -14,11 +14,11 @@ import io.mycelium.api.Version;
 import java.util.List;
 import java.util.Optional;
 
-/** What becomes of slots and bundles. */
+/** The rules by which an instance's slots and bundles change their phases. */
 final class LoadDecisions {
   private LoadDecisions() {}
 
-  /** The slot that a report speaks of; empty, and recorded, when it is not in that phase. */
+  /** The slot of a report if it is in either phase; otherwise empty, and a refusal is recorded. */
   static Optional<Slot> expect(
       PendingEvents draft, String report, long generation, Slot.Phase first, Slot.Phase second) {
     Optional<Slot> slot =
@@ -29,12 +29,12 @@ final class LoadDecisions {
     return slot;
   }
 
-  /** A report on a load that is under way; others are recorded. */
+  /** The loading slot of a report; otherwise empty, and a refusal is recorded. */
   static Optional<Slot> expectLoading(PendingEvents draft, String report, long generation) {
     return expect(draft, report, generation, Slot.Phase.LOADING, Slot.Phase.LOADING);
   }
 
-  /** Bytes arrive; only the first of these reports changes anything. */
+  /** Records the start of a download; later progress reports change nothing. */
   static void downloading(PendingEvents draft, AgentReport.Downloading report) {
     expectLoading(draft, "downloading", report.generation())
         .flatMap(slot -> draft.state().bundle(slot.version()))
@@ -49,7 +49,7 @@ final class LoadDecisions {
         download.totalBytes());
   }
 
-  /** Bytes are judged. */
+  /** Records the start of a verification. */
   static void verifying(PendingEvents draft, long generation) {
     expectLoading(draft, "verifying", generation)
         .flatMap(slot -> draft.state().bundle(slot.version()))
@@ -57,7 +57,7 @@ final class LoadDecisions {
         .ifPresent(bundle -> draft.add(new ComponentEvent.VerificationStarted(bundle.version())));
   }
 
-  /** The bundle is on disk; under another root than ordered it is no evidence of anything. */
+  /** Records a cached bundle; evidence for another root than the slot's is ignored. */
   static void cached(PendingEvents draft, AgentReport.Cached report) {
     expectLoading(draft, "cached", report.generation())
         .filter(slot -> slot.root().equals(report.evidence().root()))
@@ -72,7 +72,7 @@ final class LoadDecisions {
             slot -> draft.add(new ComponentEvent.BundleCached(slot.version(), report.evidence())));
   }
 
-  /** The slot works; a slot that may not be used any more goes at once. */
+  /** Activates a loaded slot, and unloads it at once if its release was yanked. */
   static Optional<Slot> loaded(
       PendingEvents draft, long generation, long durationMs, long memoryBytes) {
     Optional<Slot> slot = expectLoading(draft, "loaded", generation);
@@ -88,7 +88,7 @@ final class LoadDecisions {
     return draft.state().slot(generation).filter(is -> is.phase() == Slot.Phase.ACTIVE);
   }
 
-  /** The slot does not work. */
+  /** Records a failed load. */
   static void failed(PendingEvents draft, AgentReport.LoadFailed report, long retryAtEpochMs) {
     expectLoading(draft, "load-failed", report.generation())
         .ifPresent(
@@ -108,7 +108,7 @@ final class LoadDecisions {
     return stage == AgentReport.Stage.UNENTITLED || reason.startsWith("STORAGE_FAILED");
   }
 
-  /** The bundle is not what was published. */
+  /** Fails the load and quarantines a bundle that differs from the published one. */
   static void quarantined(PendingEvents draft, long generation, String evidence) {
     expectLoading(draft, "quarantined", generation)
         .ifPresent(
@@ -120,7 +120,7 @@ final class LoadDecisions {
             });
   }
 
-  /** Nothing of the slot is left. */
+  /** Records a verified unload and schedules the removal of the bundle. */
   static void unloaded(PendingEvents draft, AgentReport.Unloaded report) {
     draft
         .state()
@@ -138,7 +138,7 @@ final class LoadDecisions {
             });
   }
 
-  /** Something holds the slot in memory, which may never have worked. */
+  /** Records the leak of a slot, which may be one whose load had failed. */
   static void leaked(PendingEvents draft, long generation, String path) {
     expect(draft, "leaked", generation, Slot.Phase.UNLOADING, Slot.Phase.UNLOADED)
         .ifPresent(
@@ -166,7 +166,7 @@ final class LoadDecisions {
         .toList();
   }
 
-  /** The files stay for now; that is told again and again, and stored when the reason is new. */
+  /** Records a postponed removal; the agent repeats the report, so only new reasons are stored. */
   static void kept(PendingEvents draft, AgentReport.Kept report) {
     removable(draft.state()).stream()
         .filter(bundle -> bundle.version().equals(report.version()))
@@ -178,12 +178,12 @@ final class LoadDecisions {
                     new ComponentEvent.BundleKept(report.version(), report.root(), report.why())));
   }
 
-  /** The files are gone. */
+  /** Records that a bundle's files are deleted. */
   static void removed(PendingEvents draft, AgentReport.Removed report) {
     draft
         .state()
         .bundle(report.version())
-        // What is on its way is not what has gone: another release may have had that.
+        // Ignore a bundle that is being fetched: the deleted files may be another release's.
         .filter(bundle -> !bundle.phase().isAbsent() && !bundle.phase().isUnderWay())
         .filter(bundle -> bundle.root().equals(report.root()))
         .filter(
@@ -197,7 +197,7 @@ final class LoadDecisions {
                         report.version(), report.root(), report.freedBytes(), report.why())));
   }
 
-  /** The release may not be used any more. */
+  /** Marks a release as yanked and drains its active slots. */
   static void yanked(PendingEvents draft, Version version, long logIndex) {
     draft
         .state()
@@ -215,8 +215,8 @@ final class LoadDecisions {
   }
 
   /**
-   * Looks up every bundle in the release log: drains what was yanked, ends what was revoked. What
-   * was only out of the directors' bounds may come back.
+   * Checks every bundle against the release log: drains yanked releases and ends revoked ones. A
+   * release that was only outside the directors' bounds may be allowed again.
    */
   static void withdraw(PendingEvents draft, ComponentId component, Releases releases) {
     for (Bundle bundle : draft.state().bundles()) {
@@ -237,7 +237,7 @@ final class LoadDecisions {
     }
   }
 
-  /** Nobody may hold it a moment longer, and it is never loaded again. */
+  /** Voids the release's leases at once and quarantines its bundle, so it never loads again. */
   private static void revoked(PendingEvents draft, Bundle bundle, ComponentId component) {
     if (bundle.phase() == Bundle.Phase.QUARANTINED || bundle.phase() == Bundle.Phase.REMOVED) {
       return;
@@ -250,7 +250,7 @@ final class LoadDecisions {
     draft.add(new BundleQuarantined(bundle.version(), reason));
   }
 
-  /** Unloads a slot that works and that nobody holds. */
+  /** Unloads an active slot that has no leases. */
   static void unloadIdle(PendingEvents draft, long generation, String reason) {
     draft
         .state()
@@ -268,7 +268,7 @@ final class LoadDecisions {
     draft.add(new DrainStarted(generation, reason));
   }
 
-  /** INVARIANT: no slot unloads while anybody holds it. */
+  /** INVARIANT: no slot unloads while it has a lease. */
   static void unloadDrained(PendingEvents draft) {
     for (Slot slot : draft.state().liveSlots()) {
       if (slot.phase() == Slot.Phase.DRAINING && draft.state().refCount(slot.generation()) == 0) {

@@ -2,11 +2,11 @@ package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.WireMessage;
 
-/** What is said to who wants a bundle on a node before anybody needs it. */
+/** The replies to {@link ComponentCommand.Preheat}. */
 public sealed interface PreheatReply extends WireMessage {
-  /** It is there, or on its way. */
+  /** The bundle is on disk or being fetched. */
   record Accepted(Bundle.Phase phase) implements PreheatReply {}
 
-  /** It will not come; the reason is for people. */
+  /** The bundle will not be fetched; the reason is human-readable. */
   record Refused(String reason, boolean retryable) implements PreheatReply {}
 }

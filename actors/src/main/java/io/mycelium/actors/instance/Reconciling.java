@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a start, a loss or an inventory of the node means for what was there. */
+/** The rules that reconcile an instance with a restart, loss or inventory of its node. */
 final class Reconciling {
   private Reconciling() {}
 
-  /** The node started anew. */
+  /** Records a restart of the node, which ends all leases and live slots. */
   static void incarnated(PendingEvents draft, long incarnation) {
     long known = draft.state().incarnation();
     if (incarnation < known) {
@@ -25,7 +25,7 @@ final class Reconciling {
     }
   }
 
-  /** The node is lost; told twice it changes nothing. */
+  /** Records the loss of the node, which ends all leases and live slots; idempotent. */
   static void lost(PendingEvents draft, long incarnation) {
     long known = draft.state().incarnation();
     if (incarnation < known) {
@@ -63,8 +63,8 @@ final class Reconciling {
   }
 
   /**
-   * Compares what should be on the node with what is. Slots being loaded or unloaded are ordered
-   * again and need no comparison.
+   * Reconciles the recorded slots and bundles with the node's inventory. Loading and unloading
+   * slots are skipped, because their commands are sent again.
    */
   static void inventory(PendingEvents draft, Set<Long> loaded, AgentReport.InventoryIs inventory) {
     for (Slot slot : draft.state().liveSlots()) {
@@ -94,7 +94,7 @@ final class Reconciling {
     boolean known =
         bundle
             .filter(is -> !is.phase().isAbsent())
-            // One that was only to be kept came before its arrival was written down.
+            // A preheated bundle may have arrived before its arrival was persisted.
             .filter(is -> !Preheating.open(draft.state()).contains(is))
             .isPresent();
     if (!known && (bundle.isPresent() || draft.state().hasRoom())) {
@@ -102,7 +102,7 @@ final class Reconciling {
     }
   }
 
-  /** The generations that are loaded on the node and that nobody answers for. */
+  /** The generations that are loaded on the node but have no live slot in the state. */
   static List<Long> orphans(ComponentState state, Set<Long> loaded) {
     return loaded.stream()
         .filter(

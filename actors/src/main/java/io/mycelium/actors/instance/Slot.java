@@ -6,17 +6,17 @@ import io.mycelium.distribution.bundle.Isolation;
 import java.util.Objects;
 
 /**
- * One load of one release.
+ * The state of one slot, which is one load of one release.
  *
- * @param version the release
- * @param generation the load; never used twice
- * @param root of its content
- * @param logIndex where the release stands in the release log
- * @param phase how far it is
- * @param detail the evidence of the phase, for people
- * @param memoryBytes what it took when it was loaded
- * @param isolation how far it is kept from the node
- * @param isolationReason who asked for that; empty for a layer
+ * @param version the version of the release
+ * @param generation the number of the load; never reused
+ * @param root the root digest of the content
+ * @param logIndex the index of the release in the release log
+ * @param phase the lifecycle phase
+ * @param detail the human-readable evidence of the phase
+ * @param memoryBytes the memory that the slot used when it was loaded
+ * @param isolation the isolation tier
+ * @param isolationReason why the slot has that tier; empty for a layer
  */
 public record Slot(
     Version version,
@@ -28,34 +28,34 @@ public record Slot(
     long memoryBytes,
     Isolation isolation,
     String isolationReason) {
-  /** A node of an earlier build says nothing about isolation: it has layers only. */
+  /** A node of an earlier build omits the isolation, because it has only layers. */
   public Slot {
     isolation = Objects.requireNonNullElse(isolation, Isolation.LAYER);
     isolationReason = Objects.requireNonNullElse(isolationReason, "");
   }
 
-  /** The life of a slot. */
+  /** The lifecycle of a slot. */
   public enum Phase {
-    /** The hands prepare it; requests wait for it. */
+    /** The node agent is fetching and loading the slot; requests wait for it. */
     LOADING,
-    /** It works and may be leased; without a lease it is idle. */
+    /** The slot is loaded and may be leased; without a lease it is idle. */
     ACTIVE,
-    /** It works for those who hold it and takes nobody else. */
+    /** The slot serves its existing leases and grants no new ones. */
     DRAINING,
-    /** Nobody holds it; the hands stop and unload it. */
+    /** The slot has no leases; the node agent is stopping and unloading it. */
     UNLOADING,
-    /** It is proven that nothing of it is left, or it never worked. */
+    /** The unload is verified, or the slot never became active. */
     UNLOADED,
-    /** Something of it stays in memory until the process ends. */
+    /** Part of the slot stays in memory until the process ends. */
     LEAKED;
 
-    /** Whether nothing more happens to it. */
+    /** Whether the slot has ended. */
     public boolean isFinal() {
       return this == UNLOADED || this == LEAKED;
     }
   }
 
-  /** Whether it runs tasks. */
+  /** Whether the slot can run tasks. */
   boolean works() {
     return phase == Phase.ACTIVE || phase == Phase.DRAINING;
   }

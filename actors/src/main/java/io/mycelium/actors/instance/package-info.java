@@ -1,18 +1,18 @@
 /**
- * One component on one node: its bundles, its slots and its leases.
+ * An instance is one component on one node, with its bundles, slots and leases.
  *
- * <p>{@code ComponentActor} is the brain: it decides and remembers, and assumes nothing that was
- * not reported. {@link io.mycelium.actors.instance.AgentPort} act on the node: they fetch, verify,
- * load and unload, and report with evidence. The brain lives on its node while the node is a
- * member; on another node, while its own is down, it only ends leases and tells their holders.
+ * <p>{@code ComponentActor} decides and persists, and assumes nothing that was not reported. The
+ * node agent, behind {@link io.mycelium.actors.instance.AgentPort}, fetches, verifies, loads and
+ * unloads, and reports with evidence. The entity runs on its node while that node is a member;
+ * while the node is down, it runs elsewhere and only ends leases and notifies their holders.
  *
- * <p>A task attempt sends {@code Acquire} and hears {@code Preparing} any number of times, then
- * {@code Granted} or {@code Refused}. It sends {@code Renew} while it lives and {@code Release}
- * when it ends; it may repeat each of them. An attempt, incarnation or generation that is older
- * than the one known is refused, and the refusal is an event.
+ * <p>A task attempt sends {@code Acquire} and receives {@code Preparing} any number of times, then
+ * {@code Granted} or {@code Refused}. It sends {@code Renew} while it runs and {@code Release} when
+ * it ends, and may repeat each of them. A command with an outdated attempt, incarnation or
+ * generation is refused, and the refusal is stored as an event.
  *
- * <p>After each recovery the brain asks for an inventory; open orders are then given again under
- * their old generation, and the hands do not do twice what they did.
+ * <p>After each recovery the entity asks for an inventory and resends open commands under their
+ * original generation. The node agent does not redo finished work.
  */
 @NullMarked
 package io.mycelium.actors.instance;

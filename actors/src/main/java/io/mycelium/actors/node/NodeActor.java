@@ -14,13 +14,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
-/** The event-sourced entity of one node: its starts, its kind, its instances, its loss. */
+/** The event-sourced entity of one node: its incarnation, kind, capacity and instances. */
 public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeState> {
   /** Entity ids are node ids. */
   public static final EntityTypeKey<NodeCommand> KEY =
       EntityTypeKey.create(NodeCommand.class, "Node");
 
-  /** How events are stored. */
+  /** The codec of the stored events. */
   public static final EventCodec<NodeEvent> EVENTS = EventCodec.of(NodeEvent.class);
 
   static final EventCodec<NodeState> STATES =
@@ -40,10 +40,10 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
   }
 
   /**
-   * The entity of a node.
+   * Creates the entity of a node.
    *
-   * @param instances how it reaches its instances
-   * @param drains where it says whether it takes new tasks, before it says so to who asked for it
+   * @param instances sends messages to the node's instances
+   * @param drains is updated with the node's drain status before the requester gets its reply
    */
   public static Behavior<NodeCommand> create(
       NodeId node, NodeInstances instances, Drains drains, InstantSource clock) {
@@ -144,7 +144,7 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
             });
   }
 
-  /** What it said may be older than a registration of it: who is here after all registers again. */
+  /** Probes again, as the request may predate a registration; an instance in use re-registers. */
   private Decision<NodeEvent, NodeState> unregister(NodeState state, ComponentId component) {
     List<NodeEvent> events = NodeDecisions.unregister(state, component);
     return Decision.<NodeEvent, NodeState>persistAll(events)
@@ -162,7 +162,7 @@ public final class NodeActor extends AuditedEntity<NodeCommand, NodeEvent, NodeS
                 refusal.<NodeReply>map(NodeReply.Refused::new).orElse(new NodeReply.Accepted()));
   }
 
-  /** Tells again what may not have been told before the entity stopped; instances know twice. */
+  /** Resends notifications that a stop may have lost; instances ignore duplicates. */
   @Override
   protected void recovered(NodeState state) {
     drains.set(node, state.drained());

@@ -5,44 +5,44 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.ComponentId;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What {@code NodeActor} understands. */
+/** The commands of {@code NodeActor}. */
 public sealed interface NodeCommand extends WireMessage {
 
   /**
    * A process of the node has started and asks for its incarnation; may be repeated.
    *
-   * @param start names the process; a repetition under the same name is the same start
-   * @param kind as the node was set up: {@code RHIZOMORPH} or {@code DEDICATED_SCLEROTIUM}
-   * @param zone where it stands; empty for nowhere in particular
+   * @param start identifies the process; a repetition with the same id is the same start
+   * @param kind the configured kind: {@code RHIZOMORPH} or {@code DEDICATED_SCLEROTIUM}
+   * @param zone the node's zone; empty for none
    */
   record Start(
       String start, NodeKind kind, String zone, Capacity capacity, ActorRef<NodeReply> replyTo)
       implements NodeCommand {}
 
-  /** An instance wants to be listed; it is told by {@code ComponentCommand.Registered}. */
+  /** Lists an instance, which receives {@code ComponentCommand.Registered} in reply. */
   record Register(ComponentId component) implements NodeCommand {}
 
-  /** An instance has nothing on the node; it is asked again, for it may have changed its mind. */
+  /** Unlists an empty instance, and probes it again in case it has been used since. */
   record Unregister(ComponentId component) implements NodeCommand {}
 
-  /** What the node can give has changed. */
+  /** The node's capacity has changed. */
   record ChangeCapacity(long incarnation, Capacity capacity) implements NodeCommand {}
 
-  /** Whether the node takes new tasks. */
+  /** Drains the node, so that it takes no new tasks, or resumes it. */
   record SetDrained(boolean drained, Cause cause, ActorRef<NodeReply> replyTo)
       implements NodeCommand {}
 
-  /** What the node is, decided under a term of the supervisor. */
+  /** Sets the node's kind, as the supervisor decided under this term. */
   record ChangeKind(NodeKind kind, long term, Cause cause, ActorRef<NodeReply> replyTo)
       implements NodeCommand {}
 
-  /** This start is being ended on purpose; may be repeated. */
+  /** This incarnation is being stopped on purpose; may be repeated. */
   record Stopping(long incarnation, ActorRef<NodeReply> replyTo) implements NodeCommand {}
 
-  /** The node is lost with this start; may be repeated. */
+  /** This incarnation of the node is lost; may be repeated. */
   record Lost(long incarnation, Cause cause) implements NodeCommand {}
 
-  /** Asks what it is. */
+  /** Asks for a description of the node. */
   record Describe(ActorRef<NodeDescription> replyTo) implements NodeCommand {}
 
   /** Stops before the shard moves. */

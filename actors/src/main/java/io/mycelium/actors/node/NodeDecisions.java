@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** What facts and wishes mean for a node; every older number is refused and recorded. */
+/** The rules of {@link NodeActor}; an outdated incarnation or term is refused and recorded. */
 final class NodeDecisions {
-  /** More than come at once, so that the list gets shorter while they come. */
+  /** Instances probed per registration; more than register at once, so that the list shrinks. */
   static final int ASKED_AT_ONCE = 16;
 
   private NodeDecisions() {}
@@ -31,8 +31,8 @@ final class NodeDecisions {
   }
 
   /**
-   * A process started. The same process keeps its incarnation, unless it was taken for lost: what
-   * it held then is void. A promotion outlives a new start until the supervisor takes it back.
+   * Records the start of a process. The same process keeps its incarnation, unless it was declared
+   * lost, which voided its leases. A promotion survives restarts until the supervisor revokes it.
    */
   static List<NodeEvent> start(
       NodeState state, String start, NodeKind kind, String zone, Capacity capacity) {
@@ -45,7 +45,7 @@ final class NodeDecisions {
             state.incarnation() + 1, start, promoted ? state.kind() : kind, zone, capacity));
   }
 
-  /** Why an instance cannot be listed; empty when it can or is. */
+  /** Why an instance cannot be listed; empty if it can be or already is. */
   static Optional<String> refusal(NodeState state, ComponentId component) {
     if (state.incarnation() == 0) {
       return Optional.of("its node has never started");
@@ -73,10 +73,10 @@ final class NodeDecisions {
   }
 
   /**
-   * Whom to ask whether they are still here, once the list has grown long: a few each time, so that
-   * no start of a node wakes thousands that have nothing on it.
+   * The instances to probe once the list has grown long. A few are probed each time, so that a
+   * node's start does not wake thousands of empty instances.
    *
-   * @param turn counts the questions, so that all of them have their turn
+   * @param turn counts the calls, so that every instance is probed in turn
    */
   static List<ComponentId> askable(NodeState state, long turn) {
     int listed = state.instances().size();
@@ -87,7 +87,7 @@ final class NodeDecisions {
             .toList();
   }
 
-  /** The node can give more or less. */
+  /** Records a change of the node's capacity. */
   static List<NodeEvent> capacity(NodeState state, long incarnation, Capacity capacity) {
     if (incarnation < state.incarnation()) {
       return stale(state, "change-capacity", "incarnation", incarnation, state.incarnation());
@@ -97,7 +97,7 @@ final class NodeDecisions {
         : List.of(new NodeEvent.CapacityChanged(capacity));
   }
 
-  /** Whether the node takes new tasks. */
+  /** Records that the node is drained or resumed. */
   static List<NodeEvent> drained(NodeState state, boolean drained) {
     if (state.drained() == drained) {
       return List.of();
@@ -118,7 +118,7 @@ final class NodeDecisions {
         : Optional.empty();
   }
 
-  /** The node is of another kind under this term. */
+  /** Records a change of kind under a newer term. */
   static List<NodeEvent> kind(NodeState state, NodeKind kind, long term) {
     if (term < state.term()) {
       return stale(state, "change-kind", "term", term, state.term());
@@ -128,7 +128,7 @@ final class NodeDecisions {
         : List.of(new NodeEvent.KindChanged(kind, term));
   }
 
-  /** The node is stopped on purpose, unless this start has ended otherwise already. */
+  /** Records a deliberate stop, unless this incarnation has already ended. */
   static List<NodeEvent> stopping(NodeState state, long incarnation) {
     return incarnation != state.incarnation()
             || state.lost()
@@ -137,7 +137,7 @@ final class NodeDecisions {
         : List.of(new NodeEvent.Stopping(incarnation));
   }
 
-  /** The node is lost with this start; told twice it changes nothing. */
+  /** Records the loss of this incarnation; idempotent. */
   static List<NodeEvent> lost(NodeState state, long incarnation) {
     if (incarnation < state.incarnation()) {
       return stale(state, "lost", "incarnation", incarnation, state.incarnation());

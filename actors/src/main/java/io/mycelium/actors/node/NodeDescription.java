@@ -3,5 +3,5 @@ package io.mycelium.actors.node;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.NodeId;
 
-/** A node as it is now. */
+/** The current state of a node, as the reply to {@link NodeCommand.Describe}. */
 public record NodeDescription(NodeId node, NodeState state) implements WireMessage {}

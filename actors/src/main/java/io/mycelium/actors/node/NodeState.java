@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What is known of a node.
+ * The state of {@link NodeActor}.
  *
- * @param incarnation the start that counts; 0 before the first
- * @param start the process of that start
- * @param kind what it is
- * @param term under which it became so; 0 as set up
- * @param zone where it stands
- * @param capacity what it can give
- * @param instances the components that have or had an instance on it
- * @param drained whether it takes no new task
- * @param lost whether it is lost with the start that counts
- * @param refused what was refused last, so that a repetition is not stored again
- * @param stopped the last starts that were ended on purpose, the oldest first
+ * @param incarnation the current incarnation; 0 before the first start
+ * @param start the id of that incarnation's process
+ * @param kind the node's current kind
+ * @param term the term under which the node got that kind; 0 for its configured kind
+ * @param zone the node's zone
+ * @param capacity the resources that the node offers
+ * @param instances the components that have or had an instance on the node
+ * @param drained whether the node takes no new tasks
+ * @param lost whether the current incarnation is lost
+ * @param refused the latest refusals, so that a repetition is not stored again
+ * @param stopped the last incarnations that were stopped on purpose, oldest first
  */
 @EventType(name = "node.state", version = 2)
 public record NodeState(
@@ -40,10 +40,10 @@ public record NodeState(
   /** The most components on one node. */
   public static final int MAX_INSTANCES = 4096;
 
-  /** So many are listed although nothing of them is left, for whoever asks why they went. */
+  /** Up to this many instances stay listed even when empty, so their history can be queried. */
   static final int REMEMBERED_INSTANCES = 256;
 
-  /** The longest name of a start and of a zone, in characters. */
+  /** The longest start id and zone name, in characters. */
   public static final int MAX_NAME_LENGTH = 128;
 
   static final int MAX_REMEMBERED_REFUSALS = 64;

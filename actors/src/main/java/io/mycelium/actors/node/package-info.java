@@ -1,10 +1,10 @@
 /**
- * A node of the fleet: what it is, which start of it counts, and which instances it has.
+ * The entity of a node, which records its kind, its current incarnation and its instances.
  *
- * <p>A process of the node sends {@code Start} and acts only under the incarnation that comes back.
- * Instances register once; the node tells each of them of a new start and of a loss, and again
- * after each of its own recoveries. {@code Lost} for an older start than the present changes
- * nothing and is recorded, and so is a change of kind under an older term.
+ * <p>A process of the node sends {@code Start} and acts only under the incarnation in the reply.
+ * Instances register once; the entity notifies each of a restart or loss, and again after each of
+ * its own recoveries. {@code Lost} for an outdated incarnation changes nothing but is recorded, and
+ * so is a change of kind under an outdated term.
  */
 @NullMarked
 package io.mycelium.actors.node;

@@ -22,34 +22,34 @@ import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /**
- * Where peers ask this node for a bundle. The question comes over the authenticated control plane;
- * the answer carries a ticket that opens the data plane once, for that bundle and that asker.
+ * The actor that answers peers' requests for bundles. Requests arrive on the authenticated control
+ * plane; an offer carries a single-use data plane ticket for that bundle and that requester.
  */
 public final class PeerEndpoint {
-  /** What a peer may ask. */
+  /** The requests of peers. */
   public sealed interface Command extends WireMessage {
-    /** Does this node hold some of the bundle, and may the node have it that the answer goes to? */
+    /** Asks whether this node holds any of the bundle and will serve the requester's node. */
     record AskHolding(Digest root, ActorRef<Holding> replyTo) implements Command {}
 
-    /** What does this node send as that chunk? It came wrong. */
+    /** Asks for a signed delivery note for a chunk that arrived corrupt. */
     record AskNote(Digest root, int chunk, ActorRef<Noted> replyTo) implements Command {}
 
-    /** Which bundles does this node have? */
+    /** Asks for the list of this node's complete bundles. */
     record AskInventory(ActorRef<Inventory> replyTo) implements Command {}
   }
 
-  /** What the door answers. */
+  /** The replies to {@link Command.AskHolding}. */
   public sealed interface Holding extends WireMessage {
-    /** Who says that he answers. */
+    /** The replying node, by its own claim. */
     NodeId node();
 
     /**
-     * Come and get it; the data plane says which chunks are here.
+     * The requester may download the bundle; the data plane lists the available chunks.
      *
-     * @param whole whether all of it is here; if not, the node is fetching it too
-     * @param complaints what the node says against others that the asker may be about to ask
-     * @param seekers who else has asked for it lately
-     * @param describes whether the data plane says what chunks are made of; not with an older build
+     * @param whole whether the node has the whole bundle; if not, it is downloading it too
+     * @param complaints the node's complaints about peers that the requester may ask next
+     * @param seekers the other nodes that have recently asked for the bundle
+     * @param describes whether the data plane can describe a chunk's parts; false in older builds
      */
     record Offered(
         NodeId node,
@@ -61,19 +61,19 @@ public final class PeerEndpoint {
         List<NodeId> seekers,
         boolean describes)
         implements Holding {
-      /** Refuses what is no address, and copies the lists. */
+      /** Validates the address and copies the lists. */
       public Offered {
         var _ = new Address(node, host, dataPort);
         complaints = List.copyOf(complaints);
-        // Nodes of an older build do not say it.
+        // Nodes of an older build omit this field.
         seekers = List.copyOf(Objects.requireNonNullElse(seekers, List.of()));
       }
     }
 
     /**
-     * Nothing of it is here.
+     * The node holds no part of the bundle.
      *
-     * @param seekers who else has asked for it lately
+     * @param seekers the other nodes that have recently asked for the bundle
      */
     record NotHeld(NodeId node, List<NodeId> seekers) implements Holding {
       /** Copies the list. */
@@ -82,7 +82,7 @@ public final class PeerEndpoint {
       }
     }
 
-    /** Not now, or not to this asker; the reason is for people. */
+    /** The node will not serve this requester, or not now; the reason is human-readable. */
     record Refused(NodeId node, String reason) implements Holding {}
   }
 
@@ -100,7 +100,7 @@ public final class PeerEndpoint {
       heads = Set.copyOf(heads);
     }
 
-    /** That of a node with these bundles. */
+    /** The inventory of a node that holds these bundles. */
     public static Inventory of(Set<Digest> roots) {
       return new Inventory(roots.stream().map(Inventory::head).collect(Collectors.toSet()));
     }
@@ -116,16 +116,16 @@ public final class PeerEndpoint {
   }
 
   /**
-   * Where this node's data plane is.
+   * The address of a node's data plane.
    *
-   * @param node its id
-   * @param host its IP address; no name
-   * @param dataPort its port
+   * @param node the node's id
+   * @param host an IP address, never a host name
+   * @param dataPort the port of the data plane
    */
   public record Address(NodeId node, String host, int dataPort) {
     private static final int MAX_PORT = 65_535;
 
-    /** Refuses what nobody can connect to; it may come from a peer. */
+    /** Rejects an invalid host or port, since the address may come from a peer. */
     public Address {
       Objects.requireNonNull(node, "node");
       int length = Objects.requireNonNull(host, "host").length();
@@ -148,14 +148,14 @@ public final class PeerEndpoint {
   }
 
   /**
-   * What the door goes by.
+   * The collaborators of the endpoint.
    *
-   * @param shares what of a bundle can be given away; must be quick
-   * @param complete the bundles of which all is here; must be quick
-   * @param access who may have which bundle
-   * @param home the node that an actor is on; whoever asks does not say it himself
-   * @param reputation what this node says against others
-   * @param seekers remembers who asks
+   * @param shares how much of a bundle this node can serve; must return quickly
+   * @param complete the roots of this node's complete bundles; must return quickly
+   * @param access decides which node may download which bundle
+   * @param home finds the node of an actor, so that a requester never names itself
+   * @param reputation this node's complaints about other peers
+   * @param seekers the recent requesters of each bundle
    */
   public record Terms(
       Function<Digest, Share> shares,
@@ -165,24 +165,24 @@ public final class PeerEndpoint {
       PeerReputation reputation,
       RecentRequesters seekers) {}
 
-  /** How much of a bundle a node can give away. */
+  /** How much of a bundle a node can serve. */
   public enum Share {
-    /** Nothing of it is here. */
+    /** The node has no part of the bundle. */
     NOTHING,
-    /** It is on its way, and what has come can be had. */
+    /** The node is downloading the bundle and can serve the chunks it has. */
     PART,
-    /** All of it is here. */
+    /** The node has the whole bundle. */
     WHOLE
   }
 
   private PeerEndpoint() {}
 
-  /** Under which the door of a node is found. */
+  /** The receptionist key of a node's endpoint. */
   public static ServiceKey<Command> keyOf(NodeId node) {
     return ServiceKey.create(Command.class, "peer-door-" + node);
   }
 
-  /** The door of this node; {@code notes} is what it signs of itself. */
+  /** Creates this node's endpoint; {@code notes} signs its delivery notes. */
   public static Behavior<Command> create(
       Address address, TicketBook tickets, Terms terms, DeliveryNotes notes) {
     return Behaviors.setup(

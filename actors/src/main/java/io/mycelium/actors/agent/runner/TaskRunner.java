@@ -24,9 +24,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the task attempts of one slot. It acts only under leases of its own generation and of the
- * present start of the node, renews them while their attempts run, and keeps an outcome for a while
- * after the end, so that a holder that moved can still ask for it.
+ * The actor that runs the task attempts of one slot. It accepts only leases of its own generation
+ * and of the node's current incarnation, and renews them while their attempts run. It keeps each
+ * outcome for a while, so that a lease holder that has moved can still ask for it.
  */
 public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   /** The most attempts that one slot runs at once. */
@@ -35,17 +35,17 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   /** The most outcomes that are kept. */
   public static final int MAX_OUTCOMES = 1_024;
 
-  /** How often progress and log lines are passed on. */
+  /** How often progress and log lines are forwarded to the lease holder. */
   private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
 
   /**
-   * Which slot this serves.
+   * The settings of a runner.
    *
-   * @param generation its generation
-   * @param incarnation the present start of the node
+   * @param generation the generation of its slot
+   * @param incarnation the node's current incarnation
    * @param renewInterval how often leases are renewed
-   * @param renew passes a renewal to the owner of the lease
-   * @param failed hears of attempts that failed
+   * @param renew sends a renewal to the instance that granted the lease
+   * @param failed called for each attempt that fails
    */
   public record Settings(
       long generation,
@@ -55,9 +55,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
       Consumer<? super FailedAttempt> failed) {}
 
   /**
-   * An attempt that failed without having been told to stop.
+   * An attempt that failed without having been cancelled.
    *
-   * @param beside what else it had leased on the node, as its holder says
+   * @param beside the attempt's other leases on the node, as reported by its holder
    */
   public record FailedAttempt(LeaseHolder holder, List<Lease> beside, String reason) {
     /** Copies the list. */
@@ -66,10 +66,10 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     }
   }
 
-  /** What a runner is told: orders from holders, and what its attempts say. */
+  /** The messages of a runner: commands from lease holders and updates from attempts. */
   public sealed interface Message {}
 
-  /** What its attempts have said is passed on; then it ends. */
+  /** Stops the runner after the updates that are already in its mailbox. */
   public record Finish() implements Message {}
 
   private record Order(RunnerCommand command) implements Message {}
@@ -97,7 +97,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private final TimerScheduler<Message> timers;
   private final ContinuingAttempts continuing;
 
-  /** The live attempts that came when the slot was full; their leases bound their number. */
+  /** The live attempts that wait because the slot is full; their leases bound their number. */
   private final SequencedMap<LeaseHolder, RunnerCommand.Start> deferred = new LinkedHashMap<>();
 
   private TaskRunner(
@@ -117,9 +117,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   }
 
   /**
-   * A runner for one slot; it ends when it is stopped, and then tells all its attempts to stop.
+   * Creates the runner of one slot. When the runner stops, it cancels all its attempts.
    *
-   * @param started called with where orders go
+   * @param started called with the reference that accepts the runner's commands
    */
   public static Behavior<Message> create(
       Settings settings, SlotTasks slot, Consumer<? super ActorRef<RunnerCommand>> started) {
@@ -291,7 +291,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     live.values().forEach(RunnerAttempt::cancel);
   }
 
-  /** Carries what an attempt says into the actor. */
+  /** Forwards the callbacks of an attempt to the runner as messages. */
   private record Relay(ActorRef<Message> runner, LeaseHolder holder) implements SlotTasks.Listener {
     @Override
     public void progress(double fraction, String message) {
