@@ -12,35 +12,35 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** What the supervisor of the fleet is told. */
+/** The commands of {@link FleetSupervisor}. */
 public sealed interface FleetCommand extends WireMessage {
 
   /**
-   * A node has started and was given its incarnation; may be repeated.
+   * A node has started and received its incarnation; may be repeated.
    *
-   * @param kind as the node was set up
+   * @param kind the node's configured kind
    * @param memberUid the uid of its cluster address, by which its removal is recognized
    */
   record NodeJoined(
       NodeId node, long incarnation, NodeKind kind, long memberUid, ActorRef<FleetReply> replyTo)
       implements FleetCommand {}
 
-  /** This start of a node is gone for good; may be repeated. */
+  /** This incarnation of a node is permanently gone; may be repeated. */
   record MemberRemoved(NodeId node, long incarnation) implements FleetCommand {}
 
   /** This process of a node has left the cluster. */
   record MemberGone(NodeId node, long memberUid) implements FleetCommand {}
 
-  /** How is the fleet? */
+  /** Asks for a description of the fleet. */
   record Describe(ActorRef<FleetReply> replyTo) implements FleetCommand {}
 
-  /** Stops the entity: its shard moves. */
+  /** Stops the entity before its shard moves. */
   record Stop() implements FleetCommand {}
 
-  /** What concerns the role of sclerotium. */
+  /** The commands that concern the role of sclerotium. */
   sealed interface OfRoles extends FleetCommand {}
 
-  /** The fleet keeps this many sclerotia; may be repeated. */
+  /** Sets the number of sclerotia that the fleet keeps; may be repeated. */
   record Configure(int sclerotia, Cause cause, ActorRef<RoleReply> replyTo) implements OfRoles {}
 
   /**
@@ -63,11 +63,11 @@ public sealed interface FleetCommand extends WireMessage {
   record DescribeRoles(ActorRef<RoleReply> replyTo) implements OfRoles {}
 
   /**
-   * Every node sends this each second, and is answered only if there is news of the witnesses.
+   * The report that every node sends each second; answered only with news of the witnesses.
    *
-   * @param restarting the nodes that the warden of its machine is starting
-   * @param witnesses the last set that the node has verified
-   * @param endorsement its signature on the successors of that set; null for none
+   * @param restarting the nodes that the warden of the sender's machine is starting
+   * @param witnesses the last witness set that the node has verified
+   * @param endorsement the node's signature on the successors of that set; null for none
    */
   record Report(
       NodeId node,
@@ -79,21 +79,21 @@ public sealed interface FleetCommand extends WireMessage {
       ActorRef<RoleReply> replyTo)
       implements OfRoles {}
 
-  /** Time to compare the sclerotia with the wanted ones; never sent by others. */
+  /** Internal timer: compares the actual sclerotia with the configured ones. */
   record Review() implements OfRoles {}
 
-  /** An instance on the candidate answered; never sent by others. */
+  /** Internal: the reply of an instance on the candidate for promotion. */
   record FromInstance(LeaseReply reply) implements OfRoles {}
 
-  /** What the supervisor tells itself; never sent by others. */
+  /** The messages that the supervisor sends only to itself. */
   sealed interface Private extends FleetCommand {}
 
-  /** A node's entity said what it knows. */
+  /** The reply of a {@code NodeActor} to {@code Describe}. */
   record FromNode(NodeDescription node) implements Private {}
 
-  /** Time to tell the next few nodes what they have not acknowledged. */
+  /** Timer: resends unacknowledged changes to the next few {@code NodeActor}s. */
   record Tell() implements Private {}
 
-  /** Time to compare what is known with who is a member. */
+  /** Timer: compares the known nodes with the cluster's members. */
   record Sweep() implements Private {}
 }

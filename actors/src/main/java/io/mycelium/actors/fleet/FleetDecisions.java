@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What the supervisor does about what it is told: a state and a fact in, events out. */
+/** The membership rules of {@link FleetSupervisor}, as pure functions that return events. */
 final class FleetDecisions {
-  /** The most nodes of one colony that are remembered. */
+  /** The most nodes that one fleet records. */
   static final int MAX_NODES = 1_024;
 
   private FleetDecisions() {}
 
-  /** Why a start of a node may not join; empty if it may. */
+  /** The reason why this incarnation may not join; empty if it may. */
   static Optional<String> refusal(FleetState state, FleetCommand.NodeJoined joined) {
     Optional<Node> known = state.node(joined.node());
     if (known.isEmpty()) {
@@ -39,10 +39,7 @@ final class FleetDecisions {
     return Optional.empty();
   }
 
-  /**
-   * What is written down of a refusal: that the start is an old one, but not that there are too
-   * many.
-   */
+  /** The events of a refused join: a stale incarnation is recorded, a full fleet is not. */
   static List<FleetEvent> refused(FleetState state, FleetCommand.NodeJoined joined) {
     return state
         .node(joined.node())
@@ -54,7 +51,7 @@ final class FleetDecisions {
         .orElse(List.of());
   }
 
-  /** A start of a node has joined; the first nodes become the backbone in the same write. */
+  /** Records a join; the first nodes become dedicated sclerotia in the same write. */
   static List<FleetEvent> joined(FleetState state, FleetCommand.NodeJoined joined) {
     if (refusal(state, joined).isPresent()
         || state.node(joined.node()).map(Node::incarnation).orElse(0L) == joined.incarnation()) {
@@ -74,7 +71,7 @@ final class FleetDecisions {
         : List.of(event, new FleetEvent.SclerotiumDesignated(joined.node(), after.term() + 1));
   }
 
-  /** A start of a node is gone; an older one than the last concerns nobody any more. */
+  /** Records the loss of an incarnation, unless it is outdated or already recorded. */
   static List<FleetEvent> removed(FleetState state, NodeId node, long incarnation) {
     Optional<Node> known = state.node(node);
     boolean isNews =
@@ -86,7 +83,7 @@ final class FleetDecisions {
     return isNews ? List.of(new FleetEvent.NodeLost(node, incarnation)) : List.of();
   }
 
-  /** A process has left the cluster; it is the node's loss only if it is its last start. */
+  /** Records a loss if the member that left the cluster is the node's latest incarnation. */
   static List<FleetEvent> memberGone(FleetState state, NodeId node, long memberUid) {
     return state
         .node(node)
@@ -95,7 +92,7 @@ final class FleetDecisions {
         .orElse(List.of());
   }
 
-  /** The node's entity knows of the loss, or of a later start. */
+  /** Records the acknowledgement if the {@code NodeActor} knows the loss or a later start. */
   static List<FleetEvent> acknowledged(
       FleetState state, NodeId node, long knownIncarnation, boolean knownLost) {
     return state
@@ -111,8 +108,8 @@ final class FleetDecisions {
   }
 
   /**
-   * In release 0.1.0, a node's entity forgot at a restart that the node is a dedicated sclerotium.
-   * Only a new term changes its kind again.
+   * Designates a dedicated sclerotium again if its {@code NodeActor} lost that kind at a restart,
+   * as in release 0.1.0. Only a new term changes the kind there.
    */
   static List<FleetEvent> forgotten(FleetState state, NodeId node, NodeKind kind, long term) {
     return state
@@ -124,12 +121,12 @@ final class FleetDecisions {
         .orElse(List.of());
   }
 
-  /** The nodes that are gone and whose entities have yet to write that down, oldest id first. */
+  /** The lost nodes whose {@code NodeActor} has not acknowledged the loss, sorted by id. */
   static List<NodeId> unmourned(FleetState state) {
     return withStanding(state, Standing.LOST);
   }
 
-  /** The nodes that are believed to be there. */
+  /** The nodes that are recorded as present, sorted by id. */
   static List<NodeId> present(FleetState state) {
     return withStanding(state, Standing.PRESENT);
   }

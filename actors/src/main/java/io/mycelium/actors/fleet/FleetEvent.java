@@ -9,7 +9,7 @@ import io.mycelium.api.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to the fleet as a whole. */
+/** The events of {@link FleetSupervisor}. */
 public sealed interface FleetEvent {
 
   /** An event that changes the kind of a node under a new term. */
@@ -17,35 +17,35 @@ public sealed interface FleetEvent {
     /** The node whose kind changes. */
     NodeId node();
 
-    /** Greater than every term before. */
+    /** The new term, greater than every earlier one. */
     long term();
   }
 
   /**
-   * A start of a node belongs to the fleet.
+   * An incarnation of a node has joined the fleet.
    *
-   * @param memberUid tells its process from others of the same node in the cluster
+   * @param memberUid distinguishes its process from the node's other processes in the cluster
    */
   @EventType(name = "fleet.node-joined", version = 1)
   record NodeJoined(NodeId node, long incarnation, NodeKind kind, long memberUid)
       implements FleetEvent {}
 
-  /** The node is a permanent part of the backbone, under this term. */
+  /** The node is a dedicated sclerotium under this term. */
   @EventType(name = "fleet.sclerotium-designated", version = 1)
   record SclerotiumDesignated(NodeId node, long term) implements OfKind {}
 
-  /** This start of the node is gone, and with it all that it held. */
+  /** This incarnation of the node is lost, with all its slots and leases. */
   @EventType(name = "fleet.node-lost", version = 1)
   record NodeLost(NodeId node, long incarnation) implements FleetEvent {}
 
-  /** The node's entity has written down the loss. */
+  /** The node's {@code NodeActor} has persisted the loss. */
   @EventType(name = "fleet.loss-acknowledged", version = 1)
   record LossAcknowledged(NodeId node, long incarnation) implements FleetEvent {}
 
   /**
-   * A start that a newer one has replaced, or that was lost, wanted to join and was refused.
+   * A superseded or lost incarnation tried to join and was refused.
    *
-   * @param known the newest start of the node
+   * @param known the node's newest incarnation
    */
   @EventType(name = "fleet.stale-refused", version = 1)
   record StaleRefused(NodeId node, long given, long known) implements FleetEvent {}
@@ -110,7 +110,7 @@ public sealed interface FleetEvent {
   /**
    * The node is a rhizomorph under this term.
    *
-   * @param restUntilMs until when only a loss or a request makes it a sclerotium again
+   * @param restUntilMs before this time, only a loss or a request promotes the node again
    */
   @EventType(name = "fleet.sclerotium-demoted")
   record SclerotiumDemoted(

@@ -5,21 +5,21 @@ import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 import java.util.List;
 
-/** What the supervisor of the fleet answers. */
+/** The replies of {@link FleetSupervisor} about membership. */
 public sealed interface FleetReply extends WireMessage {
 
   /**
-   * The start of the node belongs to the fleet.
+   * The incarnation has joined the fleet.
    *
-   * @param kind what the node is now
-   * @param term under which it became so; 0 as set up
+   * @param kind the node's current kind
+   * @param term the term under which the node got that kind; 0 for its configured kind
    */
   record Joined(NodeKind kind, long term) implements FleetReply {}
 
-  /** Nothing has changed; the reason is for people. */
+  /** The request is refused and nothing has changed; the reason is human-readable. */
   record Refused(String reason) implements FleetReply {}
 
-  /** The fleet as it is. */
+  /** The current term and all known nodes. */
   record Description(long term, List<NodeLine> nodes) implements FleetReply {
     /** Copies the list. */
     public Description {
@@ -27,7 +27,7 @@ public sealed interface FleetReply extends WireMessage {
     }
   }
 
-  /** A node of a description. */
+  /** One node in a {@link Description}. */
   record NodeLine(
       NodeId node, long incarnation, NodeKind kind, long term, FleetState.Standing standing) {}
 }

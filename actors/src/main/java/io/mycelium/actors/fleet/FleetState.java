@@ -14,20 +14,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The nodes of the fleet and the last term that was given. INVARIANT: terms and the incarnation of
- * each node only grow. The nodes whose kind is a sclerotium hold the role, present or not; no event
- * makes them more than {@link Roles#wanted}.
+ * The state of {@link FleetSupervisor}: nodes, roles and the latest term. INVARIANT: terms and each
+ * node's incarnation only grow. Nodes of a sclerotium kind hold the role, present or not; no event
+ * raises their number above {@link Roles#wanted}.
  */
 @EventType(name = "fleet.state", version = 2)
 public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
     implements Folding<FleetEvent, FleetState> {
-  /** How many nodes become a permanent part of the backbone: the first ones to join. */
+  /** How many of the first nodes to join become dedicated sclerotia. */
   public static final int MAX_DEDICATED = 3;
 
-  /** Before the first node. */
+  /** The state before the first node joins. */
   public static final FleetState EMPTY = new FleetState(Map.of(), 0, Roles.EMPTY);
 
-  /** How snapshots are stored. */
+  /** The codec of snapshots. */
   static final EventCodec<FleetState> CODEC =
       EventCodec.of(FleetState.class).withUpcast("fleet.state", 1, FleetState::withFirstRoles);
 
@@ -37,22 +37,22 @@ public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
   }
 
   /**
-   * A node.
+   * The supervisor's record of one node.
    *
-   * @param incarnation the last start that is known
-   * @param term under which it became what it is; 0 if that was never decided here
-   * @param memberUid the process of that start
+   * @param incarnation the latest known incarnation
+   * @param term the term under which the node got its kind; 0 if the supervisor never set it
+   * @param memberUid the cluster uid of that incarnation's process
    */
   public record Node(
       long incarnation, NodeKind kind, long term, long memberUid, Standing standing) {}
 
-  /** Whether the last start of a node is there. */
+  /** The membership status of a node's latest incarnation. */
   public enum Standing {
-    /** It is a member, as far as is known. */
+    /** A member of the cluster, as far as the supervisor knows. */
     PRESENT,
-    /** It is gone, and the node's entity has yet to write that down. */
+    /** Removed from the cluster; its {@code NodeActor} has not acknowledged the loss yet. */
     LOST,
-    /** It is gone, and the node's entity knows. */
+    /** Removed from the cluster; its {@code NodeActor} has acknowledged the loss. */
     MOURNED
   }
 
@@ -61,7 +61,7 @@ public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
     return Optional.ofNullable(nodes.get(node));
   }
 
-  /** How many nodes are a permanent part of the backbone, lost ones included. */
+  /** The number of dedicated sclerotia, lost ones included. */
   public long dedicated() {
     return nodes.values().stream()
         .filter(node -> node.kind() == NodeKind.DEDICATED_SCLEROTIUM)
@@ -109,7 +109,7 @@ public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
   private FleetState joined(FleetEvent.NodeJoined joined) {
     Optional<Node> known = node(joined.node());
     check(known.map(Node::incarnation).orElse(0L) < joined.incarnation(), joined);
-    // What was decided here outlives a start; what the node was set up as counts until then.
+    // A kind that the supervisor granted survives a restart; else the configured kind applies.
     boolean decided = known.isPresent() && known.get().term() > 0;
     return with(
         joined.node(),

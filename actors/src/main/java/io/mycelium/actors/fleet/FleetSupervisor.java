@@ -29,25 +29,25 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
- * The one supervisor of the fleet: which nodes there are, which are its backbone, which were lost.
+ * The event-sourced entity that records the fleet's nodes, its sclerotia and its lost nodes.
  *
- * <p>What a node's entity has to be told waits in a set, is told a few nodes at a time, and stays
- * there until the entity shows that it knows. After a recovery, and whenever a member was removed,
- * everything that may have been lost on the way is put into the set again: the removed member may
- * have been the host of the entity that was told last.
+ * <p>The supervisor resends losses and changes of kind to the {@code NodeActor}s, a few nodes at a
+ * time, until each one's description shows the change. After a recovery, and whenever a member is
+ * removed, it queues all such notifications again, because the removed member may have hosted the
+ * entity that was notified last.
  */
 public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEvent, FleetState> {
-  /** The type; the one entity id is {@link #ID}. */
+  /** The entity type; its only entity id is {@link #ID}. */
   public static final EntityTypeKey<FleetCommand> KEY =
       EntityTypeKey.create(FleetCommand.class, "Fleet");
 
   /** The entity id. */
   public static final String ID = "fleet";
 
-  /** How events are stored. */
+  /** The codec of the stored events. */
   public static final EventCodec<FleetEvent> EVENTS = EventCodec.of(FleetEvent.class);
 
-  // Declared by name: nodes and the supervisor know each other, their classes need not.
+  // Declared by name, so that this class does not depend on NodeActor.
   private static final EntityTypeKey<NodeCommand> NODES =
       EntityTypeKey.create(NodeCommand.class, "Node");
   private static final Cause CAUSE = Cause.of("core:fleet", "supervise");
@@ -59,10 +59,10 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
   private final Membership.Subscription removals;
   private final NodeReports reports;
   private final RoleKeeper roles;
-  private final Set<NodeId> untold = new LinkedHashSet<>();
+  private final Set<NodeId> unacknowledged = new LinkedHashSet<>();
   private final Map<NodeId, Long> missingSince = new HashMap<>();
 
-  /** The last start of each node whose refusal is stored: it asks until it hears of it. */
+  /** Each node's last incarnation with a stored refusal, so that retries are not stored. */
   private final Map<NodeId, Long> refused = new HashMap<>();
 
   private FleetSupervisor(
@@ -83,7 +83,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
     repeating(timers, new FleetCommand.Sweep(), ports.pace().sweepEvery());
   }
 
-  /** The entity. */
+  /** Creates the entity. */
   public static Behavior<FleetCommand> create(FleetPorts ports) {
     return Behaviors.setup(
         context -> Behaviors.withTimers(timers -> new FleetSupervisor(ports, context, timers)));
@@ -165,7 +165,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
         .thenRun(
             after -> {
               roles.stored(after, events);
-              untold.add(joined.node());
+              unacknowledged.add(joined.node());
               tellSome(after);
               Node node = after.node(joined.node()).orElseThrow();
               joined.replyTo().tell(new FleetReply.Joined(node.kind(), node.term()));
@@ -181,31 +181,31 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
             });
   }
 
-  private Decision<FleetEvent, FleetState> fromNode(FleetState state, NodeDescription said) {
-    Node node = state.nodes().get(said.node());
+  private Decision<FleetEvent, FleetState> fromNode(FleetState state, NodeDescription description) {
+    Node node = state.nodes().get(description.node());
     if (node == null) {
       return Decision.none();
     }
-    NodeState known = said.state();
-    reports.described(said.node(), known);
+    NodeState known = description.state();
+    reports.described(description.node(), known);
     boolean knowsStanding =
         node.standing() == Standing.PRESENT
             || known.incarnation() > node.incarnation()
             || known.lost();
     if (knowsStanding && known.term() >= node.term()) {
-      untold.remove(said.node());
+      unacknowledged.remove(description.node());
     }
     List<FleetEvent> events = new ArrayList<>();
     events.addAll(
-        FleetDecisions.acknowledged(state, said.node(), known.incarnation(), known.lost()));
-    events.addAll(FleetDecisions.forgotten(state, said.node(), known.kind(), known.term()));
+        FleetDecisions.acknowledged(state, description.node(), known.incarnation(), known.lost()));
+    events.addAll(FleetDecisions.forgotten(state, description.node(), known.kind(), known.term()));
     return Decision.<FleetEvent, FleetState>persistAll(events)
         .thenRun(after -> roles.stored(after, events));
   }
 
-  /** A removal that nobody saw, because the supervisor was moving, is found by its absence. */
+  /** Detects removals that the supervisor missed while it moved, by the members' absence. */
   private Decision<FleetEvent, FleetState> sweep(FleetState state) {
-    untold.addAll(FleetDecisions.unmourned(state));
+    unacknowledged.addAll(FleetDecisions.unmourned(state));
     Set<Membership.ClusterMember> members = membership.current();
     long now = ports.nanos().getAsLong();
     List<NodeId> present = FleetDecisions.present(state);
@@ -230,13 +230,13 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
     for (NodeId id : new TreeSet<>(state.nodes().keySet())) {
       Node node = state.node(id).orElseThrow();
       if (node.standing() != Standing.PRESENT || node.term() > 0) {
-        untold.add(id);
+        unacknowledged.add(id);
       }
     }
   }
 
   private void tellSome(FleetState state) {
-    Iterator<NodeId> next = untold.iterator();
+    Iterator<NodeId> next = unacknowledged.iterator();
     Set<NodeId> told = new LinkedHashSet<>();
     while (next.hasNext() && told.size() < ports.pace().tellAtMost()) {
       NodeId id = next.next();
@@ -244,12 +244,12 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
       told.add(id);
       state.node(id).ifPresent(node -> tell(id, node));
     }
-    // Behind all others, so that nodes that do not answer hold up nobody.
-    untold.addAll(told);
+    // Requeued at the end, so that unresponsive nodes do not delay the others.
+    unacknowledged.addAll(told);
   }
 
   private void tellFirst(FleetState state, NodeId id) {
-    untold.add(id);
+    unacknowledged.add(id);
     state.node(id).ifPresent(node -> tell(id, node));
   }
 

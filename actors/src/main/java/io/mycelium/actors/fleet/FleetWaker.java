@@ -14,13 +14,13 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Wakes the supervisor from every node: at each removal of a member, and now and then. The
- * supervisor may have lived on the very node that died; sharding starts no entity by itself, and
- * what is sent while its shard is being moved may be lost. So a removal is told again and again for
- * a while; told twice it changes nothing.
+ * An actor on every node that wakes {@link FleetSupervisor}, periodically and at each member
+ * removal. The supervisor may have run on the node that died, sharding starts no entity by itself,
+ * and a message may be lost while its shard moves. So the waker resends each removal for a while;
+ * the supervisor ignores duplicates.
  */
 public final class FleetWaker {
-  /** How often a removal is told. */
+  /** How many times a removal is sent. */
   static final int MAX_TIMES_TOLD = 30;
 
   private static final int WAKE_EVERY_TICKS = 5;
@@ -45,11 +45,11 @@ public final class FleetWaker {
   }
 
   /**
-   * A waker of this node.
+   * Creates the waker of this node.
    *
-   * @param membership who is a member, as the waker's own actor sees it
-   * @param every how often a removal is told again; the supervisor is woken every {@value
-   *     #WAKE_EVERY_TICKS} times that
+   * @param membership creates the view of the cluster's members for the waker's actor
+   * @param every the interval at which a removal is resent; the supervisor is woken once in {@value
+   *     #WAKE_EVERY_TICKS} intervals
    */
   public static Behavior<Void> create(
       Entities entities, Function<ActorContext<?>, Membership> membership, Duration every) {
@@ -61,7 +61,7 @@ public final class FleetWaker {
                       timers.startTimerWithFixedDelay(new Tick(), every);
                       return new FleetWaker(entities, context).waking(membership.apply(context));
                     }));
-    // A fleet without its waker stands still at the next death, and nobody would notice.
+    // Without a waker, the fleet would silently fail to recover from the next node death.
     return Behaviors.supervise(waker)
         .onFailure(
             Exception.class,

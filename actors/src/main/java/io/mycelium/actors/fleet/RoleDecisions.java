@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** When the supervisor promotes and demotes by itself, and how a promotion ends. */
+/** The rules for automatic promotions and demotions, and for the end of a promotion. */
 final class RoleDecisions {
   /** The longest stored reason of a reverted promotion, in characters. */
   static final int MAX_FAILURE_LENGTH = 400;
@@ -40,9 +40,7 @@ final class RoleDecisions {
     return step.stream().toList();
   }
 
-  /**
-   * The end of a promotion whose components are loaded: the grant, unless something has changed.
-   */
+  /** Ends a promotion whose components are loaded: grants the role, or reverts on an obstacle. */
   List<FleetEvent> preloaded(
       PromotionStarted promotion, List<String> loaded, List<ComponentId> skipped) {
     Optional<String> obstacle =
@@ -55,7 +53,7 @@ final class RoleDecisions {
     long term = state.term() + 1;
     NodeId replaced = promotion.replaces();
     if (replaced != null) {
-      // A dedicated sclerotium stays dedicated if an operator merely chose its stand-in.
+      // A lost dedicated sclerotium stays dedicated if an operator only chose its replacement.
       RoleReason reason =
           promotion.reason() == RoleReason.PROMOTION_REQUESTED
                   && seen.absent().containsKey(replaced)
@@ -75,7 +73,7 @@ final class RoleDecisions {
   }
 
   FleetEvent reverted(PromotionStarted promotion, String reason) {
-    // A candidate that was merely not needed may be needed the next moment.
+    // A candidate that was merely not needed gets no backoff: it may be needed again at once.
     long waitMs = isNeedless(promotion) ? 0 : settings.preloadLimit().toMillis();
     return new FleetEvent.PromotionReverted(
         promotion.node(),
@@ -126,7 +124,7 @@ final class RoleDecisions {
       return state.sclerotia().size() >= state.roles().wanted();
     }
     boolean isLost = seen.absent().containsKey(replaced);
-    // While a sclerotium is lost, no running one is given up.
+    // While a sclerotium is lost, no running one is demoted except on request.
     boolean isOptional = !isLost && !isRequested(promotion) && !seen.absent().isEmpty();
     return !state.sclerotia().contains(replaced)
         || isOptional
@@ -180,9 +178,7 @@ final class RoleDecisions {
     return absence.forMs() >= grace.toMillis();
   }
 
-  /**
-   * It waits a little, so that all candidates have reported to a supervisor that has just moved.
-   */
+  /** Fills a vacancy after a delay, so that all candidates can report to a moved supervisor. */
   private Optional<FleetEvent> vacancy() {
     int count = state.sclerotia().size();
     if (count >= state.roles().wanted() || !isQuietFor(settings.replaceAfter())) {
@@ -194,7 +190,7 @@ final class RoleDecisions {
         .map(node -> start(node, null, RoleReason.VACANCY, detail));
   }
 
-  /** Moves the role between running nodes, which only a fleet at rest does. */
+  /** Moves the role between running nodes, but only while the fleet is stable. */
   private Optional<FleetEvent> improvement() {
     if (!isQuietFor(settings.settle()) || !state.sclerotia().stream().allMatch(seen::hears)) {
       return Optional.empty();

@@ -9,19 +9,19 @@ import io.mycelium.api.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the supervisor answers about the role of sclerotium. */
+/** The replies of {@link FleetSupervisor} about the role of sclerotium. */
 public sealed interface RoleReply extends WireMessage {
 
   /** The request is stored, or there was nothing to do. */
   record Accepted() implements RoleReply {}
 
-  /** Nothing has changed; the reason is for people. */
+  /** The request is refused and nothing has changed; the reason is human-readable. */
   record Refused(String reason) implements RoleReply {}
 
   /**
-   * The roles as they are.
+   * The current roles of the fleet's nodes.
    *
-   * @param promotion the one under way; null for none
+   * @param promotion the promotion in progress; null for none
    * @param hasMajority whether a majority of the witnesses is running
    */
   record Status(
@@ -38,9 +38,9 @@ public sealed interface RoleReply extends WireMessage {
   }
 
   /**
-   * News for a node that is behind, or a request for its signature. The node verifies it.
+   * Updates a node's witness set or requests its signature. The node verifies the content.
    *
-   * @param grants the next ones after the set that the node has reported
+   * @param grants the grants that follow the set that the node has reported
    * @param proposed the successors of the current set; empty for none
    */
   record Witnesses(WitnessSet current, List<WitnessGrant> grants, List<NodeId> proposed)
@@ -53,9 +53,9 @@ public sealed interface RoleReply extends WireMessage {
   }
 
   /**
-   * A node of a status.
+   * One node in a {@link Status}.
    *
-   * @param notReady why it could not be promoted now; empty if it could
+   * @param notReady why the node could not be promoted now; empty if it could
    * @param failure why its last promotion was reverted; empty if it was not
    */
   record NodeRole(

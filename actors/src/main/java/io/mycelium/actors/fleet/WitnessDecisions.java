@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** How the witnesses of the release log follow the sclerotia. */
+/** The rules that keep the witnesses of the release log in step with the sclerotia. */
 final class WitnessDecisions {
   private WitnessDecisions() {}
 
   /**
-   * The next step.
+   * The events of the next step towards that goal.
    *
    * @param root the last appointment in the release log
    * @param endorsements the verified signatures on the current proposal, by witness
@@ -53,8 +53,8 @@ final class WitnessDecisions {
   }
 
   /**
-   * The recorded sclerotia. A fleet of release 0.1.0 may have lost most of them long ago; it starts
-   * with those that run once the others have had time to start.
+   * Adopts the recorded sclerotia as the first witnesses. A fleet of release 0.1.0 may have lost
+   * most of them long ago; it adopts the running ones once the others have had time to start.
    */
   private static List<FleetEvent> first(
       FleetState state, Observation seen, PromotionSettings settings) {

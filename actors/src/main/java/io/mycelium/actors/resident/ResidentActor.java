@@ -20,8 +20,8 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
- * The event-sourced entity of one resident. {@link ResidentDecisions} says which tasks start and
- * stop; this class stores that, and {@link ResidentTasks} tells the tasks.
+ * The event-sourced entity of one resident. {@link ResidentDecisions} decides which tasks start and
+ * stop; this class persists the events, and {@link ResidentTasks} sends the commands.
  */
 public final class ResidentActor
     extends AuditedEntity<ResidentCommand, ResidentEvent, ResidentState> {
@@ -29,7 +29,7 @@ public final class ResidentActor
   public static final EntityTypeKey<ResidentCommand> KEY =
       EntityTypeKey.create(ResidentCommand.class, "Resident");
 
-  /** How events are stored. */
+  /** The codec of the stored events. */
   public static final EventCodec<ResidentEvent> EVENTS = EventCodec.of(ResidentEvent.class);
 
   /** The most residents in a fleet. */
@@ -115,7 +115,7 @@ public final class ResidentActor
       case ResidentCommand.Wake() -> Decision.none();
       case ResidentCommand.Stop() -> {
         if (state.rule() != null) {
-          // Sharding keeps this until the shard has its new home, and so starts the entity there.
+          // Sharding buffers this until the shard has moved, and so restarts the entity there.
           ports.entities().tell(KEY, name.value(), new ResidentCommand.Wake());
         }
         yield Decision.stop();

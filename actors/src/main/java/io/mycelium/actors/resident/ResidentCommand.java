@@ -5,9 +5,9 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.task.TaskReply;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What a resident is told. Every command may be repeated. */
+/** The commands of {@link ResidentActor}. Every command may be repeated. */
 public sealed interface ResidentCommand extends WireMessage {
-  /** Sets the rule; one that differs from the present one only if {@code replace} is set. */
+  /** Sets the rule; a different existing rule is replaced only if {@code replace} is set. */
   record Add(ResidentRule rule, boolean replace, Cause cause, ActorRef<ResidentReply> replyTo)
       implements ResidentCommand {}
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which tasks a resident starts and stops: a state and a situation in, events out. */
+/** The rules by which a resident starts and stops tasks, as a pure function that returns events. */
 final class ResidentDecisions {
   /** The wait after the first failure on a node; it doubles with each further one. */
   static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
@@ -23,7 +23,7 @@ final class ResidentDecisions {
   /** A task that has run this long starts the count of failures anew. */
   static final Duration RESET_AFTER = Duration.ofMinutes(1);
 
-  /** The most events of one write; the next round goes on. */
+  /** The most events of one write; the next round handles the rest. */
   static final int MAX_EVENTS = 32;
 
   private final ResidentName name;

@@ -6,7 +6,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 
-/** What happens to a resident. */
+/** The events of {@link ResidentActor}. */
 public sealed interface ResidentEvent {
   /** The rule was added, or has replaced another. */
   @EventType(name = "resident.rule-set", openness = Openness.OPENED)
@@ -28,7 +28,7 @@ public sealed interface ResidentEvent {
   /**
    * The task on a node has ended.
    *
-   * @param failures how many in a row have ended unasked there; 0 if this one was stopped
+   * @param failures the consecutive unexpected ends on that node; 0 if this task was stopped
    */
   @EventType(name = "resident.task-ended")
   record TaskEnded(NodeId node, TaskId task, int failures, String reason)

@@ -7,7 +7,7 @@ import io.mycelium.api.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a resident answers. */
+/** The replies of {@link ResidentActor}. */
 public sealed interface ResidentReply extends WireMessage {
   /** There is no resident of this name. */
   record Unknown() implements ResidentReply {}
@@ -16,10 +16,10 @@ public sealed interface ResidentReply extends WireMessage {
   record OtherRule() implements ResidentReply {}
 
   /**
-   * The resident as it is.
+   * The current status of the resident.
    *
-   * @param reason why it does not run on every selected node; empty if it does
-   * @param nodes those that are selected or still have a task
+   * @param reason why the resident does not run on every selected node; empty if it does
+   * @param nodes the nodes that are selected or still have a task
    */
   record Description(
       String name, ResidentRule rule, Status status, String reason, List<NodeLine> nodes)
@@ -39,13 +39,13 @@ public sealed interface ResidentReply extends WireMessage {
       int failures,
       String reason) {}
 
-  /** How a resident is, on one node or in all. In all it has the first that any node has. */
+  /** A resident's status on a node. Its overall status is the first of these that any node has. */
   enum Status {
-    /** A task has ended unasked, and its successor does not run steadily yet. */
+    /** A task has ended unexpectedly, and its successor does not run steadily yet. */
     FAILING,
     /** A task runs that has to be replaced, or is being stopped for that. */
     UPDATING,
-    /** A task is submitted and does not run yet, or it is not yet known what to run. */
+    /** A task is submitted but does not run yet, or its version is not yet known. */
     STARTING,
     /** A task is being stopped for good. */
     STOPPING,

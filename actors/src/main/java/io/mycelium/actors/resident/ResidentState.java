@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A resident and its task on each node.
+ * The state of {@link ResidentActor}: the rule and its task on each node.
  *
  * @param rule null before it is added and after it is removed
- * @param revision counts the rules whose tasks differ from those of the rule before
- * @param started how many tasks it has started under its name, also before a removal
+ * @param revision incremented when a new rule changes the component or the work
+ * @param started the number of tasks started under this name, also before a removal
  * @param logIndex the highest index of the release log by which a version was chosen
  */
 @EventType(name = "resident.state")
@@ -34,7 +34,7 @@ public record ResidentState(
   /**
    * The latest task on one node.
    *
-   * @param failures how many tasks in a row have ended unasked there
+   * @param failures how many tasks in a row have ended unexpectedly on the node
    * @param failure why the last of them ended
    */
   public record Run(
@@ -44,13 +44,13 @@ public record ResidentState(
     }
   }
 
-  /** How far the task on a node is, as the resident has recorded it. */
+  /** The stage of the task on a node, as the resident has recorded it. */
   public enum Stage {
     /** Submitted, or about to be. */
     STARTED,
     /** Cancelled, or about to be. */
     STOPPING,
-    /** Ended unasked; the next task waits for the backoff. */
+    /** Ended unexpectedly; the next task waits for the backoff. */
     ENDED
   }
 

@@ -17,27 +17,27 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Where a task may run, and why not elsewhere: a function of the view and nothing else. */
+/** The node chosen for a task, or the reasons why none fits; a pure function of the view. */
 public sealed interface Placement {
-  /** What it costs to download the task's bundles, however small; for some of them, a part. */
+  /** The penalty for downloading all of the task's bundles, however small; prorated for some. */
   int DOWNLOAD_PENALTY = 1_000;
 
-  /** What each MiB of a download costs on top. */
+  /** The additional penalty for each MiB to download. */
   int MIB_PENALTY = 10;
 
-  /** What each task on a node costs: four outweigh a small download, eight one of 100 MiB. */
+  /** The penalty per task on a node: four outweigh a small download, eight one of 100 MiB. */
   int TASK_PENALTY = 250;
 
-  /** Why a node will not do that lacks only room. */
+  /** The reason given for a node that is eligible but full. */
   String FULL = "at its limit of %d tasks of the component".formatted(RunnerCommand.MAX_RUNNING);
 
-  /** What a node with all of its memory free is worth. */
+  /** The score of a node with all of its memory free. */
   int MEMORY_SCORE = 400;
 
-  /** What an idle node is worth. */
+  /** The score of a node whose processors are idle. */
   int CPU_SCORE = 200;
 
-  /** What it costs to be in a zone where an attempt was lost: as much as half of the memory. */
+  /** The penalty for a zone where an attempt was lost; equal to half the memory score. */
   int LOST_IN_ZONE_PENALTY = 200;
 
   // Coarse steps make similar nodes equal, so that the hash spreads a burst of tasks over them.
@@ -51,14 +51,14 @@ public sealed interface Placement {
     }
   }
 
-  /** No node will do now. */
+  /** No node can take the task now. */
   record Nowhere(List<NotHere> nodes) implements Placement {
     /** Copies the list. */
     public Nowhere {
       nodes = List.copyOf(nodes);
     }
 
-    /** The nodes that lack only room. */
+    /** The nodes that are eligible but full. */
     List<NodeId> full() {
       return nodes.stream().filter(node -> node.reason().equals(FULL)).map(NotHere::node).toList();
     }
@@ -67,14 +67,13 @@ public sealed interface Placement {
   /** A component, or one that it needs, has no release that fits. */
   record NoRelease(String text) implements Placement {}
 
-  /** Why a node will not do. */
+  /** The reason why one node can't take the task. */
   record NotHere(NodeId node, String reason) {}
 
   /**
-   * Chooses the node with the highest score; among equals the one that the hash of task and node
-   * prefers.
+   * Chooses the node with the highest score; a hash of task and node breaks ties.
    *
-   * @param lostOn where earlier attempts were lost; used again only if nothing else will do
+   * @param lostOn the nodes where earlier attempts were lost; reused only as a last resort
    */
   static Placement of(TaskId task, NetworkTask body, FleetView view, Set<NodeId> lostOn) {
     List<ReleaseFacts> releases = new ArrayList<>();
@@ -132,7 +131,7 @@ public sealed interface Placement {
     return best(task, fit, view, lostOn).orElse(nowhere);
   }
 
-  /** Why a need has no release, for people. */
+  /** A human-readable reason why a need has no release. */
   static String noRelease(Need need, FleetView.ReleaseView releases) {
     return "component %s has no release in %s as of index %d of the release log%s"
         .formatted(
@@ -185,9 +184,7 @@ public sealed interface Placement {
         : view.capabilities().lack(node.node(), wanted.capabilities()).orElse(null);
   }
 
-  /**
-   * A component that keeps data does, if the task is bound to the node or all nodes are drained.
-   */
+  /** True for a component that keeps data, if the task is bound or all nodes are drained. */
   private static boolean runsOnDrained(
       NodeFacts node, NetworkTask body, ReleaseFacts newest, FleetView view) {
     return view.releases().takenOn(node.node(), newest, body.loads().getFirst().range()).keepsData()
@@ -214,8 +211,8 @@ public sealed interface Placement {
   }
 
   /**
-   * A loaded component needs no memory a second time, but cards tell only who has its bundle. The
-   * node itself refuses a load that does not fit.
+   * Whether the task fits if the node's cached bundles are already loaded, which cards do not tell.
+   * A loaded component needs no more memory, and the node refuses a load that does not fit.
    */
   private static boolean fitsIfLoaded(
       NodeFacts node, NetworkTask body, List<ReleaseFacts> releases) {

@@ -27,27 +27,27 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
- * One task: finds it a node, leases what it loads, has it run and writes down what became of it.
+ * The event-sourced entity of one task: it places the task, leases its components, starts each
+ * attempt and records the outcome.
  *
- * <p>{@link TaskDecisions} says what happens. This class stores that and then acts: {@code entered}
- * closes the attempt that ended, {@code drive} does what the new state calls for. After a recovery
- * {@code drive} is all there is: leases are asked for again by the same holder, a running attempt
- * is watched again. Limits of time start anew with a recovery. A task has few events, so it takes
- * no snapshots.
+ * <p>{@link TaskDecisions} decides the events. After they are stored, {@code entered} closes the
+ * attempt that ended and {@code drive} acts on the new state. A recovery runs only {@code drive}:
+ * it requests the leases again for the same holder, and a running attempt is watched again. Time
+ * limits restart with a recovery. A task has few events, so it takes no snapshots.
  */
 public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskState> {
   /** The type; the entity id is the task id. */
   public static final EntityTypeKey<TaskCommand> KEY =
       EntityTypeKey.create(TaskCommand.class, "Task");
 
-  /** How events are stored. */
+  /** The codec of the stored events. */
   public static final EventCodec<TaskEvent> EVENTS =
       EventCodec.of(TaskEvent.class)
           .withUpcast("task.submitted", 1, Work.Requirements::withEmptyLists)
           .withUpcast("task.placed", 1, placed -> placed.set("besides", placed.arrayNode()))
           .withUpcast("task.attempt-lost", 1, lost -> lost.put("orderly", false));
 
-  /** The most that wait for the end of one task; one more, and the first is answered. */
+  /** The most callers that await one task's end; one more, and the oldest is answered early. */
   static final int MAX_AWAITING = 64;
 
   private final TaskId task;
@@ -60,7 +60,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final QueueClient queue;
   private final AwaitingEnd awaiting = new AwaitingEnd();
 
-  /** The older attempts whose outcome is written down already; there are never many attempts. */
+  /** The older attempts whose stale outcome is already stored; a task has few attempts. */
   private final Set<Long> refused = new HashSet<>();
 
   private Cause origin;
@@ -160,7 +160,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskCommand.Wake() -> Decision.none();
       case TaskCommand.Stop() -> {
         if (state instanceof TaskState.Open) {
-          // Sharding keeps this until the shard has its new home, and so starts the entity there.
+          // Sharding buffers this until the shard has moved, and so restarts the entity there.
           ports.entities().tell(KEY, task.value(), new TaskCommand.Wake());
         }
         yield Decision.stop();
@@ -262,7 +262,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     String text = "%s refused: %s".formatted(component, refusal.reason());
     memory.detail(text);
     if (current instanceof TaskState.Running running) {
-      // Whether its leases have ended, and whether their node has, is the answer to this.
+      // The reply to a renewal tells whether the leases, or their node, have ended.
       leases.renew(running, running.leases());
       return Decision.none();
     }
@@ -327,7 +327,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         : carry(running, Rebinding.leased(running, granted.lease()));
   }
 
-  /** Asks for what the attempt still lacks. */
+  /** Requests the leases that the attempt still lacks. */
   private Decision<TaskEvent, TaskState> askForMore(TaskState.Attempting current) {
     return Decision.<TaskEvent, TaskState>none()
         .thenRun(still -> leases.acquire(current, memory, origin));
@@ -432,8 +432,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   /**
-   * Closes the attempt that ended, if one did, and drives the new state. Who waits for what is next
-   * is told first: an outcome, a runner; timers come after.
+   * Closes the attempt that ended, if one did, and drives the new state. Waiting callers and the
+   * runner are notified before any timer is set.
    */
   private void entered(TaskState before, TaskState after) {
     if (after instanceof TaskState.Ended ended) {
@@ -459,7 +459,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     drive(after);
   }
 
-  /** Does what the state calls for; may be called again for the same state. */
+  /** Sends the requests and sets the timers that the state needs; safe to repeat. */
   private void drive(TaskState state) {
     switch (state) {
       case TaskState.Absent ignored -> alarms.absent();

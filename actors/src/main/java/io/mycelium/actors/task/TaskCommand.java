@@ -10,20 +10,20 @@ import io.mycelium.api.NodeId;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What a task is told. */
+/** The commands of {@link TaskActor}. */
 public sealed interface TaskCommand extends WireMessage {
 
-  /** Is to be done; the same body again is the same task. */
+  /** Submits the task; repeating it with the same body changes nothing. */
   record Submit(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo)
       implements TaskCommand {}
 
-  /** Is no longer wanted. */
+  /** Cancels the task. */
   record Cancel(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
   /** Runs a failed or cancelled task again; a repetition with the same cause changes nothing. */
   record Retry(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
-  /** Leaves a drained node if another can run it; the answer is a description. May be repeated. */
+  /** Moves the task off a drained node if another can run it; repeatable, returns a description. */
   record Move(NodeId from, Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
   /**
@@ -40,38 +40,38 @@ public sealed interface TaskCommand extends WireMessage {
       ActorRef<TaskReply> replyTo)
       implements TaskCommand {}
 
-  /** How is it, and why? */
+  /** Asks for the task's status and the reasons for it. */
   record Describe(ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
   /**
-   * Tell me when it has ended. The answer is a description; it is one of an open task when more
-   * than {@value TaskActor#MAX_AWAITING} wait, and does not come when the entity moves: ask again.
+   * Asks for a description once the task has ended. The reply comes early if more than {@value
+   * TaskActor#MAX_AWAITING} callers wait, and never if the entity moves; callers must ask again.
    */
   record AwaitEnd(ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
-  /** Goes on where it was; the entity may have been lost with its node. */
+  /** Starts the entity, which may have been lost with its node, so that it resumes its work. */
   record Wake() implements TaskCommand {}
 
   /**
-   * The lease is gone, and with it the attempt if the task names what was leased.
+   * A lease has ended, and with it the attempt if the task itself names the leased component.
    *
-   * @param withNode whether the node has ended under which it was granted; a node of an earlier
-   *     build does not say so
+   * @param withNode whether the incarnation that granted the lease has ended; a node of an earlier
+   *     build omits this
    */
   record LeaseLost(Lease lease, String reason, boolean withNode) implements TaskCommand {
-    /** The node goes on. */
+    /** A loss of the lease alone, while the node keeps running. */
     public LeaseLost(Lease lease, String reason) {
       this(lease, reason, false);
     }
   }
 
-  /** Another version may do for what is leased; the lease is as good as before. */
+  /** Another version may now replace the leased one; the lease stays valid. */
   record LeaseOutdated(Lease lease) implements TaskCommand {}
 
-  /** Stops the entity, not the task: its shard moves. */
+  /** Stops the entity, not the task, before its shard moves. */
   record Stop() implements TaskCommand {}
 
-  /** What the entity tells itself; never sent by others. */
+  /** The messages that the entity sends only to itself. */
   sealed interface Private extends TaskCommand {}
 
   /** An instance answered. */
@@ -80,15 +80,15 @@ public sealed interface TaskCommand extends WireMessage {
   /** A runner reported. */
   record FromRunner(RunnerReport report) implements Private {}
 
-  /** The node of an attempt has ended, and its entity has said whether on purpose. */
+  /** The node of an attempt has ended; its {@code NodeActor} has said whether on purpose. */
   record NodeEnded(long attempt, String reason, boolean orderly) implements Private {}
 
-  /** Time to look for a node again, or the view has changed. */
+  /** Tries placement again, after a timer or a change of the view. */
   record TryPlace() implements Private {}
 
-  /** Time to renew leases, to ask again and to check limits. */
+  /** Timer: renews leases, repeats requests and checks time limits. */
   record Tick() implements Private {}
 
-  /** The task has ended a while ago and nobody asked since. */
+  /** Timer: passivates the entity if its task has ended or was never submitted. */
   record Idle() implements Private {}
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a task does about what it is told: a state and a fact in, events out. */
+/** The rules of {@link TaskActor}, as pure functions that return events. */
 final class TaskDecisions {
   /** The most lost attempts that count, between a submission or retry and the outcome. */
   static final int MAX_ATTEMPTS = 8;
@@ -25,7 +25,7 @@ final class TaskDecisions {
   /** The longest stored reason, in characters. */
   static final int MAX_REASON_LENGTH = 1_024;
 
-  /** How long the second attempt waits after the first could not be prepared; then twice that. */
+  /** The backoff after the first attempt could not be prepared; it doubles each time. */
   static final Duration MIN_BACKOFF = Duration.ofMillis(500);
 
   /** The longest wait between two attempts. */
@@ -33,15 +33,15 @@ final class TaskDecisions {
 
   private TaskDecisions() {}
 
-  /** What a submission comes to. */
+  /** The result of a submission or retry. */
   sealed interface Submission {
-    /** It is stored with these events. */
+    /** The request is accepted, and these events are stored. */
     record New(List<TaskEvent> events) implements Submission {}
 
-    /** It is the task that is known already. */
+    /** The request repeats an earlier one. */
     record Same() implements Submission {}
 
-    /** It is refused. */
+    /** The request is refused. */
     record Refused(TaskReply.Reason reason, String text) implements Submission {}
   }
 
@@ -90,7 +90,7 @@ final class TaskDecisions {
     return new Submission.New(andPlaced(state, List.of(retried), view));
   }
 
-  /** Places a waiting task, if some node will do. */
+  /** Places a waiting task, if a node can take it. */
   static List<TaskEvent> place(TaskState state, FleetView view) {
     return state instanceof TaskState.Waiting waiting
             && !waiting.losses().held()
@@ -99,7 +99,7 @@ final class TaskDecisions {
         : List.of();
   }
 
-  /** Why, or where to, a waiting task goes. */
+  /** The node for a waiting task, or the reasons why there is none. */
   static Placement placement(TaskState.Waiting waiting, FleetView view) {
     TaskState.Order order = waiting.order();
     TaskState.NodeStart stopped = waiting.losses().stopped();
@@ -149,7 +149,7 @@ final class TaskDecisions {
         : lost(state, attempt, reason);
   }
 
-  /** The attempt is lost, and the next one is placed in the same write if some node will do. */
+  /** Records a lost attempt, and places the next one in the same write if possible. */
   static List<TaskEvent> lostAndPlaced(
       TaskState state, long attempt, String reason, FleetView view) {
     return andPlaced(state, lost(state, attempt, reason), view);
@@ -162,8 +162,8 @@ final class TaskDecisions {
   }
 
   /**
-   * A lease of the task is gone: that of an older attempt concerns nobody, and what the task does
-   * not name can be leased again.
+   * Handles a lost lease. That of an older attempt is ignored, and a component that the task does
+   * not name itself can be leased again.
    */
   static List<TaskEvent> leaseLost(TaskState state, Lease lease, String reason, FleetView view) {
     return isNamed(state, lease)
@@ -172,9 +172,9 @@ final class TaskDecisions {
   }
 
   /**
-   * The same, when the node has ended under which the lease was granted. Nodes end for many
-   * reasons; when it is not the first attempt that is lost, what ran there may be why, and comes
-   * into no JVM of a node any more.
+   * Handles a lease that was lost with its node. Nodes die for many reasons, but a task that has
+   * already lost an attempt may be the cause, so its later attempts run in the process tier instead
+   * of a node's JVM.
    */
   static List<TaskEvent> nodeLost(TaskState state, Lease lease, String reason, FleetView view) {
     List<TaskEvent> lost = isNamed(state, lease) ? lost(state, lease.attempt(), reason) : List.of();
@@ -188,13 +188,13 @@ final class TaskDecisions {
     return andPlaced(state, CutOffDecisions.andHeld(state, events), withoutItsNode(state, view));
   }
 
-  /** The node of the attempt was stopped on purpose, which is not held against the task. */
+  /** Ends an attempt whose node was stopped on purpose; the attempt does not count. */
   static List<TaskEvent> nodeStopped(TaskState state, long attempt, FleetView view) {
     String reason = "its node was stopped on purpose; the attempt does not count";
     return andPlaced(state, lost(state, attempt, reason, true), withoutItsNode(state, view));
   }
 
-  /** The card of a start that has ended may still be in the view. */
+  /** Removes the attempt's ended incarnation from the view, which may still have its card. */
   private static FleetView withoutItsNode(TaskState state, FleetView view) {
     return state instanceof TaskState.Attempting current
         ? view.without(new TaskState.NodeStart(current.node(), current.incarnation()))
@@ -206,7 +206,7 @@ final class TaskDecisions {
     return lost(current, current.attempt(), reason + "; the attempt does not count", true);
   }
 
-  /** The node of the attempt has ended; before the task ran there, the next one backs off. */
+  /** Handles the end of the attempt's node; if the attempt had not run, the next one backs off. */
   static List<TaskEvent> nodeEnded(TaskState state, TaskCommand.NodeEnded ended, FleetView view) {
     if (ended.orderly()) {
       return nodeStopped(state, ended.attempt(), view);
@@ -243,7 +243,7 @@ final class TaskDecisions {
             .formatted(lease.attempt(), lease.task(), lease.node().shortForm()));
   }
 
-  /** An outcome of an older attempt is written down and changes nothing. */
+  /** Records an outcome that an older attempt reports; the state does not change. */
   static List<TaskEvent> stale(TaskState state, RunnerReport report) {
     if (!(state instanceof TaskState.Open open) || report.attempt() >= open.attempt()) {
       return List.of();
@@ -262,7 +262,7 @@ final class TaskDecisions {
     };
   }
 
-  /** The runner reported; what it says of another attempt than the running one is ignored. */
+  /** Handles a runner's report; reports of any attempt but the running one are ignored. */
   static List<TaskEvent> report(TaskState state, RunnerReport report, FleetView view) {
     if (!(state instanceof TaskState.Running running) || running.attempt() != report.attempt()) {
       return List.of();
@@ -286,7 +286,7 @@ final class TaskDecisions {
     };
   }
 
-  /** The task is no longer wanted; empty when there is nothing left to cancel. */
+  /** Cancels the task; empty when there is nothing left to cancel. */
   static List<TaskEvent> cancel(TaskState state, String principal) {
     return switch (state) {
       case TaskState.Waiting waiting -> List.of(cancelled(waiting.attempt(), principal));

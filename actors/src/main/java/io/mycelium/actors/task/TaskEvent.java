@@ -9,24 +9,24 @@ import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import java.util.List;
 
-/** What happens to a task. */
+/** The events of {@link TaskActor}. */
 public sealed interface TaskEvent {
 
   /**
-   * It is to be done.
+   * The task was submitted.
    *
-   * @param bodyDigest of the canonical form of the body; tells the same task from another
-   * @param cause of everything that follows
+   * @param bodyDigest the digest of the canonical body; tells a repetition from another task
+   * @param cause the cause of the events that follow
    */
   @EventType(name = "task.submitted", version = 2, openness = Openness.OPENED)
   record Submitted(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause)
       implements TaskEvent {}
 
   /**
-   * An attempt goes to a node, under the incarnation that was known of it.
+   * An attempt is placed on a node, under the node's last known incarnation.
    *
-   * @param besides what else is leased, because what the task loads needs it; each after all that
-   *     it needs itself
+   * @param besides the dependencies of the task's components, which are leased too; each comes
+   *     after its own dependencies
    */
   @EventType(name = "task.placed", version = 2)
   record Placed(long attempt, NodeId node, long incarnation, List<NetworkTask.Need> besides)
@@ -37,7 +37,7 @@ public sealed interface TaskEvent {
     }
   }
 
-  /** Every lease is granted; the runner is told next. */
+  /** Every lease is granted; the runner is started next. */
   @EventType(name = "task.running", version = 1)
   record Running(long attempt, List<Lease> leases) implements TaskEvent {
     /** Copies the list. */
@@ -47,10 +47,10 @@ public sealed interface TaskEvent {
   }
 
   /**
-   * What the running attempt needs of others was selected anew, or is leased anew.
+   * The dependencies of the running attempt were selected or leased again.
    *
    * @param besides as in {@link Placed}
-   * @param leases all that it has from now on; the first is still that of the runner
+   * @param leases all of the attempt's leases from now on; the first is still the runner's
    */
   @EventType(name = "task.rebound", version = 1)
   record Rebound(long attempt, List<NetworkTask.Need> besides, List<Lease> leases)
@@ -65,23 +65,23 @@ public sealed interface TaskEvent {
   /**
    * The attempt is over without an outcome of the task.
    *
-   * @param orderly whether its node was stopped on purpose; the attempt then does not count
+   * @param orderly whether the attempt does not count, as when its node was stopped on purpose
    */
   @EventType(name = "task.attempt-lost", version = 2)
   record AttemptLost(long attempt, String reason, boolean orderly) implements TaskEvent {}
 
   /**
-   * The task had failed or was cancelled, and waits for a node again with all its attempts.
+   * The failed or cancelled task waits for a node again, with its count of losses reset.
    *
-   * @param attempt the number of the last attempt; numbering goes on from there
-   * @param cause of everything that follows
+   * @param attempt the number of the last attempt; numbering continues from there
+   * @param cause the cause of the events that follow
    */
   @EventType(name = "task.retried", version = 1, openness = Openness.OPENED)
   record Retried(long attempt, Cause cause) implements TaskEvent {}
 
   /**
-   * It ran when its node ended, after another lost attempt, and may be why: from the next attempt
-   * on it has a process.
+   * The task may have crashed its node: it was running when the node died, and had lost an attempt
+   * before. Later attempts run in the process tier.
    */
   @EventType(name = "task.isolation-raised", version = 1)
   record IsolationRaised(long attempt, String evidence) implements TaskEvent {}
@@ -103,24 +103,24 @@ public sealed interface TaskEvent {
   @EventType(name = "task.cancel-requested", version = 1)
   record CancelRequested(long attempt, String principal) implements TaskEvent {}
 
-  /** The result is there; nobody writes to it. */
+  /** The task has succeeded; {@code result} must not be modified. */
   @EventType(name = "task.succeeded", version = 1, openness = Openness.CLOSED)
   record Succeeded(long attempt, byte[] result) implements TaskEvent {}
 
-  /** It is not tried again unless an operator asks for that. */
+  /** The task has failed, and is not retried unless an operator asks for that. */
   @EventType(name = "task.failed", version = 1, openness = Openness.CLOSED)
   record Failed(long attempt, String reason) implements TaskEvent {}
 
-  /** It was stopped on request. */
+  /** The task was stopped on request. */
   @EventType(name = "task.cancelled", version = 1, openness = Openness.CLOSED)
   record Cancelled(long attempt, String reason) implements TaskEvent {}
 
   /**
    * An older attempt has reported an outcome, which changes nothing.
    *
-   * @param attempt that reported
+   * @param attempt the attempt that reported
    * @param known the number of the last attempt
-   * @param what it reported
+   * @param what the reported outcome
    */
   @EventType(name = "task.stale-refused", version = 1)
   record StaleRefused(long attempt, long known, String what) implements TaskEvent {}

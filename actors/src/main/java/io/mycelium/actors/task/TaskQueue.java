@@ -37,10 +37,10 @@ public final class TaskQueue {
   private long inputBytes;
 
   /**
-   * A task that waits.
+   * A task that waits for a node.
    *
-   * @param inputBytes the size of its input
-   * @param full the instances that lack only room for it
+   * @param inputBytes the size of the task's input
+   * @param full the instances that are eligible for the task but full
    * @param wake called, under the lock, when it is the task's turn at one of them
    */
   record Waiter(int inputBytes, List<InstanceId> full, Runnable wake) {}
@@ -60,7 +60,7 @@ public final class TaskQueue {
     return limits.exceededBy(waiting.size() + 1, inputBytes + moreInputBytes);
   }
 
-  /** The task waits; it keeps its position in the lines that it is in already. */
+  /** Queues the task; it keeps its position in the queues that it is already in. */
   synchronized void waits(TaskId task, Waiter waiter) {
     unplace(task);
     dequeue(task, waiter.full());
@@ -88,7 +88,7 @@ public final class TaskQueue {
     dequeue(task, List.of());
   }
 
-  /** The load as it concerns one task, which comes after those that wait longer. */
+  /** The load as one task sees it; tasks that have waited longer get free room first. */
   FleetView.Load loadFor(TaskId task) {
     return (node, component) -> usage(task, node, component);
   }
@@ -96,7 +96,7 @@ public final class TaskQueue {
   private synchronized FleetView.Usage usage(TaskId task, NodeId node, ComponentId component) {
     InstanceId instance = new InstanceId(node, component);
     int own = onNode.getOrDefault(node, 0);
-    // One task is no sample of anything, so only the further ones are scaled to the fleet.
+    // One task is too small a sample, so only the further ones are scaled to the fleet.
     long tasks = own == 0 ? 0 : 1 + Math.round((own - 1) / share.getAsDouble());
     boolean hasRoom =
         lines.getOrDefault(instance, Map.of()).size() < room(instance)

@@ -6,29 +6,29 @@ import io.mycelium.api.TaskId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a task answers. */
+/** The replies of {@link TaskActor}. */
 public sealed interface TaskReply extends WireMessage {
 
-  /** Written down; the request will be carried out. */
+  /** The request is persisted and will be carried out. */
   record Accepted(TaskId task, Phase phase, long attempt) implements TaskReply {}
 
-  /** Nothing has changed. */
+  /** The request is refused and nothing has changed. */
   record Refused(TaskId task, Reason reason, String text) implements TaskReply {}
 
   /** There is no such task. */
   record Unknown(TaskId task) implements TaskReply {}
 
   /**
-   * The task as it is.
+   * The current status of the task.
    *
    * @param attempt the last attempt's number; 0 before the first
-   * @param node where the attempt is; null while there is none
-   * @param detail why the task does not run, how far it is, or why it ended
-   * @param fraction from 0 to 1, as last reported
-   * @param nodes while it waits for a node: why not, node by node
+   * @param node the attempt's node; null while there is none
+   * @param detail why the task does not run, its progress, or why it ended
+   * @param fraction the progress from 0 to 1, as last reported
+   * @param nodes while the task waits for a node: why each node can't take it
    * @param log the last lines of the current attempt
    * @param linesBefore how many lines of the attempt came before these
-   * @param result the result of a success; null otherwise; nobody writes to it
+   * @param result the result of a success, null otherwise; must not be modified
    */
   record Description(
       TaskId task,
@@ -50,23 +50,23 @@ public sealed interface TaskReply extends WireMessage {
     }
   }
 
-  /** Where a task is in its life. */
+  /** The lifecycle phase of a task. */
   enum Phase {
-    /** It waits for an eligible node, or for room on one. */
+    /** The task waits for an eligible node, or for room on one. */
     SUBMITTED,
     /** A node was chosen. */
     PLACED,
-    /** Components are fetched and loaded there. */
+    /** The node is fetching and loading the task's components. */
     PREPARING,
     /** The operation runs. */
     RUNNING,
     /** The operation was told to stop. */
     CANCELLING,
-    /** The result is there. */
+    /** The task has ended with a result. */
     SUCCEEDED,
-    /** It is not tried again unless an operator asks for that. */
+    /** The task has failed, and is not retried unless an operator asks for that. */
     FAILED,
-    /** It was stopped on request. */
+    /** The task was stopped on request. */
     CANCELLED
   }
 

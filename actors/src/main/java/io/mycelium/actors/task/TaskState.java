@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a task is in its life. INVARIANT: attempt numbers only grow, and only a retry changes an
- * ended task. An event that does not fit the state is a bug and is refused.
+ * The state of {@link TaskActor}. INVARIANT: attempt numbers only grow, and only a retry changes an
+ * ended task. An event that does not fit the state is a bug and throws.
  */
 public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
   /**
-   * What is to be done, and who asked for it last.
+   * The submitted work, with the cause of its latest submission or retry.
    *
    * @param preferred the nodes that an attempt has named for its successors; each is tried once
    */
@@ -45,7 +45,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     }
   }
 
-  /** One start of a node. */
+  /** One incarnation of a node. */
   record NodeStart(NodeId node, long incarnation) {}
 
   /**
@@ -53,12 +53,12 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    *
    * @param counted how many count towards the limit
    * @param unstarted how many in a row were lost before they ran, and do not count
-   * @param on the nodes that those were on, and those that were drained or stopped before an
-   *     attempt ran there; they are used again only if no other node will do
-   * @param suspicion why the task may end the node that it runs on; empty if nothing says so
-   * @param stopped the node of the last of them, if the attempt ran and was ended on purpose; its
-   *     card may still be in the view
-   * @param held whether the last of them may still run, so that the next attempt must wait
+   * @param on the nodes of the counted attempts, and those that were drained or stopped before an
+   *     attempt ran there; they are reused only as a last resort
+   * @param suspicion why the task is suspected of crashing its node; empty if it is not
+   * @param stopped the node of the last lost attempt, if that ran and was ended on purpose; the
+   *     node's card may still be in the view
+   * @param held whether the last lost attempt may still run, so that the next one must wait
    */
   record Losses(
       int counted,
@@ -101,7 +101,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     }
   }
 
-  /** Nobody has submitted it. */
+  /** The task has not been submitted. */
   record Absent() implements TaskState {
     @Override
     public TaskState after(TaskEvent event) {
@@ -113,7 +113,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
   /** A task that was submitted. */
   sealed interface Known extends TaskState {
-    /** What is to be done. */
+    /** The submitted work. */
     Order order();
 
     /** The number of the last attempt; 0 before the first. */
@@ -122,22 +122,22 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
   /** A task that has not ended. */
   sealed interface Open extends Known {
-    /** What became of earlier attempts. */
+    /** The task's lost attempts. */
     Losses losses();
   }
 
   /** An attempt that is under way on a node. */
   sealed interface Attempting extends Open {
-    /** Where. */
+    /** The node that the attempt is placed on. */
     NodeId node();
 
-    /** The start of the node that it belongs to. */
+    /** The incarnation of that node. */
     long incarnation();
 
-    /** What else it leases; each after all that it needs itself. */
+    /** The dependencies that the attempt also leases; each comes after its own dependencies. */
     List<NetworkTask.Need> besides();
 
-    /** All that it leases; the first runs the operation. */
+    /** All components that the attempt leases; the first runs the operation. */
     default List<NetworkTask.Need> needs() {
       List<NetworkTask.Need> loads = order().body().loads();
       return besides().isEmpty()
@@ -145,13 +145,13 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
           : Stream.concat(loads.stream(), besides().stream()).toList();
     }
 
-    /** Whether the task itself names the component, so that an attempt is nothing without it. */
+    /** Whether the task itself names the component, so that the attempt ends with its lease. */
     default boolean names(ComponentId component) {
       return order().body().loads().stream().anyMatch(need -> need.component().equals(component));
     }
   }
 
-  /** It waits for a node: for its first one, or for the next after a lost attempt. */
+  /** The task waits for a node, for its first attempt or after a lost one. */
   record Waiting(Order order, long attempt, Losses losses) implements Open {
     @Override
     public TaskState after(TaskEvent event) {
@@ -173,7 +173,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     }
   }
 
-  /** A node was chosen; its components are being prepared. */
+  /** A node was chosen, and the task's components are being prepared there. */
   record Placed(
       Order order,
       long attempt,
@@ -206,7 +206,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
   /**
    * The operation runs, or is about to be started.
    *
-   * @param cancelling whether it is to be stopped
+   * @param cancelling whether a cancellation was requested
    */
   record Running(
       Order order,
@@ -257,7 +257,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
   }
 
   /**
-   * It is over.
+   * The task has ended.
    *
    * @param suspicion as in {@link Losses}; a retry does not clear it
    */

@@ -15,21 +15,21 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Wakes open tasks, because sharding starts no entity by itself: often for a while after the start
- * of a node and after each removal of a member, now and then in any case. Every node has one and
- * wakes its share of the tasks. A task that is awake is not disturbed.
+ * An actor on every node that wakes its share of the open tasks, because sharding starts no entity
+ * by itself. It does so periodically, and at every tick for a while after the node starts or a
+ * member is removed. Waking a running entity has no effect.
  */
 public final class TaskWaker {
   /** The most tasks that one tick wakes. */
   static final int MAX_WOKEN_A_TICK = 500;
 
-  /** For how many ticks after a removal every tick begins a round: what is told may be lost. */
+  /** For how many ticks after a removal every tick starts a round, since messages may be lost. */
   static final int URGENT_TICKS = 30;
 
   /** How often a round begins when nothing has happened, in ticks. */
   static final int ROUND_EVERY_TICKS = 10;
 
-  /** Every so many rounds a node wakes all tasks and not its share alone. */
+  /** Once in this many rounds, a node wakes all tasks instead of only its share. */
   static final int EVERYONES_ROUND = 4;
 
   /** The longest wait after a failure, in ticks. */
@@ -57,7 +57,7 @@ public final class TaskWaker {
   private boolean reading;
   private boolean readable = true;
 
-  /** Where the round goes on; empty between rounds. */
+  /** The task id after which the round continues; empty between rounds. */
   private String after = "";
 
   private TaskWaker(
@@ -74,9 +74,9 @@ public final class TaskWaker {
   }
 
   /**
-   * The waker of this node.
+   * Creates the waker of this node.
    *
-   * @param membership who is a member, as the waker's own actor sees it
+   * @param membership creates the view of the cluster's members for the waker's actor
    * @param every the length of a tick
    */
   public static Behavior<Void> create(
@@ -94,7 +94,7 @@ public final class TaskWaker {
                       return new TaskWaker(self, entities, open, membership.apply(context), context)
                           .waking();
                     }));
-    // A fleet without its waker stands still at the next death, and nobody would notice.
+    // Without a waker, the fleet would silently fail to recover from the next node death.
     return Behaviors.supervise(waker)
         .onFailure(
             Exception.class,
@@ -166,7 +166,7 @@ public final class TaskWaker {
     rounds += after.isEmpty() ? 1 : 0;
   }
 
-  /** A member may not run its waker yet, or be frozen: now and then all tasks are everyone's. */
+  /** Some rounds cover all tasks, since another member may be frozen or have no waker yet. */
   private boolean isMine(TaskId task, List<NodeId> members) {
     return rounds % EVERYONES_ROUND == EVERYONES_ROUND - 1
         || members.isEmpty()

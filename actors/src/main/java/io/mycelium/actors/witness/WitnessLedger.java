@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one node has verified and signed of the witnesses.
+ * One node's record of the witness set and of its own signature on a handover.
  *
- * @param set the last set that it has verified
- * @param signed the successors of that set that it has signed; empty for none
+ * @param set the last set that the node has verified
+ * @param signed the successors of that set that the node has signed; empty for none
  */
 public record WitnessLedger(WitnessSet set, List<NodeId> signed) {
   /** The ledger of a new node. */
@@ -27,11 +27,11 @@ public record WitnessLedger(WitnessSet set, List<NodeId> signed) {
   }
 
   /**
-   * The ledger after the supervisor's news. Only a node that knows no set yet takes the
-   * supervisor's word, and only if the root has appointed none.
+   * The ledger after an update from the supervisor. Only a node that knows no set yet trusts the
+   * supervisor's claim, and only if the root has appointed none.
    *
    * @param claimed the set that the supervisor says is in force
-   * @param grants those that are not valid are ignored
+   * @param grants the grants to apply in order; invalid ones are ignored
    */
   public WitnessLedger following(
       WitnessSet claimed, List<WitnessGrant> grants, KeyId fleet, Set<NodeId> revoked) {
