@@ -2,9 +2,9 @@
  * Capabilities: named abilities of a node's machine that tasks and residents can require.
  *
  * <p>Each node probes its own and runs a {@link io.mycelium.actors.capability.CapabilityExchange},
- * which asks every other node once, and sends a change to all. The answers fill the node's {@link
- * io.mycelium.actors.capability.CapabilityBoard}, which placement reads. Nothing is stored. A card
- * has no room for them.
+ * which queries every other node once and broadcasts changes. The replies fill the node's {@link
+ * io.mycelium.actors.capability.CapabilityBoard}, which placement reads. Capabilities are not
+ * persisted, and do not fit on the node card.
  */
 @NullMarked
 package io.mycelium.actors.capability;

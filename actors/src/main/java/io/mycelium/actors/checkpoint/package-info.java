@@ -1,4 +1,4 @@
-/** How nodes hand each other their signed checkpoints of the event log. */
+/** The protocol by which nodes exchange their signed checkpoints of the event log. */
 @NullMarked
 package io.mycelium.actors.checkpoint;
 

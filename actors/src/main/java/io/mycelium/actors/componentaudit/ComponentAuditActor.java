@@ -26,7 +26,7 @@ public final class ComponentAuditActor
 
   private static final EventCodec<Count> STATES = EventCodec.of(Count.class);
 
-  /** What the entity is told. */
+  /** The commands of the entity. */
   public sealed interface Command extends WireMessage {
     /** Appends an event. */
     record Append(Recorded event, ActorRef<Appended> replyTo) implements Command {}
@@ -53,7 +53,7 @@ public final class ComponentAuditActor
     this.cause = Cause.of("component:" + id, "audit");
   }
 
-  /** The entity with this id. */
+  /** Creates the entity with this id. */
   public static Behavior<Command> create(String id, InstantSource clock) {
     return new ComponentAuditActor(id, clock);
   }

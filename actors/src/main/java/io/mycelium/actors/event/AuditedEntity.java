@@ -27,15 +27,15 @@ import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * An entity whose every event is sealed in an {@link Envelope}. A subclass says what a command
- * means; sealing, the chain, the writer number and snapshots are done here, once.
+ * The base class of entities, which wraps every event in a hash-chained {@link Envelope}. A
+ * subclass decides commands; this class handles envelopes, the writer number and snapshots.
  *
- * <p>Events are read back and folded before they are stored: what cannot be read or folded crashes
- * the command and never gets into the log.
+ * <p>Each event is decoded and applied to the state before it is stored, so an event that fails
+ * either step fails the command and never reaches the journal.
  *
- * @param <C> its commands
- * @param <E> its events, a sealed interface of records with {@link EventType}
- * @param <S> its state
+ * @param <C> the command type
+ * @param <E> the event type, a sealed interface of records with {@link EventType}
+ * @param <S> the state type
  */
 public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Envelope, Audited<S>> {
   private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
@@ -48,7 +48,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   private final EventCodec<E> events;
   private final HybridClock clock;
 
-  /** What this command is about to store, so that it is not read and folded once more. */
+  /** The current command's envelopes with their states, to avoid applying each event twice. */
   private final Queue<Sealed<S>> sealed = new ArrayDeque<>();
 
   private final List<Runnable> timerStarts = new ArrayList<>();
@@ -60,7 +60,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
 
   private boolean archived;
 
-  /** An entity that starts again, ever more slowly, while its journal is unavailable. */
+  /** Creates an entity that restarts with backoff while its journal is unavailable. */
   protected AuditedEntity(PersistenceId id, EventCodec<E> events, InstantSource clock) {
     super(id, SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, BACKOFF_JITTER));
     this.events = events;
@@ -73,28 +73,28 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   /** The state after the event; no clock, no randomness, no I/O. */
   protected abstract S after(S state, E event);
 
-  /** What the command means in this state. */
+  /** Decides which events and effects the command has in this state. */
   protected abstract Decision<E, S> decide(S state, C command);
 
-  /** Why the events of this command happen. */
+  /** The cause that is recorded with the events of this command. */
   protected abstract Cause causeOf(C command);
 
-  /** Why one event of this command happens; asked once for each, in order. */
+  /** The cause of one event of this command; called once for each event, in order. */
   protected Cause causeOf(C command, E event) {
     return causeOf(command);
   }
 
-  /** How the state is stored in snapshots; empty for an entity that takes none. */
+  /** The codec of snapshots; empty for an entity that takes none. */
   protected Optional<EventCodec<S>> states() {
     return Optional.empty();
   }
 
-  /** After how many events a snapshot is taken. */
+  /** The number of events between two snapshots. */
   protected int snapshotEvery() {
     return SNAPSHOT_EVERY;
   }
 
-  /** The state that this payload holds, if it is that of a stub. */
+  /** Decodes the state from the stub of an archived entity; empty for any other payload. */
   protected Optional<S> fromStub(Payload payload) {
     return Optional.empty();
   }
@@ -125,7 +125,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
     return this;
   }
 
-  /** The number under which this recovery of the entity writes; 0 before it recovered. */
+  /** The writer number, which fences earlier recoveries of the entity; 0 before recovery. */
   protected final long writer() {
     return writer;
   }

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.introspect.VisibilityChecker;
 
 /**
- * Teaches Jackson that a record is its components and nothing else. Without it a public {@code
- * isX()} or {@code getX()} of a record is written as a field, which its constructor does not take
- * and reading refuses.
+ * Makes Jackson serialize only the components of a record. Otherwise a public {@code isX()} or
+ * {@code getX()} is written as a field that the record's constructor does not take, and
+ * deserialization fails.
  */
 final class ComponentsOfRecords extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1L;
@@ -16,7 +16,7 @@ final class ComponentsOfRecords extends NopAnnotationIntrospector {
   @Override
   public VisibilityChecker<?> findAutoDetectVisibility(
       AnnotatedClass type, VisibilityChecker<?> checker) {
-    // The fields of a record are its components; its accessors would bring their namesakes along.
+    // A record's fields are its components; getter detection would add other methods too.
     return type.getRawType().isRecord()
         ? checker
             .withFieldVisibility(JsonAutoDetect.Visibility.ANY)

@@ -11,18 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hybrid logical clock of a node. Every event takes its time from it, and every {@link
- * WireMessage} carries its last reading to the receiver's clock. So an event is later than each
- * event that led to it, whatever the nodes' wall clocks say. Safe for use by several threads.
+ * The hybrid logical clock of a node. Every event takes its time from this clock, and every {@link
+ * WireMessage} carries the latest reading to the receiver's clock. So an event is later than each
+ * event that caused it, regardless of the nodes' wall clocks. Thread-safe.
  *
- * <p>INVARIANT: it keeps no reading that is more than {@link #MAX_AHEAD} ahead of the wall clock,
- * so that one wrong clock can't move the time of the whole fleet.
+ * <p>INVARIANT: the clock keeps no reading more than {@link #MAX_AHEAD} ahead of the wall clock, so
+ * that one wrong clock can't move the time of the whole fleet.
  */
 public final class HybridClock implements InstantSource, Extension {
   /** How far another node's clock may be ahead and still be merged. */
   static final Duration MAX_AHEAD = Duration.ofMinutes(1);
 
-  /** No honest clock counts this far in one millisecond, and counting on can't overflow. */
+  /** No correct clock counts this far in a millisecond, and incrementing it can't overflow. */
   private static final long MAX_COUNTER = 1L << 48;
 
   private static final Logger LOG = LoggerFactory.getLogger(HybridClock.class);

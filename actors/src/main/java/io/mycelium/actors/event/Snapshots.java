@@ -15,19 +15,19 @@ import org.slf4j.LoggerFactory;
 final class Snapshots<S> implements SnapshotAdapter<Audited<S>> {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
-  /** By entity type; static, because Pekko creates the serializer. */
+  /** The state codecs by entity type; static, because Pekko creates the serializer. */
   private static final Map<String, EventCodec<?>> CODECS = new ConcurrentHashMap<>();
 
   private final EventCodec<S> states;
 
-  /** Has no serializer, so the store refuses it and keeps the older snapshots. */
+  /** A marker without a serializer, so the store rejects it and keeps the older snapshots. */
   private record NotEncoded() {}
 
   private Snapshots(EventCodec<S> states) {
     this.states = states;
   }
 
-  /** The adapter of an entity; its type's snapshots are checked with this codec from now on. */
+  /** Creates an entity's adapter, and registers the codec that checks its type's snapshots. */
   static <S> Snapshots<S> of(String persistenceId, EventCodec<S> states) {
     CODECS.put(entityType(persistenceId), states);
     return new Snapshots<>(states);

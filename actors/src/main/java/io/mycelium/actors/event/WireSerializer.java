@@ -19,7 +19,7 @@ import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
  * milliseconds and counter. Release 0.1.0 ignores that item.
  */
 public final class WireSerializer extends SerializerWithStringManifest {
-  /** Sent with every message, so it never changes. */
+  /** The serializer id. It is sent with every message, so it must never change. */
   private static final int ID = 47_002;
 
   private final ObjectMapper mapper;

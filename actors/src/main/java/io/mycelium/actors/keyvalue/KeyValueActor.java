@@ -18,14 +18,14 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
-/** The store of one component. */
+/** The event-sourced entity of one fleet-wide key-value store, of a component or the core. */
 public final class KeyValueActor
     extends AuditedEntity<KeyValueCommand, KeyValueEvent, KeyValueState> {
   /** Entity ids are component ids, or {@code core:} and a name for a store of the core. */
   public static final EntityTypeKey<KeyValueCommand> KEY =
       EntityTypeKey.create(KeyValueCommand.class, "KeyValue");
 
-  /** How long a watcher is remembered that does not watch again. */
+  /** How long a watch lasts unless it is repeated. */
   public static final Duration WATCH_TTL = Duration.ofSeconds(30);
 
   /** The most watchers of one store. */
@@ -39,7 +39,7 @@ public final class KeyValueActor
 
   private record Watcher(ActorRef<KeyValuePush> to, String prefix) {}
 
-  /** Until when it is remembered, and up to which revision it was told. */
+  /** The expiry of a watch, and the last revision that was sent to the watcher. */
   private record Watching(long untilNanos, long revision) {}
 
   private KeyValueActor(String store, InstantSource clock, LongSupplier nanos) {
@@ -47,13 +47,13 @@ public final class KeyValueActor
     this.nanos = nanos;
   }
 
-  /** The entity of a store; the second clock is monotonic and forgets watchers. */
+  /** Creates the store of a component; {@code nanos} is the monotonic clock for watch expiry. */
   public static Behavior<KeyValueCommand> create(
       ComponentId component, InstantSource clock, LongSupplier nanos) {
     return create(component.value(), clock, nanos);
   }
 
-  /** The same by entity id. */
+  /** Creates the store with this entity id. */
   public static Behavior<KeyValueCommand> create(
       String store, InstantSource clock, LongSupplier nanos) {
     return Behaviors.setup(

@@ -4,7 +4,7 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What {@link KeyValueActor} understands. */
+/** The commands of {@link KeyValueActor}. */
 public sealed interface KeyValueCommand extends WireMessage {
   /** Asks for one key. */
   record Get(String key, ActorRef<KeyValueReply> replyTo) implements KeyValueCommand {}
@@ -12,7 +12,7 @@ public sealed interface KeyValueCommand extends WireMessage {
   /**
    * Asks for a page of live keys under a prefix, in order.
    *
-   * @param after only keys behind this one; empty for the first page
+   * @param after the page starts after this key; empty for the first page
    */
   record Page(String prefix, String after, ActorRef<KeyValueReply> replyTo)
       implements KeyValueCommand {}
@@ -22,16 +22,16 @@ public sealed interface KeyValueCommand extends WireMessage {
     /** The key. */
     String key();
 
-    /** At which version the key must be; 0 for a key that was never written. */
+    /** The version that the key must have; 0 for a key that was never written. */
     long expectedVersion();
 
-    /** Who writes. */
+    /** The node and incarnation that write. */
     KeyValueWriter by();
 
-    /** On whose behalf, for the log. */
+    /** The cause that is recorded with the events. */
     Cause cause();
 
-    /** Who hears what came of it. */
+    /** The recipient of the result. */
     ActorRef<KeyValueReply> replyTo();
   }
 
@@ -55,17 +55,17 @@ public sealed interface KeyValueCommand extends WireMessage {
       implements Write {}
 
   /**
-   * Wants to hear of changes under a prefix; to be repeated.
+   * Subscribes to changes under a prefix; must be repeated before the watch expires.
    *
-   * @param revision up to which the watcher knows everything; 0 for nothing
+   * @param revision the revision up to which the watcher has all changes; 0 for none
    */
   record Watch(String prefix, long revision, ActorRef<KeyValuePush> watcher)
       implements KeyValueCommand {}
 
-  /** Wants to hear no more. */
+  /** Ends all watches of this watcher. */
   record Unwatch(ActorRef<KeyValuePush> watcher) implements KeyValueCommand {}
 
-  /** Time has passed. */
+  /** Timer: drops expired watches. */
   record Sweep() implements KeyValueCommand {}
 
   /** Stops before the shard moves or the entity is passivated. */

@@ -3,7 +3,7 @@ package io.mycelium.actors.keyvalue;
 import io.mycelium.actors.event.EventType;
 import java.util.Arrays;
 
-/** What happened to a store. */
+/** The events of {@link KeyValueActor}. */
 public sealed interface KeyValueEvent {
   /** A key has a value under this version. */
   @EventType(name = "key-value.put")
@@ -22,20 +22,20 @@ public sealed interface KeyValueEvent {
     }
   }
 
-  /** A key has no value, under this version. */
+  /** A key was deleted under this version. */
   @EventType(name = "key-value.deleted")
   record Deleted(String key, long version) implements KeyValueEvent {}
 
-  /** A node writes under a start from which nothing was heard before; older ones are refused. */
+  /** A node has written under a new incarnation; its older ones are refused from now on. */
   @EventType(name = "key-value.writer-seen")
   record WriterSeen(KeyValueWriter writer) implements KeyValueEvent {}
 
   /**
-   * A write under an older start of a node was refused.
+   * A write from an outdated incarnation of a node was refused.
    *
-   * @param key which was not changed
-   * @param writer who wrote
-   * @param known the newest start of that node that has written here
+   * @param key the key, which was not changed
+   * @param writer the refused writer
+   * @param known the newest incarnation of that node that has written here
    */
   @EventType(name = "key-value.stale-refused")
   record StaleRefused(String key, KeyValueWriter writer, long known) implements KeyValueEvent {}

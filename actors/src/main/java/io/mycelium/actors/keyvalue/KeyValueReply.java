@@ -3,9 +3,9 @@ package io.mycelium.actors.keyvalue;
 import io.mycelium.actors.event.WireMessage;
 import java.util.List;
 
-/** What the store answers. */
+/** The replies of {@link KeyValueActor}. */
 public sealed interface KeyValueReply extends WireMessage {
-  /** The key, also when it is deleted; nothing when it was never written. */
+  /** The key's entry, even if it is deleted; empty if the key was never written. */
   record Found(List<KeyValueEntry> entry) implements KeyValueReply {
     /** Copies the list. */
     public Found {
@@ -13,7 +13,7 @@ public sealed interface KeyValueReply extends WireMessage {
     }
   }
 
-  /** Some entries; ask again behind the last one when there are more. */
+  /** A page of entries; if {@code more} is set, the next page starts after the last key. */
   record Entries(List<KeyValueEntry> entries, boolean more) implements KeyValueReply {
     /** Copies the list. */
     public Entries {
@@ -21,15 +21,15 @@ public sealed interface KeyValueReply extends WireMessage {
     }
   }
 
-  /** It is on disk under this version. */
+  /** The write is persisted under this version. */
   record Written(long version) implements KeyValueReply {}
 
   /** The key is at another version; nothing has changed. */
   record Conflict(long actualVersion) implements KeyValueReply {}
 
-  /** The node of the writer has started again since, as this incarnation; nothing has changed. */
+  /** The writer's node has since restarted as this incarnation; nothing has changed. */
   record Stale(long incarnation) implements KeyValueReply {}
 
-  /** It is over a limit; nothing has changed. */
+  /** The request exceeds a limit; nothing has changed. */
   record Refused(String reason) implements KeyValueReply {}
 }

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The keys of a store.
+ * The state of {@link KeyValueActor}.
  *
- * @param revision how many changes there were
+ * @param revision the number of changes so far
  * @param entries in the order of their keys, deleted ones included: versions are never reused
- * @param writers the newest start of each node that has written, the one heard first in front
- * @param refused the older starts that were refused, each recorded once; the first in front
+ * @param writers the newest incarnation of each node that has written, in the order first seen
+ * @param refused the outdated incarnations that were refused, each once, oldest first
  */
 @EventType(name = "key-value.state", version = 2)
 public record KeyValueState(
@@ -28,10 +28,10 @@ public record KeyValueState(
   /** Before the first change. */
   public static final KeyValueState EMPTY = new KeyValueState(0, List.of(), List.of(), List.of());
 
-  /** The most writers that are known, and that were refused; of more the first is forgotten. */
+  /** The most known writers, and the most refused ones; beyond that the oldest is dropped. */
   static final int MAX_WRITERS = 1024;
 
-  /** The first version knew no writers. */
+  /** The codec of snapshots; version 1 had no writers. */
   static final EventCodec<KeyValueState> CODEC =
       EventCodec.of(KeyValueState.class)
           .withUpcast("key-value.state", 1, KeyValueState::withoutWriters);
@@ -87,7 +87,7 @@ public record KeyValueState(
     return new KeyValueState(entry.revision(), changed, writers, refused);
   }
 
-  /** Where the key is; where it belongs, as {@code -index - 1}, when it is not there. */
+  /** The index of the key, or {@code -insertionPoint - 1} if it is absent. */
   private int indexOf(String key) {
     int low = 0;
     int high = entries.size() - 1;
@@ -106,13 +106,13 @@ public record KeyValueState(
     return -low - 1;
   }
 
-  /** The key, deleted or not. */
+  /** The key's entry, even if it is deleted. */
   Optional<KeyValueEntry> entry(String key) {
     int at = indexOf(key);
     return at < 0 ? Optional.empty() : Optional.of(entries.get(at));
   }
 
-  /** The newest start of the node that has written; 0 when none has. */
+  /** The node's newest incarnation that has written; 0 if none has. */
   long incarnation(NodeId node) {
     return writers.stream()
         .filter(writer -> writer.node().equals(node))
@@ -121,12 +121,12 @@ public record KeyValueState(
         .orElse(0);
   }
 
-  /** How much all values take. */
+  /** The total size of all values. */
   long valueBytes() {
     return entries.stream().mapToLong(entry -> entry.value().length).sum();
   }
 
-  /** What changed under the prefix since the revision, the oldest change first. */
+  /** The entries under the prefix that changed after the revision, oldest change first. */
   List<KeyValueEntry> changedSince(String prefix, long since) {
     return entries.stream()
         .filter(entry -> entry.revision() > since && entry.key().startsWith(prefix))

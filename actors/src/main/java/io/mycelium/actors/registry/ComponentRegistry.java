@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The release log as this node has verified it. Safe for use by several threads; one reader changes
- * it, by a whole new log each time.
+ * This node's verified copy of the release log. Thread-safe: only {@link ReleaseReader} changes it,
+ * by replacing the whole log.
  */
 public final class ComponentRegistry implements Releases {
   private static final Comparator<io.mycelium.distribution.release.Release> BY_VERSION =
@@ -39,14 +39,14 @@ public final class ComponentRegistry implements Releases {
   private volatile ReleaseLog verified;
   private volatile String waitsFor = "";
 
-  /** A log and where in it the releases of each content were published, in their order. */
+  /** A log with an index of its publications by content root, in log order. */
   private record Known(
       ReleaseLog log, PersistentMap<Digest, List<ReleaseStatement.Publish>> byRoot) {
     Known(ReleaseLog log) {
       this(log, contents(PersistentMap.empty(), log, 1));
     }
 
-    /** What is known with a log that goes on from this one; only what is new is looked at. */
+    /** Extends the index to a log that continues this one, scanning only the new entries. */
     Known grown(ReleaseLog longer) {
       return new Known(longer, contents(byRoot, longer, log.head().lastIndex() + 1));
     }
@@ -68,7 +68,7 @@ public final class ComponentRegistry implements Releases {
       return byRoot;
     }
 
-    /** The releases that have a content, as they are now. */
+    /** The current state of the releases with this content root. */
     Stream<io.mycelium.distribution.release.Release> releases(Digest root) {
       List<ReleaseStatement.Publish> published = byRoot.get(root);
       return published == null
@@ -78,20 +78,20 @@ public final class ComponentRegistry implements Releases {
     }
   }
 
-  /** A registry that knows the log so far; at the start the empty one of the fleet's root. */
+  /** Creates a registry from a log; at startup, the empty log of the fleet's root key. */
   public ComponentRegistry(ReleaseLog log) {
     this.known = new Known(log);
     this.verified = log;
   }
 
-  /** What is known now. */
+  /** The log that is in effect on this node. */
   public ReleaseLog log() {
     return known.log();
   }
 
   /**
-   * The log as far as it was verified here. What is beyond {@link #log} waits for its witnesses:
-   * the owner of the log judges by it, but nothing of it is used.
+   * The log as far as this node has verified it. Entries beyond {@link #log} await their witnesses:
+   * the owner of the log decides by them, but they are not in effect.
    */
   public ReleaseLog verified() {
     ReleaseLog used = log();
@@ -103,7 +103,7 @@ public final class ComponentRegistry implements Releases {
     verified = longer;
   }
 
-  /** Whether a statement has effect here: what takes something back needs no witness for that. */
+  /** Whether the statement is in effect here; yanks and revocations need no witnesses. */
   public boolean obeys(long index) {
     return index <= lastIndex()
         || verified().entriesFrom(index, 1).stream()
@@ -117,8 +117,8 @@ public final class ComponentRegistry implements Releases {
   }
 
   /**
-   * The releases that have a content, yanked or not, in the order of the log. What is on the disk
-   * of a node belongs to each of them.
+   * The releases with this content root, yanked or not, in log order. A bundle on a node's disk
+   * belongs to all of them.
    */
   public List<ContentRelease> releases(Digest root) {
     return known
@@ -130,23 +130,21 @@ public final class ComponentRegistry implements Releases {
   }
 
   /**
-   * The manifest that says who may have a content: that of the release which had it first, also
-   * when that was yanked or revoked. Anybody can copy a list of chunks out of the log and publish
-   * it under a name of his own; that must neither open nor close what is another's.
+   * The manifest that controls access to a content root: that of its first release, even if yanked
+   * or revoked. Any publisher can copy a chunk list from the log and publish it under another name,
+   * which must neither grant nor deny access to the original.
    */
   public Optional<VerifiedManifest> firstManifest(Digest root) {
     return known.releases(root).findFirst().map(release -> release.verified());
   }
 
-  /** Whether all releases that have a content were yanked or revoked; false if none is known. */
+  /** Whether all releases with this root are yanked or revoked; false if none is known. */
   public boolean isWithdrawn(Digest root) {
     List<ContentRelease> releases = releases(root);
     return !releases.isEmpty() && releases.stream().allMatch(ContentRelease::withdrawn);
   }
 
-  /**
-   * Whether a content takes the place of a revoked release, of which this node holds the bundle.
-   */
+  /** Whether the root belongs to a component of which this node holds a revoked release. */
   public boolean replacesRevoked(Digest root, Predicate<Digest> held) {
     return releases(root).stream()
         .map(ContentRelease::component)
@@ -156,7 +154,7 @@ public final class ComponentRegistry implements Releases {
         .anyMatch(release -> held.test(release.verified().manifest().root()));
   }
 
-  /** What the manifest of a published content states of a chunk; nothing if it has none such. */
+  /** The digest of a chunk in the root's manifest; empty if there is no such chunk. */
   public Optional<Digest> chunk(Digest root, int index) {
     return firstManifest(root)
         .map(release -> release.manifest().chunks())
@@ -164,7 +162,7 @@ public final class ComponentRegistry implements Releases {
         .map(chunks -> chunks.get(index).digest());
   }
 
-  /** Calls back on the thread that brought a longer log, until closed; must not block. */
+  /** Adds a listener until closed; it runs on the updating thread and must not block. */
   public Listening listen(Runnable changed) {
     listeners.add(changed);
     return () -> listeners.remove(changed);
@@ -194,8 +192,8 @@ public final class ComponentRegistry implements Releases {
   }
 
   /**
-   * Why none of the releases in the range is usable, for people; nothing if one is, or if there are
-   * none.
+   * A human-readable reason why no release in the range is usable; empty if one is usable or the
+   * range has none.
    */
   public Optional<String> whyNone(ComponentId component, VersionRange range) {
     return best(component, range)
@@ -208,7 +206,7 @@ public final class ComponentRegistry implements Releases {
                                 .formatted(best.verified().manifest().version(), why)));
   }
 
-  /** What placement needs to know of a manifest. */
+  /** Extracts the facts that placement needs from a manifest. */
   public static FleetView.ReleaseFacts released(Manifest manifest) {
     return new FleetView.ReleaseFacts(
         manifest.component(),
@@ -242,24 +240,24 @@ public final class ComponentRegistry implements Releases {
         && selected.loadOrder().stream().anyMatch(each -> each.component().equals(other));
   }
 
-  /** Takes a longer log that the reader has verified. */
+  /** Puts a longer, verified log into effect. */
   void accept(ReleaseLog longer) {
     known = known.grown(longer);
     waitsFor = "";
     changed();
   }
 
-  /** There is more of the log, but it is not used yet. */
+  /** Records why newer entries of the log are not in effect yet. */
   void await(String why) {
     waitsFor = why;
   }
 
-  /** Why what the log has new is not used yet: a stable name and a text; empty if nothing waits. */
+  /** Why newer entries are not in effect, as a stable code and a text; empty if none wait. */
   public String waitsFor() {
     return waitsFor;
   }
 
-  /** Calls back who listens, though the log is the same: what is made of it is not. */
+  /** Notifies the listeners; also used when only data derived from the log has changed. */
   void changed() {
     listeners.forEach(Runnable::run);
   }
@@ -291,7 +289,7 @@ public final class ComponentRegistry implements Releases {
         release.isRevoked());
   }
 
-  /** Ends by being closed. */
+  /** The registration of a listener; closing it removes the listener. */
   @FunctionalInterface
   public interface Listening extends AutoCloseable {
     @Override

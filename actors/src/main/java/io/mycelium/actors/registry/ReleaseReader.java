@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the registry up to date. One read is under way at a time; after one that failed the next
- * waits, ever longer up to the time between two polls, so that a forged head can't make it ask
- * without end.
+ * The actor that reads the release log and keeps {@link ComponentRegistry} up to date. One read
+ * runs at a time. After a failure the reader backs off, up to the poll interval, so that a forged
+ * head can't cause an endless loop of reads.
  */
 public final class ReleaseReader {
   private static final Logger LOG = LoggerFactory.getLogger(ReleaseReader.class);
@@ -35,15 +35,15 @@ public final class ReleaseReader {
   /** How many statements are asked for at once. */
   static final int PAGE = 32;
 
-  /** How long it waits after the first failure. */
+  /** The backoff after the first failure. */
   static final Duration FIRST_RETRY = Duration.ofMillis(200);
 
-  /** What the reader is told. */
+  /** The commands of the reader. */
   public sealed interface Command {
-    /** So far has each member verified the log, as it says. */
+    /** The head up to which each member claims to have verified the log. */
     record HeadsHeard(Map<NodeId, LogHead> heads) implements Command {}
 
-    /** Reads on in any case. */
+    /** Reads new entries, whether or not a newer head was announced. */
     record Poll() implements Command {}
   }
 
@@ -58,19 +58,19 @@ public final class ReleaseReader {
   private record NotKept(String reason) implements Command {}
 
   /**
-   * What the reader works with.
+   * The collaborators of the reader.
    *
-   * @param registry what it keeps up to date
-   * @param reads where it reads
-   * @param seen how far this node has been in earlier starts; a log that is behind is not used
-   * @param witnesses who vouches for a log now, one group after the other; may block
-   * @param clock by which it is told whether they did of late
-   * @param verifying runs what is slow; one virtual thread for each call
-   * @param revoked is told which nodes the root has revoked, each time the log was verified; that
-   *     needs no witness, for those may be among them. Blocks
-   * @param caughtUp is told each time the log was read to its end
-   * @param announce tells others of a head that was verified here, and signs it
-   * @param pollEvery how often it reads without being told
+   * @param registry the registry to keep up to date
+   * @param reads the source of the log's statements
+   * @param seen the position that this node reached in earlier starts; a shorter log is not used
+   * @param witnesses the groups that currently vouch for a log, in order; may block
+   * @param clock decides whether the witnesses' signatures are recent
+   * @param verifying runs slow work, on one virtual thread for each call
+   * @param revoked receives the nodes that the root has revoked, after each verification; needs no
+   *     witnesses, since they may be among the revoked. Blocks
+   * @param caughtUp called each time the log was read to its end
+   * @param announce signs and gossips a head that this node has verified
+   * @param pollEvery the interval of unprompted reads
    */
   public record Ports(
       ComponentRegistry registry,
@@ -90,7 +90,7 @@ public final class ReleaseReader {
   private final Admission admission;
   private Duration retryAfter = FIRST_RETRY;
 
-  /** What enough witnesses have vouched for. */
+  /** The log as far as enough witnesses have vouched for it. */
   private ReleaseLog used;
 
   /** The log after each statement that was verified and is not used yet, by its last index. */
@@ -98,7 +98,7 @@ public final class ReleaseReader {
 
   private boolean admitting;
 
-  /** Whether something was heard since the judgement began that is under way. */
+  /** Whether another admission check was requested while the current one was running. */
   private boolean admitAgain;
 
   private boolean reading;
@@ -114,7 +114,7 @@ public final class ReleaseReader {
     this.used = ports.registry().log();
   }
 
-  /** A reader that begins at once. */
+  /** Creates a reader, which starts reading at once. */
   public static Behavior<Command> create(Ports ports) {
     return Behaviors.setup(
         context ->
@@ -133,7 +133,7 @@ public final class ReleaseReader {
         Map<NodeId, LogHead> before = heard;
         heard = heads;
         long last = known().head().lastIndex();
-        // Each head of each member counts once, so that one who lies hides nobody else's.
+        // Each head of each member triggers one read, so a false head can't mask the others.
         if (heads.entrySet().stream()
             .filter(head -> head.getValue().size() > last)
             .anyMatch(head -> !head.getValue().equals(before.get(head.getKey())))) {
@@ -189,7 +189,7 @@ public final class ReleaseReader {
         }
         ports.caughtUp().run();
         TreeHead head = log.head();
-        // INVARIANT: what this node signs was kept before, so that it never signs another log.
+        // INVARIANT: a head is saved before it is signed, so this node never signs a forked log.
         if (head.equals(ports.seen().floor().signed())) {
           ports.announce().accept(new LogHead(head.lastIndex(), head.root()));
         } else {
@@ -202,7 +202,7 @@ public final class ReleaseReader {
         }
       }
       case CatchUp.Verdict.Refused(var fault, var reason) -> {
-        // It may have been this node that was shown a log of its own.
+        // The unwitnessed entries that this node holds may themselves be the fork.
         verified.clear();
         ports.registry().verified(used);
         String why = fault + ": the release log that was received is refused: " + reason;
@@ -221,7 +221,7 @@ public final class ReleaseReader {
     }
   }
 
-  /** What was taken back ends now: that is for its signers to say, and needs no witness. */
+  /** Applies yanks and revocations at once; they need their signers but no witnesses. */
   private void obey() {
     ReleaseLog obeyed = used.withdrawnAs(known());
     if (!obeyed.equals(used)) {
@@ -233,7 +233,7 @@ public final class ReleaseReader {
     return verified.isEmpty() ? used : verified.lastEntry().getValue();
   }
 
-  /** Asks what may be used, unless the log is still behind what this node has seen. */
+  /** Checks which entries may be used, unless the log is behind this node's saved position. */
   private void admit() {
     admitAgain = admitting;
     if (admitting
@@ -252,7 +252,7 @@ public final class ReleaseReader {
   private void admitted(Admission.Result result) {
     switch (result) {
       case Admission.Result.Use(var log) -> {
-        // It may be of a log that was refused meanwhile.
+        // The result may belong to a log that was refused meanwhile.
         if (verified.containsValue(log)) {
           verified.headMap(log.head().lastIndex(), true).clear();
           used = log;
@@ -261,7 +261,7 @@ public final class ReleaseReader {
         admit();
       }
       case Admission.Result.Wait(var why) -> {
-        // The log was refused meanwhile: why it was is what people must read, not this late answer.
+        // The log was refused meanwhile; keep that reason visible instead of this late result.
         if (verified.isEmpty()) {
           return;
         }
@@ -292,8 +292,8 @@ public final class ReleaseReader {
   }
 
   /**
-   * Keeps how far the log may be signed, if it goes on from what was signed before. Where it does
-   * not, or can't be kept, it is read and used like any other.
+   * Verifies a page, and saves the new head as signable if it extends the last signed one. A log
+   * that does not, or whose head can't be saved, is still read and used, but not signed.
    */
   private CatchUp.Verdict judge(ReleaseLog known, ReleaseReads.Page page) {
     SeenHead.Floor floor = ports.seen().floor();

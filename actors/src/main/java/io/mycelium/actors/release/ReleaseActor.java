@@ -22,21 +22,21 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.slf4j.Logger;
 
 /**
- * What is decided about the releases of one component: how it is updated, where it is pinned, at
- * which version the fleet is. Nodes ask it for the components that they use, and each time it first
- * takes what the policy allows by now; what nobody uses is not updated.
+ * The event-sourced entity for one component's update policy, pins, rollouts and current version.
+ * Nodes query it for the components that they use, and each query first applies any update that the
+ * policy now allows. An unused component is therefore not updated.
  */
 public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEvent, ReleaseState> {
   /** The type; the entity id is the component id. */
   public static final EntityTypeKey<ReleaseCommand> KEY =
       EntityTypeKey.create(ReleaseCommand.class, "Release");
 
-  /** How events are stored. */
+  /** The codec of the stored events. */
   public static final EventCodec<ReleaseEvent> EVENTS =
       EventCodec.of(ReleaseEvent.class)
           .withUpcast("release.evidence-seen", 1, ReleaseForms::fromFirstEvidence);
 
-  /** How often a rollout is looked at. */
+  /** How often the progress of a rollout is checked. */
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private static final Cause CAUSE = Cause.of("core:release", "advance");
@@ -62,10 +62,10 @@ public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEve
   }
 
   /**
-   * The entity of a component.
+   * Creates the entity of a component.
    *
-   * @param releases what has been released
-   * @param keys by which evidence is judged
+   * @param releases supplies the published releases
+   * @param keys the keys against which evidence is verified
    */
   public static Behavior<ReleaseCommand> create(
       ComponentId component,
@@ -158,7 +158,7 @@ public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEve
     };
   }
 
-  /** Nothing is stored under this cause before it was verified. */
+  /** The cause of an observation; no event is stored under it before the signature is verified. */
   private static Cause saying(byte[] signed) {
     try {
       return Cause.of("node:" + SightingCodec.read(signed).sighting().node(), "observed");
@@ -194,7 +194,7 @@ public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEve
     return new RolloutDecisions(component, releases.get());
   }
 
-  /** Stores the events together with what is due after them. */
+  /** Persists the events with any rollout steps and fallback that they make due, then replies. */
   private Decision<ReleaseEvent, ReleaseState> carry(
       ReleaseState before, List<ReleaseEvent> events, Consumer<ReleaseReply> replyTo) {
     List<ReleaseEvent> all = new ArrayList<>(rollouts().drive(before, events, clock.instant()));

@@ -13,14 +13,14 @@ import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** What is asked about the releases of one component. */
+/** The commands of {@link ReleaseActor}. */
 public sealed interface ReleaseCommand extends WireMessage {
 
   /**
-   * Update it by this policy.
+   * Sets the component's update policy.
    *
-   * @param windows when; at any time if there is none
-   * @param current the version to count from; null for where the fleet is
+   * @param windows the maintenance windows; empty allows updates at any time
+   * @param current the version that updates start from; null for the fleet's current one
    */
   record SetPolicy(
       UpdatePolicy policy,
@@ -36,23 +36,23 @@ public sealed interface ReleaseCommand extends WireMessage {
   }
 
   /**
-   * Keep it at this version.
+   * Pins the component to this version.
    *
-   * @param node where; null for everywhere that has no pin of its own
+   * @param node the node to pin; null for every node without a pin of its own
    */
   record Pin(Version version, @Nullable NodeId node, Cause cause, ActorRef<ReleaseReply> replyTo)
       implements ReleaseCommand {}
 
-  /** Remove the pin. */
+  /** Removes a node's pin, or the fleet's if {@code node} is null. */
   record Unpin(@Nullable NodeId node, Cause cause, ActorRef<ReleaseReply> replyTo)
       implements ReleaseCommand {}
 
   /**
-   * Roll a version out.
+   * Starts the rollout of a version.
    *
-   * @param to which version
-   * @param plan how
-   * @param waves who follows the canaries before all others do
+   * @param to the target version
+   * @param plan the plan of the rollout
+   * @param waves the groups of nodes that follow the canaries, before all remaining nodes
    */
   record StartRollout(
       Version to, RolloutPlan plan, Waves waves, Cause cause, ActorRef<ReleaseReply> replyTo)
@@ -68,26 +68,26 @@ public sealed interface ReleaseCommand extends WireMessage {
     }
   }
 
-  /** Could the version be rolled out so? Begins nothing. */
+  /** Checks whether the rollout would be accepted, without starting it. */
   record CheckRollout(Version to, RolloutPlan plan, ActorRef<ReleaseReply> replyTo)
       implements ReleaseCommand {}
 
-  /** End the rollout and go back. */
+  /** Aborts the rollout and returns to the previous version. */
   record AbortRollout(Cause cause, ActorRef<ReleaseReply> replyTo) implements ReleaseCommand {}
 
   /**
-   * A version was seen to work or to fail; heard only while it is rolled out, and not answered.
+   * A node saw a version work or fail; counts only during its rollout, and has no reply.
    *
-   * @param signed what the node has seen, signed by it; nobody writes to it
+   * @param signed the observation, signed by the node; must not be modified
    */
   record Observed(byte[] signed) implements ReleaseCommand {}
 
-  /** Time has passed. */
+  /** Timer: advances a rollout. */
   record Tick() implements ReleaseCommand {}
 
-  /** What holds now? What the policy allows by now is taken before that is answered. */
+  /** Applies any update that the policy now allows, then replies with the state. */
   record Describe(ActorRef<ReleaseReply> replyTo) implements ReleaseCommand {}
 
-  /** Stops the entity: its shard moves, or it was idle. */
+  /** Stops before the shard moves or the entity is passivated. */
   record Stop() implements ReleaseCommand {}
 }

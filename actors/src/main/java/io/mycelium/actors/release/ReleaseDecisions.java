@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What is done about requests on the releases of one component. */
+/** The rules of {@link ReleaseActor} for pins, policies and automatic updates. */
 final class ReleaseDecisions {
   /** The most pins on single nodes. */
   static final int MAX_NODE_PINS = 1_024;
@@ -24,7 +24,7 @@ final class ReleaseDecisions {
   private final ComponentId component;
   private final ComponentVersionRegistry registry;
 
-  /** Decisions by what was published. */
+  /** Creates the rules for one component over its published releases. */
   ReleaseDecisions(ComponentId component, ComponentVersionRegistry registry) {
     this.component = component;
     this.registry = registry;
@@ -82,9 +82,9 @@ final class ReleaseDecisions {
   }
 
   /**
-   * Sets the policy. Where nothing bounded the fleet before, it counts from what is newest now.
+   * Sets the policy. If updates were unbounded before, the newest release becomes current.
    *
-   * @param current the version to count from; null for where the fleet is
+   * @param current the version that updates start from; null for the fleet's current one
    */
   List<ReleaseEvent> policy(
       UpdateRules rules,
@@ -115,7 +115,7 @@ final class ReleaseDecisions {
     return events;
   }
 
-  /** Takes what the policy allows by now, but for what a rollout has given up. */
+  /** Moves to the version that the policy now allows, except those that a rollout gave up. */
   List<ReleaseEvent> advance(ReleaseState state, Instant now) {
     UpdateRules rules = state.rules();
     if (!rules.bounded() || rules.fleetPin() != null || state.isRollingOut()) {
@@ -137,14 +137,14 @@ final class ReleaseDecisions {
   }
 
   /**
-   * Leaves a version that was taken back, at any time and whatever else is under way: it would let
-   * through all that is published below it, however high it is.
+   * Falls back from a withdrawn current version, regardless of windows and rollouts. As the
+   * ceiling, that version would admit every release below it, however high it is.
    */
   Optional<ReleaseEvent> retreat(ReleaseState state) {
     UpdateRules rules = state.rules();
     return rules
         .ceiling()
-        // What is not known here was not taken back: the log of another node may be longer.
+        // An unknown version does not count as withdrawn: another node's log may be longer.
         .filter(at -> registry.isTakenBack(component, at))
         .flatMap(
             gone ->
@@ -153,7 +153,7 @@ final class ReleaseDecisions {
         .map(to -> new ReleaseEvent.CurrentMoved(to, rules.current() + " was withdrawn"));
   }
 
-  /** The state that a rollout starts from: the fleet is where it can be. */
+  /** The state that a rollout starts from, after any fallback from a withdrawn version. */
   ReleaseState standing(ReleaseState state) {
     return retreat(state).map(state::after).orElse(state);
   }

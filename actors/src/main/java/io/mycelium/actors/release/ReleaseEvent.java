@@ -13,14 +13,14 @@ import io.mycelium.api.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is decided about the releases of one component. */
+/** The events of {@link ReleaseActor}. */
 public sealed interface ReleaseEvent {
 
-  /** It is updated by this policy. */
+  /** The component's update policy was set. */
   @EventType(name = "release.policy-set", version = 1)
   record PolicySet(UpdatePolicy policy) implements ReleaseEvent {}
 
-  /** It is updated in these windows, at any time if there is none. */
+  /** The maintenance windows were set; an empty list allows updates at any time. */
   @EventType(name = "release.windows-set", version = 1)
   record WindowsSet(List<MaintenanceWindow> windows) implements ReleaseEvent {
     /** Copies the list. */
@@ -30,14 +30,14 @@ public sealed interface ReleaseEvent {
   }
 
   /**
-   * The fleet is at this version now.
+   * The fleet's current version has changed.
    *
-   * @param reason for people
+   * @param reason human-readable
    */
   @EventType(name = "release.current-moved", version = 1)
   record CurrentMoved(Version version, String reason) implements ReleaseEvent {}
 
-  /** A version is rolled out. */
+  /** The rollout of a version has started. */
   @EventType(name = "release.rollout-started", version = 1, openness = Openness.OPENED)
   record RolloutStarted(Version from, Version to, RolloutPlan plan, long atEpochMs)
       implements ReleaseEvent {}
@@ -46,11 +46,11 @@ public sealed interface ReleaseEvent {
   @EventType(name = "release.rollout-waves-set", version = 1)
   record RolloutWavesSet(Waves waves) implements ReleaseEvent {}
 
-  /** The rollout has come to its next wave, or to another stage that is not its end. */
+  /** The rollout has reached its next wave, or another stage that is not final. */
   @EventType(name = "release.rollout-moved", version = 1)
   record RolloutMoved(Rollout.Stage stage, long atEpochMs, String reason) implements ReleaseEvent {}
 
-  /** Somebody wants the rollout to end. */
+  /** An abort of the rollout was requested. */
   @EventType(name = "release.rollout-abort-requested", version = 1)
   record RolloutAbortRequested() implements ReleaseEvent {}
 
@@ -61,27 +61,27 @@ public sealed interface ReleaseEvent {
   /**
    * A version was seen to work or to fail on a node.
    *
-   * @param sighting what the node says
-   * @param signed the same as the node has signed it, for those who verify it later; empty for what
-   *     was stored before nodes signed; nobody writes to it
+   * @param sighting the node's observation
+   * @param signed the observation as the node signed it, for later verification; empty in events
+   *     from before nodes signed; must not be modified
    */
   @EventType(name = "release.evidence-seen", version = 2)
   record EvidenceSeen(VersionObservation sighting, byte[] signed) implements ReleaseEvent {
-    /** Whether the node that saw it has signed it. */
+    /** Whether the observing node signed the observation. */
     public boolean isSigned() {
       return signed.length > 0;
     }
   }
 
   /**
-   * It stays at this version.
+   * The component is pinned to this version.
    *
-   * @param node where; null for everywhere that has no pin of its own
+   * @param node the pinned node; null for every node without a pin of its own
    */
   @EventType(name = "release.pinned", version = 1)
   record Pinned(Version version, @Nullable NodeId node) implements ReleaseEvent {}
 
-  /** The pin is gone. */
+  /** A node's pin was removed, or the fleet's if {@code node} is null. */
   @EventType(name = "release.unpinned", version = 1)
   record Unpinned(@Nullable NodeId node) implements ReleaseEvent {}
 }

@@ -13,20 +13,20 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
- * The one owner of the order of all releases. It decides what the log takes, stores it and answers;
- * a statement counts only once it is stored. The statements themselves are the state, so it takes
- * no snapshots.
+ * The event-sourced entity that orders all signed release statements. It validates a statement,
+ * stores it and then replies; a statement counts only once it is stored. The statements themselves
+ * are the state, so the entity takes no snapshots.
  */
 public final class ReleaseLogActor
     extends AuditedEntity<ReleaseLogCommand, ReleaseLogEvent, ReleaseLogState> {
-  /** The type; the one entity id is {@link #ID}. */
+  /** The entity type; its only entity id is {@link #ID}. */
   public static final EntityTypeKey<ReleaseLogCommand> KEY =
       EntityTypeKey.create(ReleaseLogCommand.class, "ReleaseLog");
 
   /** The entity id. */
   public static final String ID = "releases";
 
-  /** How events are stored. */
+  /** The codec of the stored events. */
   public static final EventCodec<ReleaseLogEvent> EVENTS = EventCodec.of(ReleaseLogEvent.class);
 
   private static final Cause CAUSE = Cause.of("core:release-log", "read");
@@ -40,7 +40,7 @@ public final class ReleaseLogActor
     this.maxBytes = maxBytes;
   }
 
-  /** The log of the fleet with this root key. */
+  /** Creates the entity for the fleet with this root key. */
   public static Behavior<ReleaseLogCommand> create(PublicKeySet root, InstantSource clock) {
     return Behaviors.setup(
         context ->

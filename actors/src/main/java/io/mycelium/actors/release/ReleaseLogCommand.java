@@ -4,13 +4,13 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What the release log is told. */
+/** The commands of {@link ReleaseLogActor}. */
 public sealed interface ReleaseLogCommand extends WireMessage {
 
   /**
-   * A signed statement wants its place; the same bytes again get the same place.
+   * Appends a signed statement; repeating the same bytes returns the same index.
    *
-   * @param statement a COSE_Sign message; nobody writes to it
+   * @param statement a COSE_Sign message; must not be modified
    */
   record Append(byte[] statement, Cause cause, ActorRef<ReleaseLogReply> replyTo)
       implements ReleaseLogCommand {}
@@ -18,15 +18,15 @@ public sealed interface ReleaseLogCommand extends WireMessage {
   /**
    * Asks for statements in order.
    *
-   * @param fromIndex the first, from 1
-   * @param max how many at most; fewer come when that is beyond a limit
+   * @param fromIndex the index of the first statement, starting at 1
+   * @param max the most statements to return; the reply's own limits may allow fewer
    */
   record Read(long fromIndex, int max, ActorRef<ReleaseLogReply> replyTo)
       implements ReleaseLogCommand {}
 
-  /** Asks how far the log is. */
+  /** Asks for the head of the log. */
   record Head(ActorRef<ReleaseLogReply> replyTo) implements ReleaseLogCommand {}
 
-  /** Stops the entity: its shard moves. */
+  /** Stops the entity before its shard moves. */
   record Stop() implements ReleaseLogCommand {}
 }

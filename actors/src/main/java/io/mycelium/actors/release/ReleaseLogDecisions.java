@@ -7,16 +7,16 @@ import io.mycelium.distribution.release.SignedStatement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the release log does about what it is told. */
+/** The rules by which {@link ReleaseLogActor} appends and reads statements. */
 final class ReleaseLogDecisions {
   /** The most statements of one answer. */
   static final int MAX_READ = 256;
 
   private ReleaseLogDecisions() {}
 
-  /** What becomes of a statement. */
+  /** The result of an append. */
   sealed interface Verdict {
-    /** It gets a place. */
+    /** The statement is new, and is stored with this event. */
     record New(ReleaseLogEvent event, ReleaseLogReply.Appended reply) implements Verdict {}
 
     /** Nothing is stored. */

@@ -4,15 +4,15 @@ import io.mycelium.actors.event.EventType;
 import io.mycelium.distribution.Digest;
 import java.util.Arrays;
 
-/** What happens to the release log. */
+/** The events of {@link ReleaseLogActor}. */
 public sealed interface ReleaseLogEvent {
 
   /**
-   * A statement has its place.
+   * A statement was appended.
    *
-   * @param index its place, from 1
-   * @param treeRoot the root over the log up to here; a replay must come to the same
-   * @param statement the signed bytes; nobody writes to them
+   * @param index the statement's index, starting at 1
+   * @param treeRoot the Merkle root of the log up to this index; a replay must reproduce it
+   * @param statement the signed bytes; must not be modified
    */
   @EventType(name = "release-log.appended", version = 1)
   record Appended(long index, Digest treeRoot, byte[] statement) implements ReleaseLogEvent {

@@ -4,35 +4,35 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.distribution.Digest;
 import java.util.List;
 
-/** What the release log answers. */
+/** The replies of {@link ReleaseLogActor}. */
 public sealed interface ReleaseLogReply extends WireMessage {
 
   /**
-   * How far the log is.
+   * The head of the log.
    *
-   * @param lastIndex of the last statement; 0 while there is none
-   * @param root over the whole log
+   * @param lastIndex the index of the last statement; 0 while there is none
+   * @param root the Merkle root of the whole log
    */
   record TreeHead(long lastIndex, Digest root) implements ReleaseLogReply {}
 
   /**
    * The statement is in the log.
    *
-   * @param index its place
-   * @param fresh false if it was there already
+   * @param index the statement's index
+   * @param fresh false if the statement was already in the log
    */
   record Appended(long index, TreeHead head, boolean fresh) implements ReleaseLogReply {}
 
   /**
-   * Nothing has changed.
+   * The statement is refused and nothing has changed.
    *
-   * @param reason a stable name
-   * @param text the same for people, with the values
+   * @param reason a stable code
+   * @param text a human-readable explanation, with the values
    */
   record Refused(String reason, String text) implements ReleaseLogReply {}
 
   /**
-   * Statements in order; whoever reads on asks again from the next index.
+   * A page of statements in order; a reader continues from the next index.
    *
    * @param statements signed bytes, to be verified by the reader
    */

@@ -6,8 +6,8 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.SignedStatement;
 
 /**
- * The log so far. A replay verifies every signature again, against the root key that this node was
- * installed with: the journal is a hint like any other.
+ * The state of {@link ReleaseLogActor}. The journal is not trusted: a replay verifies every
+ * signature again, against the root key that this node was installed with.
  */
 public record ReleaseLogState(ReleaseLog log) implements Folding<ReleaseLogEvent, ReleaseLogState> {
   @Override

@@ -3,12 +3,12 @@ package io.mycelium.actors.release;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.ComponentId;
 
-/** What is answered about the releases of one component. */
+/** The replies of {@link ReleaseActor}. */
 public sealed interface ReleaseReply extends WireMessage {
 
-  /** So it is now. */
+  /** The entity's state after the command. */
   record Description(ComponentId component, ReleaseState state) implements ReleaseReply {}
 
-  /** Nothing has changed; the reason is for people. */
+  /** The request is refused and nothing has changed; the reason is human-readable. */
   record Refused(ComponentId component, String reason) implements ReleaseReply {}
 }

@@ -15,12 +15,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was decided about the releases of one component, and seen of them.
+ * The state of {@link ReleaseActor}.
  *
- * @param rules by which versions are chosen
+ * @param rules the rules by which versions are chosen
  * @param rollout the last rollout; null before the first
- * @param evidence what was seen, the oldest first
- * @param witnesses the last that was heard of each node that signs, the last node last
+ * @param evidence the nodes' observations, oldest first
+ * @param witnesses the latest observation of each signing node, against replays; newest last
  */
 @EventType(name = "release.state", version = 6)
 public record ReleaseState(
@@ -33,16 +33,16 @@ public record ReleaseState(
   static final int MAX_EVIDENCE = 256;
 
   /**
-   * The most nodes of which it is known what was heard last; the one not heard of for longest makes
-   * room.
+   * The most nodes whose latest observation is tracked; beyond that, the node with the oldest one
+   * is dropped.
    */
   static final int MAX_WITNESSES = 256;
 
-  /** Nothing was decided. */
+  /** The state before the first event. */
   public static final ReleaseState EMPTY =
       new ReleaseState(UpdateRules.NONE, null, List.of(), List.of());
 
-  /** How it is stored. */
+  /** The codec of snapshots. */
   static final EventCodec<ReleaseState> STORED =
       EventCodec.of(ReleaseState.class)
           .withUpcast("release.state", 1, ReleaseForms::fromFirstState)
@@ -62,7 +62,7 @@ public record ReleaseState(
     return rollout != null && !rollout.stage().isFinal();
   }
 
-  /** What nodes have signed and nobody has decided against since; choices are ordered by it. */
+  /** The signed evidence that ranks versions, without failures of a version that is settled on. */
   public List<SeenEvidence> counting() {
     return evidence.stream()
         .filter(SeenEvidence::signed)
@@ -94,12 +94,12 @@ public record ReleaseState(
     return new ReleaseState(other, rollout, evidence, witnesses);
   }
 
-  /** Nodes hear the rules alone, so these always say what the rollout tries. */
+  /** Sets the rollout and copies its trial into the rules, since nodes receive only the rules. */
   private ReleaseState with(Rollout other) {
     return new ReleaseState(rules.trying(other.trial()), other, evidence, witnesses);
   }
 
-  /** The last that was heard of a node. */
+  /** The moment of a node's latest signed observation. */
   Optional<VersionObservation.Moment> lastOf(NodeId node) {
     return witnesses.stream()
         .filter(witness -> witness.node().equals(node))

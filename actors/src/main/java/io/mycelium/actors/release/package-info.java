@@ -1,6 +1,6 @@
 /**
- * What may be installed, as the fleet has agreed on it: the release log with its one order, and per
- * component the policy and pins by which a version is chosen.
+ * The fleet's agreement on which releases may be installed: the totally ordered release log, and
+ * each component's policy and pins, by which a version is chosen.
  */
 @NullMarked
 package io.mycelium.actors.release;

@@ -12,14 +12,14 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 
 /** The event-sourced list of API tokens. It has few events, so it takes no snapshots. */
 public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, TokenState> {
-  /** The type; the one entity id is {@link #ID}. */
+  /** The entity type; its only entity id is {@link #ID}. */
   public static final EntityTypeKey<TokenCommand> KEY =
       EntityTypeKey.create(TokenCommand.class, "Tokens");
 
   /** The entity id. */
   public static final String ID = "api";
 
-  /** How events are stored. */
+  /** The codec of the stored events. */
   public static final EventCodec<TokenEvent> EVENTS = EventCodec.of(TokenEvent.class);
 
   /** The cause of changes that were made in a machine's directory. */
@@ -29,7 +29,7 @@ public final class TokenActor extends AuditedEntity<TokenCommand, TokenEvent, To
     super(PersistenceId.of(KEY.name(), ID), EVENTS, clock);
   }
 
-  /** The entity. */
+  /** Creates the entity. */
   public static Behavior<TokenCommand> create(InstantSource clock) {
     return Behaviors.setup(_ -> new TokenActor(clock));
   }

@@ -5,12 +5,12 @@ import io.mycelium.actors.event.WireMessage;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What {@link TokenActor} understands. */
+/** The commands of {@link TokenActor}. */
 public sealed interface TokenCommand extends WireMessage {
   /**
    * Adds tokens and revokes hashes; may be repeated.
    *
-   * @param revision that of the list which the sender has; -1 for none
+   * @param revision the revision of the sender's list; -1 for none
    */
   record Merge(
       List<TokenHash> tokens,

@@ -2,7 +2,7 @@ package io.mycelium.actors.token;
 
 import io.mycelium.actors.event.EventType;
 
-/** What happens to the API's tokens. */
+/** The events of {@link TokenActor}. */
 public sealed interface TokenEvent {
   /** A token is valid from now on. */
   @EventType(name = "token.created", version = 1)

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The API's tokens.
+ * The state of {@link TokenActor}.
  *
- * @param valid in the order of their creation
+ * @param valid the valid tokens, in the order of their creation
  * @param revoked the hashes of all revoked tokens
  */
 public record TokenState(List<TokenHash> valid, Set<String> revoked) {

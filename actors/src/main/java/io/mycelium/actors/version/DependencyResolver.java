@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Selects one version of a component and of everything that it needs. The same log, rules and
- * matrix give the same selection. Tried first is what is proven beside what is chosen already, then
- * the newest; what the rules of the fleet don't allow is not taken. Versions that have failed
- * beside each other are selected together only when there is no other selection.
+ * Selects one version of a component and of each of its dependencies. The same log, rules and
+ * matrix give the same selection. Versions proven to work with those already chosen are tried
+ * first, then the newest; versions that the fleet's rules forbid are skipped. Versions that have
+ * failed together are selected together only when there is no other selection.
  */
 public final class DependencyResolver {
-  /** The most versions that are tried before it gives up. */
+  /** The most versions that one search tries before it gives up. */
   public static final int MAX_TRIES = 10_000;
 
   /** The most components of one selection. */
@@ -32,10 +32,10 @@ public final class DependencyResolver {
   private final Version api;
 
   /**
-   * A resolver over what is known now.
+   * Creates a resolver over the currently known releases.
    *
-   * @param registry what was published
-   * @param matrix what was seen to work
+   * @param registry the published releases
+   * @param matrix the versions that were seen to work or fail
    * @param bounds which versions the rules of the fleet allow
    * @param api the version of the component API of the core
    */
@@ -50,7 +50,7 @@ public final class DependencyResolver {
     this.api = api;
   }
 
-  /** Selects, or says why there is nothing to select. */
+  /** Selects the versions, or explains why no selection exists. */
   public Resolution resolve(ComponentId component, VersionRange range) {
     Selection asked = Selection.of(Need.asked(component, range));
     Search careful = new Search(true);
@@ -73,7 +73,7 @@ public final class DependencyResolver {
         && bounds.of(candidate.component()).allows(candidate.version());
   }
 
-  /** One search, which counts what it tries and keeps why it failed. */
+  /** One backtracking search, which counts its tries and collects the reasons for failures. */
   private final class Search {
     private final boolean careful;
     private final Set<String> reasons = new LinkedHashSet<>();
@@ -82,9 +82,9 @@ public final class DependencyResolver {
     private int tries;
 
     /**
-     * A search.
+     * Creates a search.
      *
-     * @param careful whether versions that have failed beside each other exclude each other
+     * @param careful whether versions that have failed together exclude each other
      */
     Search(boolean careful) {
       this.careful = careful;

@@ -14,14 +14,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By which rules the versions of one component are chosen, the same on all nodes.
+ * The rules by which the versions of one component are chosen, the same on all nodes.
  *
- * @param policy how far it is updated by itself
- * @param windows when; at any time if there is none
- * @param current the version that the fleet is at, and counts from; null while the policy has no
- *     bound or nothing was published
- * @param fleetPin the version everywhere; null for none
- * @param nodePins the version on single nodes; goes before that of the fleet
+ * @param policy which updates are automatic
+ * @param windows the maintenance windows; empty allows updates at any time
+ * @param current the fleet's version, from which updates start; null while the policy has no bound
+ *     or nothing was published
+ * @param fleetPin the pinned version for all nodes; null for none
+ * @param nodePins the pinned versions of single nodes, which override the fleet's pin
  * @param trial the version that a rollout is trying; null for none
  */
 public record UpdateRules(
@@ -34,7 +34,7 @@ public record UpdateRules(
   /** The most maintenance windows of one component. */
   public static final int MAX_WINDOWS = 16;
 
-  /** The rules where nobody has set any: whatever is newest in the range that a task names. */
+  /** The default rules, which choose the newest version in the task's range. */
   public static final UpdateRules NONE =
       new UpdateRules(UpdatePolicy.ALWAYS, List.of(), null, null, Map.of(), null);
 
@@ -54,24 +54,24 @@ public record UpdateRules(
     return Optional.ofNullable(node == null ? fleetPin : nodePins.get(node));
   }
 
-  /** Whether a new release is not simply taken as soon as it is published. */
+  /** Whether a policy or a window keeps new releases from being used at once. */
   public boolean bounded() {
     return policy != UpdatePolicy.ALWAYS || !windows.isEmpty();
   }
 
-  /** The version above which nothing is taken without being asked. */
+  /** The highest version that is chosen unless a task explicitly asks for a newer one. */
   public Optional<Version> ceiling() {
     return bounded() ? Optional.ofNullable(current) : Optional.empty();
   }
 
-  /** The version above which nothing is taken on a node without being asked. */
+  /** The ceiling on one node, which for a canary is the version on trial. */
   public Optional<Version> ceiling(NodeId node) {
     return trial != null && trial.canaries().contains(node)
         ? Optional.of(trial.version())
         : ceiling();
   }
 
-  /** What may be taken on a node: its pin, else that of the fleet, else what the policy bounds. */
+  /** The versions allowed on a node: its pin, else the fleet's pin, else the policy's bound. */
   public VersionBound boundOn(NodeId node) {
     Version nodePin = nodePins.get(node);
     if (nodePin != null) {
@@ -86,25 +86,25 @@ public record UpdateRules(
         .orElse(VersionBound.NONE);
   }
 
-  /** Whether a version is tried on the node before all others take it. */
+  /** Whether the node runs the version on trial before the other nodes do. */
   boolean isCanary(NodeId node) {
     return trial != null && trial.canaries().contains(node);
   }
 
-  /** Whether somebody wants to know how the version does. */
+  /** Whether the version is on trial, so that a rollout wants observations of it. */
   public boolean watches(Version version) {
     return trial != null && trial.version().equals(version);
   }
 
   /**
-   * Whether somebody has decided on the version, as the last rollout or an operator has on where
-   * the fleet is. Single failures do not count against it, nor against what is being tried.
+   * Whether the version is the fleet's current one, as a rollout or an operator decided, or is on
+   * trial. Single failures do not count against such a version.
    */
   public boolean hasSettledOn(Version version) {
     return version.equals(current) || watches(version);
   }
 
-  /** The same with a version on trial, or without for null. */
+  /** A copy with this version on trial; null for none. */
   public UpdateRules trying(@Nullable Trial version) {
     return new UpdateRules(policy, windows, current, fleetPin, nodePins, version);
   }
@@ -122,10 +122,10 @@ public record UpdateRules(
   }
 
   /**
-   * What the policy goes to next from the current version, be a window open or not.
+   * The version that the policy updates to next, regardless of maintenance windows.
    *
-   * @param matrix what has failed on a node is not gone to
-   * @param last the last rollout, which knows what was given up; null for none
+   * @param matrix excludes the versions that have failed on a node
+   * @param last the last rollout, which records the versions that were given up; null for none
    */
   public Optional<Version> candidate(
       ComponentId component,
@@ -145,10 +145,10 @@ public record UpdateRules(
   }
 
   /**
-   * Where the fleet is without its current version: at the newest usable release below it. What has
-   * failed, was given up or is still being tried is taken only if there is nothing else.
+   * The fallback from the current version: the newest usable release below it. A version that has
+   * failed, was given up or is still on trial is chosen only if there is no other.
    *
-   * @param matrix what has failed on a node
+   * @param matrix records the versions that have failed on a node
    * @param last the last rollout; null for none
    */
   public Optional<Version> retreat(
@@ -170,17 +170,17 @@ public record UpdateRules(
         .or(() -> below.stream().findFirst());
   }
 
-  /** The same with another policy and other windows. */
+  /** A copy with another policy and other windows. */
   public UpdateRules with(UpdatePolicy other, List<MaintenanceWindow> otherWindows) {
     return new UpdateRules(other, otherWindows, current, fleetPin, nodePins, trial);
   }
 
-  /** The same with another current version. */
+  /** A copy with another current version. */
   public UpdateRules at(@Nullable Version version) {
     return new UpdateRules(policy, windows, version, fleetPin, nodePins, trial);
   }
 
-  /** The same with a pin, or without for null. */
+  /** A copy with this pin; a null version removes the pin, and a null node means the fleet. */
   public UpdateRules withPin(@Nullable NodeId node, @Nullable Version version) {
     if (node == null) {
       return new UpdateRules(policy, windows, current, version, nodePins, trial);

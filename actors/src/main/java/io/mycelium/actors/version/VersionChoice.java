@@ -10,25 +10,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which version a new lease takes. */
+/** The version chosen for a new lease, or the reason why there is none. */
 public sealed interface VersionChoice {
   /**
-   * This one.
+   * The chosen version.
    *
-   * @param because for people
-   * @param only whether no other will do in its place
+   * @param because the human-readable reason
+   * @param only whether no other version may be used instead
    */
   record Take(Version version, String because, boolean only) implements VersionChoice {}
 
-  /** None; the reason is for people. */
+  /** No version can be used; the reason is human-readable. */
   record None(String reason) implements VersionChoice {}
 
   /**
-   * What is asked.
+   * A request for a version.
    *
-   * @param component of which component
-   * @param range the versions that will do
-   * @param node where it is to be loaded
+   * @param component the requested component
+   * @param range the acceptable versions
+   * @param node the node that will load the version
    * @param held the versions that are on that node already
    */
   record Ask(ComponentId component, VersionRange range, NodeId node, Set<Version> held) {
@@ -39,12 +39,12 @@ public sealed interface VersionChoice {
   }
 
   /**
-   * Chooses. A pin goes before everything. Within the bound of the policy the newest is taken; if
-   * the range begins beyond it, the task has asked for that by name, and gets the newest of it.
-   * What has failed on a node is avoided while there is another.
+   * Chooses a version. A pin overrides everything. Otherwise the newest version within the policy's
+   * bound is chosen; a range that begins above the bound is an explicit request, and gets its
+   * newest version. A version that has failed on a node is avoided while there is another.
    *
-   * @param matrix what nodes have seen
-   * @param fresh whether the rules were heard of lately; if not, what is on the node stays
+   * @param matrix the nodes' observations
+   * @param fresh whether the rules are recent; if not, a version that the node holds is preferred
    */
   static VersionChoice of(
       Ask ask,
