@@ -9,15 +9,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Where a shard belongs, as a pure function of who is there. Two rules: a {@link Rule#HOME} shard
- * is named after a node and lives on it while it can; every other shard, and a home shard whose
- * node can't have it, goes by rendezvous hash to a sclerotium, or to any host while there is none.
+ * The shard allocation rules, as pure functions of the available members. A {@link Rule#HOME} shard
+ * is named after a node and runs there while that node is available. Every other shard is assigned
+ * by rendezvous hashing to a sclerotium, or to any host while there is no sclerotium.
  */
 final class ShardPlan {
-  /** The most shards that one rebalance moves, so that a change of members is no storm. */
+  /** The most shards that one rebalance moves, to limit the load after a membership change. */
   static final int MAX_MOVES_PER_ROUND = 20;
 
-  /** How shards find their place. */
+  /** The allocation rule of an entity type's shards. */
   enum Rule {
     /** The shard id is a node id. */
     HOME,
@@ -46,12 +46,12 @@ final class ShardPlan {
   }
 
   /**
-   * The shards that live elsewhere than they belong, at most {@link #MAX_MOVES_PER_ROUND}. None
-   * while a node that may have some is no host: every one of them must answer before a shard moves,
-   * and one that can't would hold up the move, and with it the shards that its loss sets free.
+   * The shards to move, at most {@link #MAX_MOVES_PER_ROUND}. Empty while a node in {@code current}
+   * is not a host: every such node must answer before a shard moves, so an unavailable one would
+   * block the move, and with it the reallocation of its own shards.
    *
-   * @param current the shards by the node that has them now; a node without shards is there, too
-   * @param moving the shards that already move; while any does, no other starts
+   * @param current the shards by the node that hosts them now, including nodes without shards
+   * @param moving the shards that are moving; while any is, no other move starts
    */
   static Set<String> misplaced(
       Rule rule,

@@ -1,11 +1,11 @@
 /**
- * How JVMs become one fleet: who they are (certificates), how they speak (mutual TLS), where actors
- * live (home shards and rendezvous shards), and how a death becomes known (proven at once, silence
- * through the split-brain resolver).
+ * The cluster setup: node identity (certificates), transport (mutual TLS), shard allocation (home
+ * and rendezvous shards), and failure detection (immediate for a proven death, through the
+ * split-brain resolver for an unresponsive node).
  *
- * <p>Nothing here knows what the actors do. A member is known by the role {@code node-<node id>};
- * which nodes are sclerotia is asked of a port, because kind is a fact of the fleet and never a
- * role.
+ * <p>This package does not depend on the actors. A member is identified by the cluster role {@code
+ * node-<node id>}. A port tells which nodes are sclerotia, because a node's kind is fleet state and
+ * never a cluster role.
  */
 @NullMarked
 package io.mycelium.cluster;
