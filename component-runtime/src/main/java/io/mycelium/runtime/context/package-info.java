@@ -1,6 +1,6 @@
 /**
  * The {@code ComponentContext} of a slot. It tracks every thread, timer, listener and file that a
- * component takes, so that an unload can release them.
+ * component acquires, so that an unload can release them.
  */
 @NullMarked
 package io.mycelium.runtime.context;

@@ -26,12 +26,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Loads components. To load modules, the JVM must have {@code io.mycelium.api} as a module of its
- * boot layer: {@code --module-path <component-api jar> --add-modules io.mycelium.api}, with the
- * rest of the node on the class path.
+ * The tier {@code layer}: loads components into this JVM. To load modules, the JVM must have {@code
+ * io.mycelium.api} in its boot layer: {@code --module-path <component-api jar> --add-modules
+ * io.mycelium.api}, with the rest of the node on the class path.
  */
 public final class ComponentRuntime implements Tier, AutoCloseable {
-  /** How soon a count of classes that is asked for is made. */
+  /** How often the timer checks whether a requested class count is due. */
   private static final Duration COUNT_CHECK = Duration.ofSeconds(1);
 
   private final Ports ports;
@@ -40,23 +40,23 @@ public final class ComponentRuntime implements Tier, AutoCloseable {
     this.ports = ports;
   }
 
-  /** A runtime whose leaks name a suspect and no path: nobody searches the heap. */
+  /** Creates a runtime that reports a likely cause of a leak, but searches no heap dump for it. */
   public static ComponentRuntime create(RuntimeLimits limits) {
     return create(limits, LeakPaths.NONE);
   }
 
-  /** A runtime on the clock and the collector of the JVM. */
+  /** Creates a runtime that uses the JVM's clock and garbage collector. */
   public static ComponentRuntime create(RuntimeLimits limits, LeakPaths leakPaths) {
     return create(limits, leakPaths, System::nanoTime, System::gc);
   }
 
-  /** A runtime on a clock and a collector. */
+  /** Creates a runtime with the given clock and garbage collector. */
   public static ComponentRuntime create(
       RuntimeLimits limits, LeakPaths leakPaths, LongSupplier nanos, Collector collector) {
     return create(limits, ServiceLimits.DEFAULTS, leakPaths, nanos, collector);
   }
 
-  /** A runtime with limits of services. */
+  /** Creates a runtime with the given limits for service calls. */
   public static ComponentRuntime create(
       RuntimeLimits limits,
       ServiceLimits serviceLimits,
@@ -67,9 +67,9 @@ public final class ComponentRuntime implements Tier, AutoCloseable {
   }
 
   /**
-   * A runtime whose services are elsewhere.
+   * Creates a runtime that uses the given service endpoint instead of an exchange of its own.
    *
-   * @param services where its slots offer and call services
+   * @param services the endpoint through which slots offer and call services
    */
   public static ComponentRuntime create(
       RuntimeLimits limits,
@@ -78,7 +78,7 @@ public final class ComponentRuntime implements Tier, AutoCloseable {
       LongSupplier nanos,
       Collector collector) {
     JvmDefaults.remember();
-    // What is needed to tell of a failure is loaded now: later there may be no file left for it.
+    // Load the classes that report failures now: later there may be no free file descriptor.
     var _ = FailureText.full(new IllegalStateException());
     ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, coreThreads());
     // A thread made later, by a component's call, would inherit the component's loader.
@@ -125,11 +125,11 @@ public final class ComponentRuntime implements Tier, AutoCloseable {
   }
 
   /**
-   * Loads and starts a component; blocks for at most the start limit and the time an interrupted
-   * thread is given.
+   * Loads and starts a component. Blocks for at most the start limit plus the grace period of an
+   * interrupted thread.
    *
-   * @throws LoadException when that is refused or fails; it is unloaded then, and {@link
-   *     LoadException#left} tells how that ends
+   * @throws LoadException if the load is refused or fails; the component is then unloaded, and
+   *     {@link LoadException#left} gives access to the outcome of that unload
    */
   @Override
   public LoadedComponent load(LoadRequest request) throws InterruptedException {
@@ -138,9 +138,9 @@ public final class ComponentRuntime implements Tier, AutoCloseable {
   }
 
   /**
-   * The same with code of another kind.
+   * Loads and starts a component from any kind of {@link SlotCode}, such as WebAssembly.
    *
-   * @param code opens it, or throws {@link LoadException}
+   * @param code opens the component's code, or throws {@link LoadException}
    */
   public LoadedComponent load(LoadRequest request, Supplier<SlotCode> code)
       throws InterruptedException {
@@ -162,8 +162,8 @@ public final class ComponentRuntime implements Tier, AutoCloseable {
   }
 
   /**
-   * Measures the heap that each slot keeps alive, and counts it from then on as that slot's memory.
-   * Blocks nobody; the answer says why nothing was measured, if so.
+   * Measures the retained heap of each slot, which then counts as that slot's memory. Does not
+   * block. If nothing was measured, the answer gives the reason.
    */
   public CompletableFuture<RetainedHeap.Answer> measureHeap(RetainedHeap heap) {
     return heap.measure()
@@ -176,7 +176,7 @@ public final class ComponentRuntime implements Tier, AutoCloseable {
             });
   }
 
-  /** Where its slots offer and call services, for other tiers of the same node. */
+  /** The service endpoint of this runtime, for use by the other tiers of the same node. */
   public ServiceEndpoint services() {
     return ports.services();
   }
@@ -186,7 +186,7 @@ public final class ComponentRuntime implements Tier, AutoCloseable {
     return ports.proof().leaked();
   }
 
-  /** Ends the runtime's own threads; unload the components before. */
+  /** Stops the runtime's own threads. Unload all components first. */
   @Override
   public void close() {
     ports.timer().shutdownNow();

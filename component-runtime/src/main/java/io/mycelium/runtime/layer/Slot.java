@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** All strong references to a component's code and objects: when this goes, they go. */
+/** The holder of all strong references to one loaded component's code and objects. */
 final class Slot {
   private final String name;
   private final SlotCode code;
@@ -75,7 +75,7 @@ final class Slot {
     return new Slot(request, code.get(), ports);
   }
 
-  /** What a call into the component did; text is null when it returned. */
+  /** The result of a call into the component; {@code failure} is null if it returned normally. */
   private record Call(boolean ended, @Nullable String failure) {}
 
   @FunctionalInterface
@@ -83,7 +83,7 @@ final class Slot {
     void run() throws Exception;
   }
 
-  /** Makes and starts the component. */
+  /** Instantiates and starts the component. */
   void start() throws InterruptedException {
     Call call = call("start", limits.start(), this::makeAndStart);
     if (!call.ended()) {
@@ -106,12 +106,12 @@ final class Slot {
     made.start(context);
   }
 
-  /** Takes no more calls of other components and waits for those that run. */
+  /** Refuses new service calls from other components and waits for the running ones. */
   void drainServices(Duration atMost) throws InterruptedException {
     context.drainServices(atMost);
   }
 
-  /** Stops the component; what goes wrong is logged and never hinders the unload. */
+  /** Stops the component. A failure is logged and never prevents the unload. */
   void stop() throws InterruptedException {
     Component stopped = component;
     if (stopped == null) {
@@ -126,22 +126,22 @@ final class Slot {
     }
   }
 
-  /** Whether the component has a {@code defer} of its own. */
+  /** Whether the component overrides {@code defer}. */
   boolean mayDefer() {
     return mayDefer;
   }
 
-  /** Looks at all public methods, so it may load classes of the component, and fail to. */
+  /** Reflects on all public methods, which may load classes of the component and fail. */
   private static boolean overridesDefer(Class<? extends Component> type) {
     try {
       return type.getMethod("defer", Version.class).getDeclaringClass() != Component.class;
     } catch (NoSuchMethodException | LinkageError unknown) {
-      // One that is asked for nothing answers that it does not mind.
+      // Assuming an override is harmless: the default method asks for no delay.
       return true;
     }
   }
 
-  /** Asks the component for how long to put off its replacement; what goes wrong is logged. */
+  /** Asks the component how long to postpone its replacement. A failure is logged. */
   Duration defer(Version next) throws InterruptedException {
     Component asked = component;
     if (asked == null) {
@@ -196,7 +196,7 @@ final class Slot {
     threads.startCode(run.name(), () -> CurrentTask.run(run::log, () -> run.execute(running)));
   }
 
-  /** Ends every thread, closes and sweeps all that the component took. */
+  /** Stops the slot's threads and releases all resources that the component acquired. */
   void sweep(Duration atMost) throws InterruptedException {
     List<String> failures = context.close();
     failures.forEach(failure -> log.warn("a resource could not be closed: " + failure));
@@ -245,7 +245,7 @@ final class Slot {
     return measures.figures(code, threads, context.arenaBytes(), context.programs(), declaredBytes);
   }
 
-  /** The most tasks at a time. */
+  /** The maximum number of concurrent tasks. */
   int maxTasks() {
     return code.maxTasks();
   }

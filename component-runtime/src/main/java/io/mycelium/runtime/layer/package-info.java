@@ -7,8 +7,8 @@
  * its resources, drop the layer, and wait for a phantom reference to show that the class loader was
  * collected.
  *
- * <p>{@code SlotCode} hides what the code is: a module layer here, a WebAssembly module in the
- * package {@code wasm}.
+ * <p>{@code SlotCode} abstracts over the kind of code: a module layer here, a WebAssembly module in
+ * the package {@code wasm}.
  */
 @NullMarked
 package io.mycelium.runtime.layer;

@@ -1,14 +1,14 @@
 /**
- * Finds who holds the class loader of a slot whose unload is late.
+ * Finds the references that keep a slot's class loader alive after its unload deadline.
  *
- * <p>{@link io.mycelium.runtime.leak.HeapDumps} writes a heap dump into a folder of the node, lets
- * a child JVM ({@link io.mycelium.runtime.leak.HeapWalkMain}) walk it, and deletes it. The child
- * maps the file, indexes it in one pass, and walks strong references from the roots, breadth first,
- * until it meets the class loaders that it was asked for; what it prints has names of classes,
- * fields and threads, never a value.
+ * <p>{@link io.mycelium.runtime.leak.HeapDumps} writes a heap dump into a folder of the node, has a
+ * child JVM ({@link io.mycelium.runtime.leak.HeapWalkMain}) analyze it, and deletes it. The child
+ * maps the file, indexes it in one pass, and follows strong references from the GC roots, breadth
+ * first, to the requested class loaders. Its output contains names of classes, fields and threads,
+ * never a value.
  *
- * <p>Limits: the size of a dump, the room that stays free on the disk, the time and the heap of the
- * child, one dump at a time and one in an interval ({@link io.mycelium.runtime.leak.LeakLimits}).
+ * <p>{@link io.mycelium.runtime.leak.LeakLimits} bounds the dump's size, the disk space left free,
+ * and the child's time and heap. Dumps run one at a time, at most one per interval.
  */
 @NullMarked
 package io.mycelium.runtime.leak;

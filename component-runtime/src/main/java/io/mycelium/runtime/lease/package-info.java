@@ -1,4 +1,4 @@
-/** Counts the users of a slot without locks, and revokes their use. */
+/** Lock-free reference counting for slots, with handles that can be revoked. */
 @NullMarked
 package io.mycelium.runtime.lease;
 

@@ -1,10 +1,10 @@
 /**
- * Decides which idle slots leave memory: {@link io.mycelium.runtime.memory.ComponentMemoryManager}
- * weighs what is used against the limits and takes the idle in the order of {@link
- * io.mycelium.runtime.memory.LRUTracker}. It only decides: the caller checks each choice again and
- * unloads.
+ * Chooses the idle slots to evict from memory. {@link
+ * io.mycelium.runtime.memory.ComponentMemoryManager} compares usage with the limits and picks idle
+ * slots in the order of {@link io.mycelium.runtime.memory.LRUTracker}. This package only decides:
+ * the caller checks each choice again and unloads the slot.
  *
- * <p>INVARIANT: a slot in use is never chosen. When all is in use, placement is refused instead.
+ * <p>INVARIANT: a slot in use is never chosen. If all are in use, placement is refused instead.
  */
 @NullMarked
 package io.mycelium.runtime.memory;

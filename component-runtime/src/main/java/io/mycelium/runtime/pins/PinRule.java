@@ -5,23 +5,23 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A kind of call that keeps the loader of a component in memory for ever, or that reaches beyond
- * the component into the JVM that it shares. {@code docs/authors/pins.md} says for each what a node
- * can take back at unload and what it can't.
+ * A kind of call that keeps a component's class loader in memory after unload, or that affects the
+ * whole shared JVM. {@code docs/authors/pins.md} says for each rule which effects a node can undo
+ * at unload.
  */
 public enum PinRule {
-  /** The JVM keeps the hook, and with it its class, until it ends. */
+  /** Adds a shutdown hook, which the JVM references, with its class, until it exits. */
   SHUTDOWN_HOOK(
       "the JVM keeps the hook and its class until it exits",
       "release resources in Component.stop(), which the node calls before it unloads",
       "java.lang.Runtime.addShutdownHook"),
-  /** The thread of the timer keeps its tasks and its context class loader. */
+  /** Creates a {@code Timer}, whose thread references its tasks and context class loader. */
   JDK_TIMER(
       "the timer's thread does not belong to the slot and references its tasks for as long"
           + " as it runs",
       "use ComponentContext.timers(), which end at unload",
       "java.util.Timer.<init>"),
-  /** A thread of the JDK keeps what waits for the time. */
+  /** Schedules a timeout or delay, whose future or task a JDK thread references until then. */
   FUTURE_TIMEOUT(
       "a JDK thread references the future or task, and everything reachable from it, until"
           + " the delay expires",
@@ -29,7 +29,7 @@ public enum PinRule {
       "java.util.concurrent.CompletableFuture.orTimeout",
       "java.util.concurrent.CompletableFuture.completeOnTimeout",
       "java.util.concurrent.CompletableFuture.delayedExecutor"),
-  /** A thread that the node does not know. */
+  /** Creates a thread that the node does not track. */
   THREAD(
       "a thread started outside the context references the component for as long as it"
           + " runs, and the node can only interrupt it",
@@ -49,7 +49,7 @@ public enum PinRule {
       "java.util.concurrent.Executors.newThreadPerTaskExecutor",
       "java.util.concurrent.Executors.newVirtualThreadPerTaskExecutor",
       "java.util.concurrent.Executors.newWorkStealingPool"),
-  /** Registers an object of the component in the JVM's own management. */
+  /** Registers an object of the component with JMX. */
   MANAGEMENT_BEAN(
       "the MBean server keeps the bean or listener; a node unregisters beans only from the"
           + " platform MBean server",
@@ -61,7 +61,7 @@ public enum PinRule {
       "javax.management.MBeanServerConnection.addNotificationListener",
       "javax.management.NotificationEmitter.addNotificationListener",
       "javax.management.NotificationBroadcaster.addNotificationListener"),
-  /** Replaces what handles the failures of all threads of the node. */
+  /** Replaces the default handler of uncaught exceptions for all threads of the node. */
   UNCAUGHT_HANDLER(
       "the JVM keeps the handler, and failures of other components and of the node reach it",
       "catch failures where they happen and report them to ComponentContext.log()",
@@ -74,18 +74,18 @@ public enum PinRule {
       "java.lang.System.setProperties",
       "java.lang.System.setProperty",
       "java.lang.System.clearProperty"),
-  /** A thread of the JDK keeps the actions. */
+  /** Creates a {@code Cleaner}, whose thread references the cleanup actions. */
   CLEANER(
       "the cleaner's thread keeps the action until the object is unreachable, and an action"
           + " that references the object keeps both forever",
       "close in Component.stop(), or take memory from ComponentContext.arena()",
       "java.lang.ref.Cleaner.create"),
-  /** The manager keeps the driver. */
+  /** Registers a JDBC driver, which {@code DriverManager} then references. */
   DATABASE_DRIVER(
       "the driver manager keeps the driver",
       "use the driver or its DataSource directly, or deregister it in Component.stop()",
       "java.sql.DriverManager.registerDriver"),
-  /** Sets something of which the JVM has only one. */
+  /** Changes a JVM-wide default. */
   JVM_DEFAULT(
       "this setting is global to the JVM: it affects the node and all components, and is"
           + " kept until it is replaced",
@@ -112,7 +112,7 @@ public enum PinRule {
       "java.lang.System.setIn",
       "java.lang.System.setOut",
       "sun.misc.Signal.handle"),
-  /** Ends the node and all that runs on it. */
+  /** Exits the JVM, and with it the node and all its components. */
   EXIT(
       "it terminates the node and everything that runs on it",
       "throw from run(), which fails the task, or from start(), which refuses the load",
@@ -126,7 +126,7 @@ public enum PinRule {
       "use ComponentContext.arena() and java.lang.invoke.VarHandle",
       "sun.misc.Unsafe.*",
       "jdk.internal.misc.Unsafe.*"),
-  /** Runs code that the JVM can't hold to anything. */
+  /** Runs native code, which bypasses the JVM's safety checks. */
   NATIVE_CODE(
       "native code can crash the node, and two versions of a component can't load the same"
           + " library at once",
@@ -138,12 +138,12 @@ public enum PinRule {
       "java.lang.foreign.SymbolLookup.libraryLookup",
       "java.lang.foreign.Linker.downcallHandle",
       "java.lang.foreign.Linker.upcallStub"),
-  /** Memory outside the heap that nobody frees. */
+  /** Uses the global arena, whose off-heap memory is never freed. */
   ENDLESS_MEMORY(
       "memory of the global arena is never freed, not even at unload",
       "use ComponentContext.arena(), which is closed at unload at the latest",
       "java.lang.foreign.Arena.global"),
-  /** The loggers of the JDK belong to the whole JVM. */
+  /** Changes the JDK's logging, which is shared by the whole JVM. */
   LOG_HANDLER(
       "the JDK's logger keeps the handler and passes it the log records of other code",
       "log through ComponentContext.log()",
@@ -151,19 +151,19 @@ public enum PinRule {
       "java.util.logging.LogManager.addConfigurationListener",
       "java.util.logging.LogManager.readConfiguration",
       "java.util.logging.LogManager.reset"),
-  /** The JDK caches what it found for each class. */
+  /** Uses JavaBeans introspection, whose results the JDK caches for each class. */
   BEAN_CACHE(
       "the JDK caches its introspection of the class; a node clears the cache at unload",
       "use records and their components, or io.mycelium.api.json.Json",
       "java.beans.Introspector.getBeanInfo",
       "java.beans.PropertyEditorManager.registerEditor"),
-  /** The flight recorder keeps its listeners. */
+  /** Registers a callback, which the flight recorder then references. */
   FLIGHT_RECORDER(
       "the flight recorder keeps the listener or the event's action",
       "report metrics through ComponentContext.metrics()",
       "jdk.jfr.FlightRecorder.addListener",
       "jdk.jfr.FlightRecorder.addPeriodicEvent"),
-  /** A program that the node does not know of. */
+  /** Starts an external process that the node does not track. */
   PROCESS(
       "the program keeps running after the unload, and the node neither tracks nor stops it",
       "stop it in Component.stop(), or use ComponentContext.processes() where the node"
@@ -172,7 +172,7 @@ public enum PinRule {
       "java.lang.ProcessBuilder.startPipeline",
       "java.lang.Runtime.exec");
 
-  /** What no reading of class files can find; a report says it. */
+  /** The kinds of pins that an analysis of class files can't find; reports list them. */
   public static final List<String> NOT_SEEN =
       List.of(
           "values in thread locals of threads that do not belong to the slot",
@@ -183,7 +183,7 @@ public enum PinRule {
   private final String why;
   private final String remedy;
 
-  /** One call a line, with a line end before the first and after the last. */
+  /** The matching calls, one per line, with a newline before the first and after the last. */
   private final String calls;
 
   PinRule(String why, String remedy, String... calls) {
@@ -202,12 +202,12 @@ public enum PinRule {
     return why;
   }
 
-  /** What to do instead. */
+  /** The recommended alternative to such a call. */
   public String remedy() {
     return remedy;
   }
 
-  /** The rule of this name. */
+  /** The rule with this {@link #id}, if there is one. */
   public static Optional<PinRule> of(String id) {
     for (PinRule rule : values()) {
       if (rule.id().equals(id)) {

@@ -1,14 +1,14 @@
 /**
- * Finds in class files what keeps a component in memory after its unload, or reaches beyond it.
+ * The pin lint: finds calls that keep a component in memory after unload or affect the whole JVM.
  *
- * <p>{@link io.mycelium.runtime.pins.PinRule} is the list of calls, each with its reason and its
- * remedy. {@link io.mycelium.runtime.pins.PinLint} reads jars and finds them; {@link
- * io.mycelium.runtime.pins.AcceptedPins} takes away what the author accepts for a reason; {@link
- * io.mycelium.runtime.pins.PinReport} is what the bundle keeps of it. All are plain functions of
- * files; Maven does not appear here.
+ * <p>{@link io.mycelium.runtime.pins.PinRule} lists the calls, each with a reason and a remedy.
+ * {@link io.mycelium.runtime.pins.PinLint} finds them in the class files of jars. {@link
+ * io.mycelium.runtime.pins.AcceptedPins} removes the findings that the author has accepted with a
+ * reason, and {@link io.mycelium.runtime.pins.PinReport} is the result stored in the bundle. All
+ * are plain functions of files and do not depend on Maven.
  *
- * <p>A finding is a call in the code, not a proof that it is made. Proof of unload comes from a
- * node or from the harness of tests.
+ * <p>A finding shows that the code contains a call, not that the call is executed. Only a node or
+ * the test harness can prove that a component unloads.
  */
 @NullMarked
 package io.mycelium.runtime.pins;

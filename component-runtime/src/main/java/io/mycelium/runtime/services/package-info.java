@@ -1,11 +1,11 @@
 /**
- * Services between the components of one node. Providers offer an implementation under a contract,
- * consumers get a proxy that is bound at each call. Nothing of the one side is held by the other:
- * values go over by copy, failures as text, and a call runs on a thread of the provider, which can
- * be unloaded while its consumers live.
+ * Service calls between the components of one node. A provider offers an implementation under a
+ * contract, and a consumer gets a proxy that is bound at each call. Neither side references objects
+ * of the other: values are copied, failures are passed as text, and a call runs on a thread of the
+ * provider. A provider can therefore be unloaded while its consumers keep running.
  *
- * <p>{@code ValueWriter} and {@code ValueReader} are the two ends of every call, {@code
- * ServiceEndpoint} and {@code Target} what may lie between them: nothing, or one or two sockets.
+ * <p>{@code ValueWriter} and {@code ValueReader} encode and decode every call. {@code
+ * ServiceEndpoint} and {@code Target} abstract the transport: direct, or over one or two sockets.
  */
 @NullMarked
 package io.mycelium.runtime.services;

@@ -1,6 +1,6 @@
 /**
- * Completes an unload: removes what a component left in JVM-wide state, waits until its class
- * loader is collected, and names a suspect if it is not.
+ * Completes an unload: removes a component's leftovers from JVM-wide state, waits until its class
+ * loader is collected, and reports a likely cause if the loader leaks.
  */
 @NullMarked
 package io.mycelium.runtime.unload;

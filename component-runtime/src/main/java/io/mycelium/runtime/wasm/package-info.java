@@ -1,11 +1,10 @@
 /**
- * Runs components that were built to WebAssembly, in the JVM of the node and behind its walls.
+ * The tier {@code wasm}: runs WebAssembly components in a sandbox inside the node's JVM.
  *
- * <p>{@link io.mycelium.runtime.wasm.WasmTier} reads the one module of a bundle, refuses what is
- * beyond a limit or imports what is not granted, and compiles it to classes behind a loader of
- * their own. Each attempt has an instance of its own, and with it a memory of its own: nothing of
- * an attempt is there in the next one. The rest of a slot, its threads, its context and the proof
- * that it is gone, is that of a layer.
+ * <p>{@link io.mycelium.runtime.wasm.WasmTier} reads the bundle's single module, refuses it if it
+ * exceeds a limit or has an import that is not granted, and compiles it to classes in a separate
+ * class loader. Each attempt gets its own instance and memory, so no state carries over to the next
+ * attempt. Threads, context and unload verification are the same as in the tier {@code layer}.
  *
  * <p>INVARIANT: the module reaches the node through {@link io.mycelium.runtime.wasm.HostFunctions}
  * alone, and every address and length that it passes is checked there. {@code
