@@ -9,7 +9,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Small files that outlive a power loss once they were written. */
+/** Writes small files so that they survive a power loss once the call has returned. */
 public final class DurableFile {
   /** Makes a file readable and writable by its owner only. */
   public static final FileAttribute<?> OWNER_ONLY =
@@ -26,21 +26,21 @@ public final class DurableFile {
   private DurableFile() {}
 
   /**
-   * Replaces a file atomically; when this returns, the old content can't come back.
+   * Replaces a file atomically; after this returns, a crash can't restore the old content.
    *
-   * @param attributes what the file has from its first byte on
+   * @param attributes set when the file is created, before any content is written
    */
   public static void replace(Path file, byte[] content, FileAttribute<?>... attributes)
       throws IOException {
     AtomicFile.replace(file, draft -> write(draft, content, NEW, attributes));
-    // The name is in the folder, and only there.
+    // The rename is durable only once the parent folder is forced too.
     force(file.toAbsolutePath().resolveSibling(""));
   }
 
   /**
-   * Writes a new file and forces it and its name to disk; refuses to replace one.
+   * Writes a new file and forces it and its directory entry to disk; fails if the file exists.
    *
-   * @param attributes what it has from its first byte on
+   * @param attributes set when the file is created, before any content is written
    */
   public static void create(Path file, byte[] content, FileAttribute<?>... attributes)
       throws IOException {
@@ -65,7 +65,7 @@ public final class DurableFile {
     }
   }
 
-  /** Forces to disk what was written to a file, or renamed in a folder. */
+  /** Forces a file's content, or a folder's entries, to disk. */
   public static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);

@@ -18,7 +18,7 @@ import java.util.Optional;
  * with lines that end in LF, CRLF or CR. Callers bound the size of the file.
  */
 public final class TextFile {
-  /** What a lenient read puts in place of bytes that are not valid. */
+  /** The character that {@link #lenient} substitutes for invalid bytes. */
   public static final char INVALID = 0xfffd;
 
   private static final String MARK = Character.toString(0xfeff);
@@ -43,7 +43,7 @@ public final class TextFile {
     return withLineFeeds(decode(Files.readAllBytes(file), file));
   }
 
-  /** The same for bytes, with {@link #INVALID} in place of those that are not valid. */
+  /** Decodes bytes as {@link #read} does, but replaces invalid ones with {@link #INVALID}. */
   public static String lenient(byte[] bytes) {
     return withLineFeeds(withoutMark(new String(bytes, charset(bytes))));
   }

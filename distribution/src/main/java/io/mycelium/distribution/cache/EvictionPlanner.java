@@ -18,27 +18,27 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 
 /**
- * Decides what goes when room is needed: what is expired first, then what its component has too
- * much of, then what was not used for the longest time. A pure function of what is there.
+ * A pure function that chooses the bundles to evict when the cache needs space: expired ones first,
+ * then those of components over their byte budget, then the least recently used.
  */
 final class EvictionPlanner {
   private final List<StoredBundle> bundles;
   private final RetentionRules rules;
   private final Instant now;
 
-  /** The bundles that are among the newest versions, and how many of those stay. */
+  /** For each bundle that {@code min-versions} protects, the value of that setting. */
   private final Map<Digest, Integer> newest = new HashMap<>();
 
   private final Set<Digest> overBudget = new HashSet<>();
 
   /**
-   * What room is needed.
+   * The space that an incoming bundle needs.
    *
-   * @param components for whose bundle, if it is known
-   * @param comingBytes the content that comes, without what is here
-   * @param here what it has of other bundles: it stays when those go
-   * @param shortBytes how much of what comes has no room
-   * @param shortBundles how many bundles are too many with it
+   * @param components the components that the bundle belongs to, if known
+   * @param comingBytes the size of its content, excluding content that is already cached
+   * @param here the extents that it shares with cached bundles; evicting those does not free them
+   * @param shortBytes the number of bytes that must be freed
+   * @param shortBundles the number of bundles by which the cache would exceed its limit
    */
   record Need(
       Set<ComponentId> components,
@@ -59,7 +59,7 @@ final class EvictionPlanner {
     this.now = now;
   }
 
-  /** The plan; it deletes nothing if what may go is not enough. */
+  /** Computes the plan. It evicts nothing if the evictable bundles would not free enough. */
   static CachePlan plan(List<StoredBundle> bundles, RetentionRules rules, Need need, Instant now) {
     EvictionPlanner planner = new EvictionPlanner(bundles, rules, now);
     planner.findNewest();
@@ -67,8 +67,8 @@ final class EvictionPlanner {
   }
 
   /**
-   * Why a bundle stays whose retention is over: the rules keep it, or it is one of the last copies.
-   * Nothing when it may go.
+   * The reason to keep a bundle whose retention has expired: a retention rule protects it, or it is
+   * one of the last copies. Empty if the bundle may be evicted.
    */
   static Optional<Line> keptByRules(
       Digest root, List<StoredBundle> bundles, RetentionRules rules, Instant now) {
@@ -149,7 +149,7 @@ final class EvictionPlanner {
         Math.max(0, need.shortBytes()), Math.max(0, need.shortBundles()), fits, lines);
   }
 
-  /** Why a bundle may not go at all. */
+  /** The reason why a bundle must not be evicted; empty if it may be. */
   private Optional<Line> held(StoredBundle bundle) {
     if (bundle.fetching()) {
       return Optional.of(staying(bundle, Reason.FETCHING, "it is being fetched"));
@@ -168,8 +168,8 @@ final class EvictionPlanner {
     if (policy.pin()) {
       return Optional.of(staying(bundle, Reason.PINNED, "its component is pinned by the settings"));
     }
-    Instant grown = bundle.holding().since().plus(policy.minAge());
-    if (now.isBefore(grown)) {
+    Instant minAgeEnd = bundle.holding().since().plus(policy.minAge());
+    if (now.isBefore(minAgeEnd)) {
       return Optional.of(
           staying(bundle, Reason.TOO_YOUNG, "min-age %s keeps it".formatted(policy.minAge())));
     }
@@ -180,7 +180,7 @@ final class EvictionPlanner {
                     bundle, Reason.NEWEST_VERSIONS, "min-versions %d keeps it".formatted(stay)));
   }
 
-  /** A download that is not complete is a copy to nobody. */
+  /** Protects the fleet's last copies of a bundle. An incomplete download is not a copy. */
   private Optional<Line> lastCopies(StoredBundle bundle) {
     int floor = rules.minCopies();
     if (floor == 0 || !bundle.holding().complete()) {
@@ -203,8 +203,8 @@ final class EvictionPlanner {
   }
 
   /**
-   * What each component has is counted for itself: what others have too does not make it less. It
-   * goes when each component that has it is above its limit: for the others it stays.
+   * Marks the bundles that exceed a byte budget. Shared content counts fully for each component,
+   * and a bundle is marked only if every component that it belongs to is over its budget.
    */
   private void findOverBudget(List<StoredBundle> free, Need need) {
     Map<ComponentId, Long> used = new HashMap<>();

@@ -1,26 +1,26 @@
 /**
- * The bundles on the disk of one node.
+ * The disk cache of one node's bundles.
  *
- * <p>The folder: {@code lock} (held while a process uses it), {@code layout} (its version), {@code
- * bundles/<root>/} with {@code content}, {@code envelope} (the signed manifest), {@code index} (the
- * chunk list, with its own checksum), {@code log} (while the bundle is not complete), {@code
- * pinned} and {@code cleanup} (decisions about it), {@code times} (when it came and was used).
+ * <p>The cache folder holds {@code lock} (held while a process uses the cache), {@code layout} (the
+ * format version) and {@code bundles/<root>/}. Each bundle has {@code content}, {@code envelope}
+ * (the signed manifest), {@code index} (the chunk list, with its own checksum), {@code log} (while
+ * incomplete), {@code pinned} and {@code cleanup} (retention decisions), and {@code times} (arrival
+ * and last use).
  *
- * <p>A download writes a chunk only after its digest was compared, at its place in a content file
- * that has its full length from the start. The crash log says which chunks are there; data is
- * forced to disk before the log says so. After a crash only the last window is hashed again. A
- * rename makes a bundle appear, the deletion of its log makes it complete, a rename makes it
- * disappear.
+ * <p>A download verifies a chunk's digest, then writes the chunk at its offset in a content file
+ * that has its full length from the start. The crash log lists the stored chunks; data is forced to
+ * disk before the log records it. After a crash only the last window is hashed again. A bundle is
+ * created by a rename, completed by the deletion of its log, and removed by a rename.
  *
- * <p>What a new bundle has in common with complete ones is not written again: {@code ChunkReuse}
- * links files and, where the disk can, lets chunks lie where they are; once more at the end of a
- * download during which others became complete. {@code ExtentCounts} counts what is stored once as
- * once.
+ * <p>Content that a new bundle shares with complete ones is not written again: {@code ChunkReuse}
+ * links files and, where the file system supports it, shares chunks in place. It runs again at the
+ * end of a download if other bundles were completed meanwhile. {@code ExtentCounts} counts shared
+ * content only once.
  *
- * <p>What goes when room is needed is decided by {@code EvictionPlanner}, under the lock under
- * which space is reserved. A name disappears from the disk before the files do. {@link
- * io.mycelium.distribution.cache.CacheScrubber} reads bundles again and has chunks that rotted
- * fetched anew; the bundle is a download again until then.
+ * <p>{@code EvictionPlanner} chooses the bundles to evict, under the same lock that reserves space.
+ * A bundle's name is removed from the disk before its files. {@link
+ * io.mycelium.distribution.cache.CacheScrubber} rereads bundles and has corrupt chunks fetched
+ * again; until then the bundle counts as an incomplete download.
  *
  * <p>Every limit is in {@link io.mycelium.distribution.cache.CacheLimits}; every error is a {@link
  * io.mycelium.distribution.cache.CacheException} with its reason.

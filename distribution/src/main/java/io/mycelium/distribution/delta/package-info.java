@@ -1,19 +1,18 @@
 /**
- * Finds in older content what a new one has too, wherever it lies there.
+ * Delta downloads: finds the parts of a new bundle that older bundles contain, at any offset.
  *
- * <p>Signed chunks are cut at fixed places, so one byte more moves all that follow into other
- * chunks. {@link io.mycelium.distribution.delta.FastCdc} cuts where the bytes themselves say so:
- * after an insertion the pieces soon are the same again. Who publishes a bundle writes a {@link
- * io.mycelium.distribution.delta.PieceList} beside it; a node cuts what it has on its disk in the
- * same way ({@link io.mycelium.distribution.delta.PieceSearch}) and asks the source only for the
- * pieces that it lacks.
+ * <p>Signed chunks have fixed boundaries, so one inserted byte changes all later chunks. {@link
+ * io.mycelium.distribution.delta.FastCdc} cuts content-defined pieces, whose boundaries realign
+ * soon after an insertion. The publisher writes a {@link io.mycelium.distribution.delta.PieceList}
+ * beside the bundle. A node cuts its cached content in the same way ({@link
+ * io.mycelium.distribution.delta.PieceSearch}) and asks the source only for the missing pieces.
  *
- * <p>Between nodes there is no list: a peer cuts one chunk when it is asked what that is made of,
- * and the asker looks its pieces up in an {@link io.mycelium.distribution.delta.OlderIndex} of what
- * it has.
+ * <p>Transfers between nodes use no published list: a peer cuts one chunk into pieces on request,
+ * and the downloading node looks them up in an {@link io.mycelium.distribution.delta.OlderIndex} of
+ * its cached content.
  *
- * <p>A list is a hint and is never believed: what is built with it must have the signed digest of
- * its chunk. A wrong list costs time. The format is in {@code docs/reference/delta.md}.
+ * <p>A piece list is an untrusted hint: a chunk that is assembled from it must match its signed
+ * digest, so a wrong list only costs time. The format is in {@code docs/reference/delta.md}.
  */
 @NullMarked
 package io.mycelium.distribution.delta;

@@ -22,8 +22,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Brings bundles into the cache: from peers first, from trusted sources for what no peer has. Each
- * chunk is verified before it is written. Safe for several threads; meant for virtual ones.
+ * Downloads bundles into the cache: from peers first, and from trusted sources for chunks that no
+ * peer has. Each chunk is verified before it is written. Thread-safe; meant for virtual threads.
  */
 public final class ComponentDistributionClient {
   private final ComponentDiskCache cache;
@@ -34,7 +34,7 @@ public final class ComponentDistributionClient {
   private final Swarms swarms = new Swarms();
 
   /**
-   * A client that fills a cache.
+   * Creates a client that downloads into the given cache.
    *
    * @param random spreads the requests of nodes that start together; need not be strong
    * @param nanos a monotonic clock in nanoseconds
@@ -47,17 +47,17 @@ public final class ComponentDistributionClient {
     this.nanos = nanos;
   }
 
-  /** What is and was downloaded. */
+  /** The running and past downloads. */
   public Swarms swarms() {
     return swarms;
   }
 
   /**
-   * Downloads a bundle and returns when all of it is verified, on disk and complete. Whoever asks
-   * for a bundle that is being downloaded waits for that download; its sources and its progress are
-   * those of the first caller. A bundle that is complete already needs no source.
+   * Downloads a bundle and returns when it is verified and complete on disk. Concurrent calls for
+   * one bundle share a download, which uses the first caller's sources and progress listener. A
+   * bundle that is already complete needs no source.
    *
-   * @throws TransferException if it cannot be had; what was verified stays for the next call
+   * @throws TransferException if the download fails; verified chunks are kept for the next call
    */
   public DownloadReport download(
       VerifiedManifest manifest, PeerFinder peers, List<Source> trusted, Progress progress) {
@@ -65,7 +65,7 @@ public final class ComponentDistributionClient {
         ContentLayout.of(manifest.manifest()), manifest.envelope(), peers, trusted, progress);
   }
 
-  /** The same from peers that are known and stay the same. */
+  /** Downloads a bundle with a fixed list of peers. */
   public DownloadReport download(
       VerifiedManifest manifest, List<Source> peers, List<Source> trusted, Progress progress) {
     return download(manifest, PeerFinder.of(peers), trusted, progress);
@@ -119,7 +119,7 @@ public final class ComponentDistributionClient {
     DownloadReport run();
   }
 
-  /** The outcome of another caller's download; nothing if that caller was interrupted. */
+  /** Waits for another caller's download; empty if that caller was interrupted. */
   private static Optional<DownloadReport> follow(
       CompletableFuture<DownloadReport> other, ContentLayout layout) {
     try {
@@ -172,7 +172,7 @@ public final class ComponentDistributionClient {
       throw e;
     } finally {
       if (interrupted) {
-        // Only now: the files of the download were closed by a thread that is not interrupted.
+        // Restore the interrupt only now: it would have disturbed closing the download's files.
         Thread.currentThread().interrupt();
       }
     }

@@ -28,28 +28,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the chunks that a node has to nodes with a ticket, on a port of its own. Each connection
- * has a thread; one timer closes the connections whose deadline is over.
+ * The data plane's server: sends cached chunks to peers that present a ticket, on its own port.
+ * Each connection has a thread; one timer closes the connections that are past their deadline.
  *
- * <p>The threads are platform threads: while a file goes out to a reader that is slow, the system
- * call holds the thread under it, and a few slow readers would stop all virtual threads of the
- * process.
+ * <p>Connections use platform threads. Sending a file to a slow reader blocks a virtual thread's
+ * carrier in the system call, so a few slow readers would stall all virtual threads of the process.
  */
 public final class PeerServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
   private static final long SWEEP_MS = 100;
 
-  /** How many connections the system holds until they are accepted or refused. */
+  /** The listen backlog: how many connections the operating system queues for {@code accept}. */
   private static final int MAX_BACKLOG = 4_096;
 
-  /** It is told at most so often, for whoever floods the port must not fill the disk. */
-  private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /** The minimum time between logs of dropped connections, so a flood can't fill the disk. */
+  private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ServerSocketChannel listener;
   private final PeerConnection.Environment environment;
   private final PeerLimits limits;
 
-  /** In the order in which they came; it is counted while others come and go. */
+  /** The open connections, oldest first. Read while other threads add and remove entries. */
   private final Queue<PeerConnection> connections = new LinkedBlockingQueue<>();
 
   private final ScheduledExecutorService sweeper =
@@ -60,16 +59,16 @@ public final class PeerServer implements AutoCloseable {
 
   private volatile @Nullable NodeChannels channels;
 
-  /** Both are of the accepting thread. */
+  /** Only the accepting thread uses this field and the next. */
   private long dismissed;
 
-  private long toldNanos;
+  private long loggedAtNanos;
 
   /**
-   * Listens at once.
+   * Binds the port and starts to accept connections.
    *
    * @param address the interface and port; port 0 takes a free one
-   * @param content says what of a bundle can be given away, as {@code ComponentDiskCache::share}
+   * @param content looks up a bundle's shareable content, such as {@code ComponentDiskCache::share}
    * @param nanos a monotonic clock in nanoseconds
    */
   public PeerServer(
@@ -80,7 +79,7 @@ public final class PeerServer implements AutoCloseable {
       LongSupplier nanos) {
     this.limits = settings.limits();
     this.nanos = nanos;
-    this.toldNanos = nanos.getAsLong() - TELL_NANOS;
+    this.loggedAtNanos = nanos.getAsLong() - LOG_INTERVAL_NANOS;
     this.environment =
         new PeerConnection.Environment(
             tickets,
@@ -103,7 +102,7 @@ public final class PeerServer implements AutoCloseable {
         sweeper.scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
   }
 
-  /** Where it listens. */
+  /** The address that the server listens on. */
   public InetSocketAddress address() {
     try {
       return (InetSocketAddress) listener.getLocalAddress();
@@ -156,15 +155,15 @@ public final class PeerServer implements AutoCloseable {
     }
   }
 
-  /** Who means to come in says so at once: the oldest of those that keep silent has to go. */
+  /** Closes the oldest of these unauthenticated connections; real peers send a ticket at once. */
   private void dismiss(List<PeerConnection> strangers) {
     PeerConnection oldest = strangers.getFirst();
     connections.remove(oldest);
     oldest.end();
     dismissed++;
     long now = nanos.getAsLong();
-    if (now - toldNanos >= TELL_NANOS) {
-      toldNanos = now;
+    if (now - loggedAtNanos >= LOG_INTERVAL_NANOS) {
+      loggedAtNanos = now;
       LOG.info(
           "{} connections from {} have shown no ticket yet, all together {}, which is the limit:"
               + " closed the oldest, as {} before",

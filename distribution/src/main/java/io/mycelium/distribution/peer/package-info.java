@@ -1,16 +1,16 @@
 /**
- * The data plane: chunks from node to node over their own TCP port.
+ * The data plane: transfers chunks between nodes over a dedicated TCP port.
  *
- * <p>The control plane decides whether a node may have a bundle and mints a {@link
- * io.mycelium.distribution.peer.Ticket}. The asker connects, shows the ticket with its own id and
- * the root of the bundle, is told which chunks there are, and asks for chunks by index, several
- * ahead if it likes. One connection serves one bundle and is not reused. A node that has an older
- * version first asks what a chunk is made of, and then for the parts that it lacks ({@code
+ * <p>The control plane decides whether a node may download a bundle and issues a {@link
+ * io.mycelium.distribution.peer.Ticket}. The client connects, presents the ticket with its node id
+ * and the bundle's root, receives the set of available chunks, and requests chunks by index,
+ * optionally pipelined. One connection serves one bundle and is not reused. A client that has an
+ * older version first requests a chunk's piece list, and then only the missing pieces ({@code
  * ChunkBuilder}).
  *
- * <p>Every frame has a length that is checked before anything is allocated; every wait has a
- * deadline after which the connection is closed, so that a peer which drips bytes holds nothing for
- * long. {@code docs/reference/data-plane.md} says what each byte means.
+ * <p>A frame's length is checked before anything is allocated. Every wait has a deadline that
+ * closes the connection, so a peer that sends slowly can't hold resources for long. {@code
+ * docs/reference/data-plane.md} specifies the wire format.
  */
 @NullMarked
 package io.mycelium.distribution.peer;

@@ -7,34 +7,34 @@ import io.mycelium.distribution.trust.NamePattern;
 import java.util.Optional;
 
 /**
- * A release of a component, as the log has it.
+ * A release of a component, as recorded in the release log.
  *
- * @param index where it was published
+ * @param index the log index of its publication
  * @param verified its manifest
- * @param withdrawn where and why it was yanked or revoked, if it was
- * @param barredBy the bound of the directors that it is outside of, if it is
+ * @param withdrawn the yank or revocation, if any
+ * @param barredBy the directors' version bound that excludes this release, if any
  */
 public record Release(
     long index,
     VerifiedManifest verified,
     Optional<Withdrawn> withdrawn,
     Optional<Bound> barredBy) {
-  /** A release that nobody has taken back. */
+  /** A newly published release, neither withdrawn nor barred. */
   static Release published(long index, VerifiedManifest verified) {
     return new Release(index, verified, Optional.empty(), Optional.empty());
   }
 
-  /** Whether a new use may begin: its publisher stands by it, and the directors allow it. */
+  /** Whether a new use may begin: the release is neither withdrawn nor barred by the directors. */
   public boolean isUsable() {
     return withdrawn.isEmpty() && barredBy.isEmpty();
   }
 
-  /** Whether even what runs must end. */
+  /** Whether the release is revoked, so that running uses must end too. */
   public boolean isRevoked() {
     return withdrawn.filter(Withdrawn::revoked).isPresent();
   }
 
-  /** Why no new use may begin, for people; nothing if one may. */
+  /** A readable reason why no new use may begin; empty if the release is usable. */
   public Optional<String> whyUnusable() {
     return withdrawn.map(Withdrawn::toString).or(() -> barredBy.map(Bound::toString));
   }
@@ -50,10 +50,10 @@ public record Release(
   /**
    * The withdrawal of a release.
    *
-   * @param index where it was withdrawn
-   * @param revoked whether what runs must end at once; false if it was yanked, so that nothing new
-   *     begins and what runs has some time to end
-   * @param reason one line for people
+   * @param index the log index of the withdrawal
+   * @param revoked true if running uses must end at once; false for a yank, which prevents new uses
+   *     and gives running ones some time to end
+   * @param reason one line of readable text
    */
   public record Withdrawn(long index, boolean revoked, String reason) {
     @Override
@@ -63,17 +63,14 @@ public record Release(
   }
 
   /**
-   * Which versions the fleet runs of some components, whoever published them.
+   * The directors' limit on the versions that the fleet runs, regardless of the publisher.
    *
-   * @param index where the directors said it
-   * @param pattern the components
-   * @param range the versions
+   * @param index the log index of the directors' statement
+   * @param pattern the components that the bound applies to
+   * @param range the allowed versions
    */
   public record Bound(long index, NamePattern pattern, VersionRange range) {
-    /**
-     * Whether a version lies between floor and ceiling; of pre-releases, too, only the order
-     * counts.
-     */
+    /** Whether a version is within the range. Only version order counts, also for pre-releases. */
     boolean allows(Version version) {
       Version lower = range.lower();
       Version upper = range.upper();

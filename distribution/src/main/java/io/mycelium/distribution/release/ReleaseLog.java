@@ -16,38 +16,37 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The order of all that was said about the releases of one fleet. Immutable; a node that has the
- * statements and the id of the root key comes to the same log and the same head. A log and the one
- * that follows from it share what they have in common, so a long log is appended to as cheaply as a
- * short one.
+ * The ordered log of one fleet's signed release statements. Immutable; every node with the same
+ * statements and root key id computes the same log and head. A log shares its structure with the
+ * log that it was appended to, so appending to a long log is as cheap as to a short one.
  */
 public final class ReleaseLog {
   /**
-   * The default size of a full log. Every node has the statements in its heap, publications up to
-   * four times.
+   * The default size limit of the log. Every node keeps the statements in its heap, publications up
+   * to four times.
    */
   public static final long MAX_BYTES = 64 << 20;
 
   /**
-   * What publications leave free for withdrawals and bounds, and these for the root: each time room
-   * for some 2,000 statements.
+   * The size of each of two reserves, enough for about 2,000 statements: one that publications
+   * leave for withdrawals and bounds, and one that all three leave for the root's statements.
    */
   static final long RESERVED_BYTES = 8 << 20;
 
   /** The largest log that can be configured. */
   public static final long CEILING_BYTES = 1L << 30;
 
-  /** The heap for each byte of the log, on the node that holds the log's entity and a copy. */
+  /** The heap bytes needed per byte of log, on a node that hosts the log's entity and a copy. */
   public static final int HEAP_PER_BYTE = 8;
 
   /**
-   * The largest log that this JVM reads. It does not follow the setting, so that lowering that
-   * hides no stored statement.
+   * The largest log that this JVM reads. It is independent of the configured limit, so that
+   * lowering that limit hides no stored statement.
    */
   public static final long READABLE_BYTES =
       Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_PER_BYTE, MAX_BYTES, CEILING_BYTES);
 
-  /** More statements than {@link #CEILING_BYTES} hold: their signatures alone take more. */
+  /** An upper bound on the statement count: so many signatures exceed {@link #CEILING_BYTES}. */
   public static final int MAX_STATEMENTS = 1 << 20;
 
   static final String REMEDY =
@@ -65,12 +64,12 @@ public final class ReleaseLog {
   }
 
   /**
-   * The log that follows from statements of unknown origin.
+   * Verifies untrusted statements and builds the log from them.
    *
    * @param rootId the id of the root key that this node was installed with
    * @param root the root key that came with the statements
    * @param statements all statements, from index 1
-   * @throws VerificationException if the root is another one, or a statement is refused or repeated
+   * @throws VerificationException if the root key differs, or a statement is refused or repeated
    */
   public static ReleaseLog replay(
       KeyId rootId, PublicKeySet root, List<SignedStatement> statements) {
@@ -87,8 +86,8 @@ public final class ReleaseLog {
   }
 
   /**
-   * The log that follows from one more statement of unknown origin. Whoever is handed a log judges
-   * each statement as it comes, so that nobody can make them keep what has no end.
+   * Verifies one more untrusted statement and returns the extended log. Readers verify each
+   * statement as it arrives, so that a sender can't make them buffer unbounded input.
    *
    * @throws VerificationException if the statement is refused or repeated
    */
@@ -108,12 +107,12 @@ public final class ReleaseLog {
     };
   }
 
-  /** Takes a statement, or says why not. This log does not change. */
+  /** Returns the log with the statement appended, or the refusal. This log does not change. */
   public AppendResult append(SignedStatement statement) {
     return append(statement, READABLE_BYTES);
   }
 
-  /** The same for a log that is full at {@code maxBytes}. */
+  /** Appends a statement, with {@code maxBytes} as the size limit of the log. */
   public AppendResult append(SignedStatement statement, long maxBytes) {
     return switch (state.judge(statement, maxBytes)) {
       case LogState.Verdict.Refused(Refused refused) -> refused;
@@ -125,8 +124,8 @@ public final class ReleaseLog {
   }
 
   /**
-   * This log with its releases yanked and revoked as one has them that goes on from it, and with
-   * nothing else of that one. To be read, not to be appended to.
+   * This log with the yanks and revocations of {@code longer}, an extension of it, and none of its
+   * other statements. The result is for reading only and must not be appended to.
    */
   public ReleaseLog withdrawnAs(ReleaseLog longer) {
     return longer.entriesFrom(state.history().lastIndex() + 1).stream()
@@ -141,29 +140,29 @@ public final class ReleaseLog {
   }
 
   /**
-   * This log as it was with so many statements. No signature is verified again, and statements and
+   * The prefix of this log up to {@code index}. No signature is verified again, and statements and
    * manifests are shared with this log.
    */
   public ReleaseLog upTo(long index) {
     return index >= head().lastIndex() ? this : new ReleaseLog(state.upTo(index));
   }
 
-  /** The name of the whole log. */
+  /** The tree head, which identifies the whole log. */
   public TreeHead head() {
     return state.history().head();
   }
 
-  /** What named the log when it had so many statements. */
+  /** The Merkle root that the log had when {@code index} was its last statement. */
   public Digest rootAt(long index) {
     return state.history().tree().rootAt(index + 1);
   }
 
-  /** The digests that lead from a statement to the head: it is in this log. */
+  /** The Merkle inclusion proof of the statement at {@code index}. */
   public List<Digest> pathFrom(long index) {
     return state.history().tree().inclusionProof(index);
   }
 
-  /** The digests that show that this log goes on from what it was with so many statements. */
+  /** The Merkle consistency proof that this log extends its prefix up to {@code index}. */
   public List<Digest> pathSince(long index) {
     return state.history().tree().consistencyProof(index + 1);
   }
@@ -173,7 +172,7 @@ public final class ReleaseLog {
     return state.authority().firstKey();
   }
 
-  /** Who decides for the fleet, after all statements. */
+  /** The current root of trust: the key groups that govern the fleet. */
   public RootOfTrust root() {
     return state.authority().root();
   }
@@ -183,19 +182,17 @@ public final class ReleaseLog {
     return state.authority().trust();
   }
 
-  /** The nodes that take no part in the fleet any more. */
+  /** The nodes that have been revoked from the fleet. */
   public List<RevokedNode> revokedNodes() {
     return state.authority().revokedNodes().values();
   }
 
-  /** The last witnesses that the root has named. */
+  /** The root's latest appointment of witnesses. */
   public Appointment appointment() {
     return state.authority().appointment();
   }
 
-  /**
-   * Within which bounds the fleet runs releases: those patterns that the directors have bounded.
-   */
+  /** The directors' version bounds, except those that allow any version. */
   public List<Release.Bound> bounds() {
     return state.catalogue().bounds().values().stream()
         .filter(bound -> !bound.range().equals(VersionRange.ANY))
@@ -222,7 +219,7 @@ public final class ReleaseLog {
     return entriesFrom(index, MAX_STATEMENTS);
   }
 
-  /** The statements from an index on, but no more than so many. */
+  /** At most {@code max} statements from an index on. */
   public List<LogEntry> entriesFrom(long index, int max) {
     return state.history().entries().valuesFrom(index, max);
   }

@@ -1,18 +1,18 @@
 /**
- * Whom a node asks first, from what it has seen of its peers.
+ * Peer reputation: ranks download sources by their observed behaviour.
  *
- * <p>Digests decide whether bytes are taken; nothing here can make a node take or refuse any. What
- * is decided here is who is asked, in which order, and how much may be on its way from a peer that
- * has not proven itself: {@link io.mycelium.distribution.reputation.SourceStanding}.
+ * <p>Only digests decide whether bytes are accepted; reputation never does. {@link
+ * io.mycelium.distribution.reputation.SourceStanding} decides which peers are asked, in which
+ * order, and how much data may be in flight from a peer without a good record.
  *
- * <p>Each node has its own opinion, in {@link io.mycelium.distribution.reputation.Reputation}: two
- * pairs of good and bad for each peer, for honest bytes and for service, which are forgotten with
- * time. Others can only complain, never praise, and a complaint weighs as little as its reporter is
- * known; one with a {@link io.mycelium.distribution.reputation.DeliveryNote}, in which the accused
- * itself signs for the wrong bytes, needs no trust in anybody.
+ * <p>Each node keeps its own {@link io.mycelium.distribution.reputation.Reputation}: for each peer,
+ * good and bad evidence for integrity and for service, which decays over time. Other nodes can send
+ * only complaints, weighted by the trust in the reporter. A complaint with a {@link
+ * io.mycelium.distribution.reputation.DeliveryNote} needs no trust, because the accused peer itself
+ * has signed for the wrong bytes.
  *
- * <p>{@code docs/reference/reputation.md} has the rules, the bytes, and what liars can do in a
- * simulation.
+ * <p>{@code docs/reference/reputation.md} has the rules, the wire format, and a simulation of
+ * dishonest peers.
  */
 @NullMarked
 package io.mycelium.distribution.reputation;

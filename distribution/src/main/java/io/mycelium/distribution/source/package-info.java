@@ -1,13 +1,13 @@
 /**
- * Where bytes may come from.
+ * The sources that bundles are downloaded from.
  *
- * <p>A {@link io.mycelium.distribution.source.Source} opens a session per bundle; the session says
- * which chunks it has and delivers them one at a time. Sources never check digests and are never
- * believed: whoever takes a chunk from them hashes it before it is written.
+ * <p>A {@link io.mycelium.distribution.source.Source} opens one session per bundle; the session
+ * lists its chunks and delivers them one at a time. Sources do not check digests: the caller must
+ * verify every chunk before writing it, even one from a trusted source.
  *
- * <p>Here live the two trusted sources that need no other service: a folder of bundle files and a
- * web server. The content is the last part of a bundle file, so both find it by counting back from
- * the end: the file is read at {@code length - contentBytes + offset}. Peers are in {@code peer}.
+ * <p>This package has the two trusted sources that need no other service: a folder of bundle files
+ * and a web server. The content is the last part of a bundle file, so both read a chunk at {@code
+ * length - contentBytes + offset}. Peer sources are in the package {@code peer}.
  */
 @NullMarked
 package io.mycelium.distribution.source;

@@ -15,23 +15,23 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides who is asked for which chunk. Facts and the time go in, effects come out; it has no
- * clock, thread or I/O and is used by one thread.
+ * A state machine that decides which source is asked for which chunk of one download. It takes
+ * facts and the time and returns effects. It has no clock, thread or I/O, and is not thread-safe.
  *
- * <p>Peers are asked first, several at once, each chunk of one of them, so that a bad chunk has one
- * culprit. From outside the zone comes only what no usable peer inside has, and {@link SourceTurns}
- * say which node brings it. So it is with a peer that has everything, while others give enough: its
- * uploads are for what nobody else has yet. When nothing is left to ask for, an idle source is
- * asked once more for what is overdue elsewhere.
+ * <p>Peers are asked first, several at once. Each chunk comes whole from one peer, so a bad chunk
+ * identifies its sender. Only chunks that no usable peer in the zone has come from outside it, and
+ * {@link SourceTurns} says which node fetches them. Likewise, while other peers are fast enough, a
+ * peer with the whole bundle is asked only for chunks that no other has. Once all chunks are
+ * requested, an idle source gets a duplicate (hedged) request for an overdue one.
  *
- * <p>INVARIANT: while chunks are missing, a request is on its way, a source is being opened, a
- * limit in time is running, or the transfer has failed. Ticks make time pass.
+ * <p>INVARIANT: while chunks are missing, a request is in flight, a source is being opened, a
+ * timeout is pending, or the transfer has failed. Ticks advance the time.
  */
 public final class TransferScheduler {
-  /** For this part of the time until all was asked for, what peers owe is left to peers. */
+  /** The grace period is the time taken to request all chunks, divided by this number. */
   private static final int GRACE_PART = 10;
 
-  /** But for no more than this part of the time after which a transfer has stalled. */
+  /** The grace period is at most the stall timeout divided by this number. */
   private static final int MAX_GRACE_PART = 4;
 
   private final ContentLayout layout;
@@ -43,19 +43,19 @@ public final class TransferScheduler {
   private final int longestChunkBytes;
   private final long begunAtNanos;
 
-  /** How long it took until all was asked for; -1 before. Set once, so no peer can draw it out. */
+  /** The time taken to request all chunks; -1 until then. Set once, so no peer can extend it. */
   private long untilEndgameNanos = -1;
 
-  /** When a source came, or had or gave something new. */
+  /** When a source last became ready, announced chunks or delivered a missing one. */
   private long progressAtNanos;
 
-  /** When a chunk came, or a source that has one for the first time. */
-  private long hopeAtNanos;
+  /** When a missing chunk last arrived, or a source with one first became ready. */
+  private long usefulAtNanos;
 
   private boolean finished;
 
   /**
-   * A scheduler for what is missing.
+   * Creates a scheduler for the missing chunks of a bundle.
    *
    * @param random breaks ties between equally rare chunks
    */
@@ -72,12 +72,12 @@ public final class TransferScheduler {
     this.picker = new ChunkPicker(missing, longestChunkBytes, clock, random, nowNanos);
     this.neighbours = new Neighbours(picker, limits, nowNanos);
     this.progressAtNanos = nowNanos;
-    this.hopeAtNanos = nowNanos;
+    this.usefulAtNanos = nowNanos;
     this.begunAtNanos = nowNanos;
   }
 
   /**
-   * Takes a fact and says what is to be done now.
+   * Applies a fact and returns the effects to execute now.
    *
    * @param now monotonic nanoseconds, never less than before
    */
@@ -121,7 +121,7 @@ public final class TransferScheduler {
     return chunks;
   }
 
-  /** Most facts do: a source that can give more was asked for it already. */
+  /** Whether the review can wait for a tick: a source with free capacity was already asked. */
   private static boolean waitsForTheNextTick(TransferFact fact) {
     return fact instanceof TransferFact.Gained
         || fact instanceof TransferFact.Receiving
@@ -148,7 +148,7 @@ public final class TransferScheduler {
     progressAtNanos = now;
     if (!source.wasOfUse && picker.isOfUse(source)) {
       source.wasOfUse = true;
-      hopeAtNanos = now;
+      usefulAtNanos = now;
     }
   }
 
@@ -177,7 +177,7 @@ public final class TransferScheduler {
     if (picker.isMissing(chunk)) {
       picker.arrived(chunk, now);
       progressAtNanos = now;
-      hopeAtNanos = now;
+      usefulAtNanos = now;
       if (source != null) {
         source.restoreRetries();
       }
@@ -192,7 +192,7 @@ public final class TransferScheduler {
     }
   }
 
-  /** Spares the sources that were asked as well. */
+  /** Cancels the duplicate requests for a chunk that has arrived. */
   private void withdraw(int chunk) {
     if (picker.isOnTheWay(chunk)) {
       for (SourceState source : neighbours.all()) {
@@ -220,7 +220,7 @@ public final class TransferScheduler {
     }
   }
 
-  /** Lets a source go, for good unless it may be tried again. */
+  /** Disconnects a source, permanently unless it may be retried. */
   private void drop(SourceState source, String reason, long now) {
     if (source.isReady() || source.isOpening()) {
       release(source, reason);
@@ -256,7 +256,7 @@ public final class TransferScheduler {
     }
   }
 
-  /** Looks at all sources: whom to contact, whom to ask for more, and whether there is hope. */
+  /** Reviews all sources: opens new ones, requests more chunks, and fails a stuck transfer. */
   private void review(long now) {
     clock.review(
         neighbours.peersGiveEnough(longestChunkBytes, now),
@@ -323,11 +323,11 @@ public final class TransferScheduler {
   }
 
   /**
-   * Whether an idle source is asked for what another one owes: after a while, and at most once; a
-   * trusted one not while a peer is only as slow as ever and all together are fast enough. While
-   * peers give nothing, a trusted source is asked at once for what only they owe, be it two of
-   * them: else they could pass a chunk on among themselves for long. It waits out {@link #isInGrace
-   * the grace} first.
+   * Whether a request in flight may be duplicated to an idle source: only after a delay, and only
+   * once. A trusted source is not asked while the peer keeps its usual pace and the peers together
+   * are fast enough. While peers deliver nothing, a trusted source is asked at once for a chunk
+   * requested only from peers, even from two, or they could pass the request among themselves for
+   * long. In both cases a trusted source first waits for {@link #isInGrace the grace period}.
    */
   private boolean mayHedge(SourceState idle, SourceState owner, Flight flight, long now) {
     if (!idle.isPeer() && owner.isPeer() && isInGrace(now)) {
@@ -348,8 +348,8 @@ public final class TransferScheduler {
   }
 
   /**
-   * Over slow links every chunk takes seconds. Each node would fetch its last dozen from a trusted
-   * source as well, to save a few hundredths of its time.
+   * Whether requests to peers are not yet hedged to trusted sources. Otherwise, on slow links, each
+   * node would fetch its last dozen chunks from a trusted source too, to save a few percent.
    */
   private boolean isInGrace(long now) {
     long grace =
@@ -358,8 +358,8 @@ public final class TransferScheduler {
   }
 
   private void failIfStuck(long now) {
-    // Sources that are full, or give nothing, are found again and again.
-    boolean stalled = now - hopeAtNanos >= limits.stalledAfter().toNanos();
+    // Busy or useless sources are rediscovered repeatedly, so finding one is not progress.
+    boolean stalled = now - usefulAtNanos >= limits.stalledAfter().toNanos();
     if (stalled || neighbours.all().stream().noneMatch(source -> mayGive(source, now))) {
       Map<SourceId, String> reasons = new LinkedHashMap<>();
       neighbours.all().forEach(source -> reasons.put(source.id, whyNot(source)));

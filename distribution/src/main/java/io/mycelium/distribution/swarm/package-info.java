@@ -1,15 +1,15 @@
 /**
- * Who is asked for which chunk.
+ * Download scheduling: decides which source is asked for which chunk.
  *
- * <p>{@link io.mycelium.distribution.swarm.TransferScheduler} is a state machine: a {@link
- * io.mycelium.distribution.swarm.TransferFact} and the time go in, {@link
- * io.mycelium.distribution.swarm.TransferEffect}s come out. A source goes from offered to opening
- * to ready to ended; a trusted source may go back to offered a few times. A source that sends a
- * chunk with another digest than the signed one is never used again.
+ * <p>{@link io.mycelium.distribution.swarm.TransferScheduler} is a state machine that takes a
+ * {@link io.mycelium.distribution.swarm.TransferFact} and the time, and returns {@link
+ * io.mycelium.distribution.swarm.TransferEffect}s. A source moves through the phases offered,
+ * opening, ready and ended; a trusted source may return to offered a few times. A source that sends
+ * a chunk that does not match its signed digest is never used again.
  *
- * <p>The engine that carries out the effects with threads and sockets is {@link
- * io.mycelium.distribution.download.ComponentDistributionClient}; tests carry them out with a list
- * of honest, lying, dying and slow sources and a clock that is a number.
+ * <p>{@link io.mycelium.distribution.download.ComponentDistributionClient} executes the effects
+ * with threads and sockets. Tests execute them against simulated honest, dishonest, failing and
+ * slow sources, with a simulated clock.
  */
 @NullMarked
 package io.mycelium.distribution.swarm;

@@ -6,11 +6,11 @@ import org.bouncycastle.crypto.params.Ed25519PublicKeyParameters;
 import org.bouncycastle.crypto.signers.Ed25519Signer;
 
 /**
- * Checks signatures of Ed25519, RFC 8032. A node does so with each card and each release that it
- * hears of, and the library takes a fifth of the JDK's time for one.
+ * Verifies Ed25519 signatures (RFC 8032). A node verifies every card and release that it receives,
+ * and Bouncy Castle does so in a fifth of the JDK's time.
  */
 public final class Ed25519 {
-  // What stands before the 32 bytes of a key in a DER SubjectPublicKeyInfo, RFC 8410.
+  // The prefix before the 32 key bytes in a DER SubjectPublicKeyInfo (RFC 8410).
   private static final byte[] KEY_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
   private static final int ENCODED_KEY_BYTES =
       KEY_PREFIX.length + Ed25519PublicKeyParameters.KEY_SIZE;
@@ -18,7 +18,7 @@ public final class Ed25519 {
   private Ed25519() {}
 
   /**
-   * Whether the key has signed the message. What is no key has signed nothing.
+   * Whether the signature is valid for this key and message; false for a malformed key.
    *
    * @param publicKey a SubjectPublicKeyInfo, as certificates have it
    */
@@ -31,7 +31,7 @@ public final class Ed25519 {
             signature);
   }
 
-  /** The same for the 32 bytes of a key alone. */
+  /** Verifies a signature against a raw 32-byte key. */
   static boolean verifiesRaw(byte[] rawKey, byte[] message, byte[] signature) {
     Ed25519PublicKeyParameters key;
     try {

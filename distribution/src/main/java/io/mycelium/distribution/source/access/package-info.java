@@ -1,5 +1,5 @@
 /**
- * What a client needs to reach a web server or registry: logins, proxies and addresses.
+ * The client settings for reaching a web server or registry: logins, proxies and addresses.
  *
  * <p>{@link io.mycelium.distribution.source.access.Login} reads credentials from a one-line file,
  * Docker's {@code config.json} or Maven's {@code settings.xml}. {@link
