@@ -24,7 +24,7 @@ public interface JournalReader extends AutoCloseable {
     return eventsAfter(ordering, "", limit);
   }
 
-  /** The same for entities whose id has this prefix. */
+  /** The feed, restricted to entities whose id has this prefix. */
   List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit);
 
   /** An index that the feed has reached: the newest, or 0 if the store can't tell cheaply. */
@@ -35,16 +35,16 @@ public interface JournalReader extends AutoCloseable {
   /** The ids with this prefix, sorted, those after {@code after}, at most {@code limit}. */
   List<String> persistenceIds(String prefix, String after, int limit);
 
-  /** The ids with this prefix of entities that have open work, in the same way. */
+  /** Like {@link #persistenceIds}, but only for entities that have open work. */
   List<String> openIds(String prefix, String after, int limit);
 
-  /** The stub of an archived entity. Such an entity has no rows, and no list of ids has it. */
+  /** The stub of an archived entity. Such an entity has no rows and is in no list of ids. */
   Optional<Stub> stub(String persistenceId);
 
   /** The stubs of the entities with this id prefix, sorted by id, those after {@code after}. */
   List<Stub> stubs(String prefix, String after, int limit);
 
-  /** Hands out every row of one entity from {@code from}, in order. */
+  /** Passes every row of one entity from {@code from} on to the action, in order. */
   default void forEach(String persistenceId, long from, Consumer<StoredRow> action) {
     int page = 500;
     long next = from;
@@ -61,13 +61,13 @@ public interface JournalReader extends AutoCloseable {
     return events(persistenceId, from, to, limit).stream().map(StoredRow::envelope).toList();
   }
 
-  /** Returns when what was read is durable. A store may show events just before they are. */
+  /** Waits until all rows read so far are durable; a store may show them slightly earlier. */
   default void awaitDurable() {}
 
-  /** Returns when the store has answered. */
+  /** Checks that the store answers. */
   void check();
 
-  /** A monotonic clock that stands still from a read that fails to the next that succeeds. */
+  /** A monotonic clock that pauses from a failed read until the next successful one. */
   long nanos();
 
   @Override

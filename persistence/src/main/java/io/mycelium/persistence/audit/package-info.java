@@ -1,4 +1,4 @@
-/** What can be told from the log alone: that it is unchanged, and any state at any time. */
+/** Verifies the hash chains of the event log, and replays it to the state at any past time. */
 @NullMarked
 package io.mycelium.persistence.audit;
 

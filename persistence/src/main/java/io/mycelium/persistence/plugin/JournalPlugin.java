@@ -35,7 +35,7 @@ public final class JournalPlugin extends AsyncWriteJournal {
   private final BlockingCalls reads;
   private final ReadAhead ahead;
 
-  /** Made by Pekko; configured by {@code mycelium.journal}. */
+  /** Instantiated by Pekko; configured by {@code mycelium.journal}. */
   public JournalPlugin() {
     JournalSettings settings = JournalSettings.of(context().system());
     this.serialization = SerializationExtension.get(context().system());
