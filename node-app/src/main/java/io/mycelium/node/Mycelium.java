@@ -22,11 +22,11 @@ import java.util.ServiceLoader;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
-/** The entry point of everything: command line, warden and node are one program. */
+/** The main class of the command line, the warden and the node, which are one program. */
 public final class Mycelium {
   private Mycelium() {}
 
-  /** Runs one verb and ends with its exit code. */
+  /** Runs one command and exits with its exit code. */
   public static void main(String[] arguments) {
     // Digits and the case of letters must not depend on the user's language.
     Locale.setDefault(Locale.ENGLISH);
@@ -35,9 +35,9 @@ public final class Mycelium {
     System.exit(node ? runNode() : ProcessConsole.execute(commandLineFor(arguments), arguments));
   }
 
-  /** A node is started by its warden, not by people: no start of it pays for a command line. */
+  /** Runs a node. Only the warden starts one, so this skips the cost of building the parser. */
   private static int runNode() {
-    // There is none when people try this, who are told below that it is not for them.
+    // The property is missing in a manual start, which is refused below with an explanation.
     Optional.ofNullable(System.getProperty(OwnProgram.DIRECTORY))
         .map(Path::of)
         .ifPresent(NodeLog::hold);
@@ -53,13 +53,13 @@ public final class Mycelium {
     }
   }
 
-  /** As much of the command line as these arguments need. */
+  /** Builds only the part of the command line that these arguments need. */
   static CommandLine commandLineFor(String... arguments) {
     String verb = arguments.length == 0 ? "" : arguments[0];
     return RootCommand.commandLineOf(verb).orElseGet(Mycelium::commandLine);
   }
 
-  /** The command line with all its verbs. */
+  /** Builds the command line with all its commands. */
   static CommandLine commandLine() {
     CommandLine line =
         RootCommand.commandLine()

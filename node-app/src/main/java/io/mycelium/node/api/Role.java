@@ -1,12 +1,12 @@
 package io.mycelium.node.api;
 
-/** What a token allows; each role includes those before it. */
+/** The permission level of an API token; each role includes those before it. */
 public enum Role {
-  /** Reads. */
+  /** May only read. */
   VIEWER,
-  /** Submits and cancels tasks, carries signed statements, drains nodes. */
+  /** May also submit and cancel tasks, append signed statements and drain nodes. */
   OPERATOR,
-  /** Everything. */
+  /** May call every route. */
   ADMIN;
 
   /** Whether this role includes the other. */

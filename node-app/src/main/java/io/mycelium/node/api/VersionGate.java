@@ -15,11 +15,11 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Refuses a command that would write something which a node can't read, until every node that is
- * not removed has the version that reads it. Nodes that are down count, because they may return.
+ * Refuses a command that would write data which some node can't read, until every node that is not
+ * removed runs a version that can. Nodes that are down count, because they may return.
  *
- * <p>A node records its version in the name of its start, a text that older nodes store without
- * looking at it. A node that goes back to such a version therefore loses the record.
+ * <p>A node records its version in its start name, a string that older versions store without
+ * parsing it. A node that is downgraded to such a version therefore has no recorded version.
  */
 public final class VersionGate {
   /** The version of the nodes that record none. */
@@ -33,10 +33,10 @@ public final class VersionGate {
   private final Map<Version, Version> apis;
 
   /**
-   * A gate for one fleet.
+   * Creates the gate of one fleet.
    *
-   * @param nodes as {@code get nodes} lists them. Blocks
-   * @param names of the nodes that the list does not name
+   * @param nodes supplies the nodes as {@code get nodes} lists them; may block
+   * @param names supplies the names of nodes that have none in that list
    */
   public VersionGate(Supplier<List<Resource>> nodes, Supplier<NodeNames> names) {
     this(nodes, names, APIS);
@@ -49,19 +49,19 @@ public final class VersionGate {
     this.apis = apis;
   }
 
-  /** Names a start of this program. */
+  /** The start name of a node process: this program's version and the process's unique id. */
   public static String startName(UUID process) {
     return ProgramVersion.CURRENT + " " + process;
   }
 
-  /** The version in the name of a start; empty if that program recorded none. */
+  /** The version in a start name; empty if that program recorded none. */
   public static Optional<String> versionOf(String startName) {
     int space = startName.indexOf(' ');
     return space < 0 ? Optional.empty() : Optional.of(startName.substring(0, space));
   }
 
   /**
-   * Why something can't be used yet; empty if it can. Blocks.
+   * The refusal of a feature that not every node supports yet; empty if all do. Blocks.
    *
    * @param what the subject of the refusal, such as {@code "a snapshot of a volume"}
    * @param since the first version of the program that reads it
@@ -73,7 +73,7 @@ public final class VersionGate {
         : decide(what, since, nodes.get(), names.get());
   }
 
-  /** The same for a statement. The release log refuses a malformed one in its own words. */
+  /** The refusal of a release statement. A malformed one is left for the release log to refuse. */
   public Optional<Outcome.Refused> refusal(byte[] statement) {
     Version since;
     try {
@@ -100,7 +100,7 @@ public final class VersionGate {
     };
   }
 
-  /** No upgrade to this program helps a bundle for an unknown API, so that one is not held back. */
+  /** The first program version with this API. An unknown API passes, as no upgrade would help. */
   private Version since(VersionRange api) {
     return apis.entrySet().stream()
         .filter(each -> api.contains(each.getKey()))

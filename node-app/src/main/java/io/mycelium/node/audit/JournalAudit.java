@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 
 /** Answers audit queries by replaying a journal: that of a running fleet, or an exported one. */
 public final class JournalAudit implements FleetAudit {
-  /** Bounds the heap and the processors that replays take from a node. */
+  /** The most concurrent replays, which bounds the heap and CPU that they take from a node. */
   private static final int MAX_RUNNING = 2;
 
   private final JournalReader journal;
@@ -40,7 +40,7 @@ public final class JournalAudit implements FleetAudit {
    * An audit of one journal.
    *
    * @param journal must hold each of its entities from the first event on
-   * @param known the fleet's release log as far as it is verified already; without a node, {@code
+   * @param known the verified part of the fleet's release log; without a node, {@code
    *     ReleaseLog.rootedIn(root)}
    */
   public JournalAudit(JournalReader journal, Supplier<ReleaseLog> known) {

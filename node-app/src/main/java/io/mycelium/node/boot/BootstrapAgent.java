@@ -39,7 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns a process into a node: joins the fleet, serves its API, reports READY, obeys its warden.
+ * Starts a node in this process: joins the fleet, serves the API, reports READY, and then executes
+ * the warden's commands.
  */
 public final class BootstrapAgent {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapAgent.class);
@@ -52,10 +53,10 @@ public final class BootstrapAgent {
     this.node = node;
   }
 
-  /** Work inside a node that runs. */
+  /** A callback that runs inside a started node. */
   @FunctionalInterface
   public interface Visitor {
-    /** Does it; the node leaves the fleet when this returns. */
+    /** Does the work; the node leaves the fleet when this method returns. */
     void visit(ActorSystem<?> system, Entities entities);
   }
 
@@ -66,7 +67,7 @@ public final class BootstrapAgent {
     agent.stop();
   }
 
-  /** Runs a node as long as its visitor has work in it. */
+  /** Runs a node until the visitor returns. */
   public static void run(NodeChannel channel, Visitor visitor) {
     BootstrapAgent agent = begin(channel);
     try {
@@ -108,7 +109,7 @@ public final class BootstrapAgent {
             why -> {
               throw new WardenException(why);
             });
-    // Whom the authority has signed may join; the provider has checked that before it asks.
+    // Any unrevoked node may join; the TLS provider has already verified its certificate.
     BasicNetworking networking = new BasicNetworking(settings, id -> !revoked.has(new NodeId(id)));
     Consumer<String> ended =
         reason -> {
@@ -150,7 +151,7 @@ public final class BootstrapAgent {
                 address,
                 machineRoutes),
             ended,
-            // Copies of a fleet on loopback form a cluster each, and meet only in the journal.
+            // Copies of a loopback fleet form separate clusters; only the journal reveals them.
             embedded || address.isAdvertised() ? ended : lasting.andThen(ended));
     networking.beforeTermination(node::close);
     channel.report(

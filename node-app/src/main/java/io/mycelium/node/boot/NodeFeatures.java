@@ -91,7 +91,7 @@ final class NodeFeatures implements AutoCloseable {
     return started;
   }
 
-  /** What the HTTP API reads and commands. */
+  /** The parts of this node that the HTTP API queries and sends commands to. */
   LiveFleet.Parts api(
       JournalReader journal, NodeSetup setup, Supplier<Readiness> readiness, ProofWiring proof) {
     NodeMetrics node = new NodeMetrics(context.system(), context.spores(), context.registry());
@@ -146,7 +146,7 @@ final class NodeFeatures implements AutoCloseable {
         Stream.concat(taskMetrics.histograms().stream(), latencies.histograms().stream()).toList());
   }
 
-  /** Counts the tasks whose entities live here. */
+  /** The metrics of the tasks whose entities this node hosts. */
   TaskMetrics taskMetrics() {
     return taskMetrics;
   }
@@ -156,7 +156,7 @@ final class NodeFeatures implements AutoCloseable {
     return cache.cache().disk();
   }
 
-  /** Why the node can't write its directory. */
+  /** The reason why the node can't write its directory; empty if it can. */
   Optional<String> directoryProblem() {
     return agent.directoryProblem();
   }
@@ -166,7 +166,7 @@ final class NodeFeatures implements AutoCloseable {
     return agent.line();
   }
 
-  /** The facilities of components that the API takes part in. */
+  /** The wiring of the component facilities that the HTTP API also uses. */
   ContextWiring ports() {
     return ports;
   }
@@ -176,7 +176,7 @@ final class NodeFeatures implements AutoCloseable {
     return security;
   }
 
-  /** The release log as this node follows it. */
+  /** This node's verified copy of the release log. */
   FollowedReleases releases() {
     return releases;
   }
@@ -200,7 +200,7 @@ final class NodeFeatures implements AutoCloseable {
     ports.close();
     cache.close();
     runtime.close();
-    // Within their limit; what is left then is ended by whoever has started this process.
+    // Both waits are bounded; the process that started this one kills any leftovers.
     programsEnd.join();
     k3sEnd.join();
     context.blocking().shutdownNow();

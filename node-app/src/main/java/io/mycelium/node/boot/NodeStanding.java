@@ -13,9 +13,9 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Asks the memory of this node what the node is now, and puts it on the node's card. When the
- * memory knows of a newer start, or takes this one for lost, this process must end: whatever it
- * still does is void.
+ * An actor that polls this node's {@code NodeActor} and copies the node's kind and drain state to
+ * its card. If the entity reports a newer incarnation, or this one as lost, the process must exit,
+ * because its further work is void.
  */
 final class NodeStanding {
   private static final Duration EVERY = Duration.ofSeconds(1);
@@ -29,10 +29,10 @@ final class NodeStanding {
   private NodeStanding() {}
 
   /**
-   * A watch on this start of a node.
+   * Creates the actor for one incarnation of a node.
    *
-   * @param ended hears that this start was declared lost
-   * @param superseded hears that there is a newer start
+   * @param ended called with the reason if this incarnation was declared lost
+   * @param superseded called with the reason if a newer incarnation exists
    */
   static Behavior<Void> create(
       NodeId node,

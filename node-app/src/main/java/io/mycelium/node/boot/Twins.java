@@ -13,8 +13,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.pattern.Patterns;
 
 /**
- * Finds out whether this node runs already at another address, as after its directory was copied.
- * Of two such members the older one stays.
+ * Detects that this node already runs at another address, for example because its directory was
+ * copied. Of two such members the older one stays.
  */
 final class Twins {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
@@ -22,8 +22,8 @@ final class Twins {
   private Twins() {}
 
   /**
-   * Why this member must not start. Blocks until each older member with its id has answered or has
-   * been removed, as the last start of a machine that has moved soon is.
+   * The reason why this member must not start, if any. Blocks until an older member with the same
+   * node id answers or all are removed, as soon happens to the old member of a moved machine.
    */
   static Optional<String> refusal(ActorSystem<?> system, String name) {
     Cluster cluster = Cluster.get(system);

@@ -1,4 +1,4 @@
-/** Probes what the machine of a node can do. */
+/** Detects the capabilities of a node's machine. */
 @NullMarked
 package io.mycelium.node.capability;
 

@@ -1,7 +1,7 @@
 /**
- * The main job on real input, as a person would do it: each step gives the verbs of the command
- * line to a fleet of three real processes, looks at what came of it, and notes what it measured. A
- * step that does not see what it must see fails, and the demo with it.
+ * The {@code demo} command: the product's main use case, end to end on real input. Each step runs
+ * commands against a fleet of three real processes, checks the result and records its measurements.
+ * If a check fails, the step and the whole demo fail.
  */
 @NullMarked
 package io.mycelium.node.demo;

@@ -1,5 +1,5 @@
 /**
- * The fleet directory and who belongs to a fleet: its certificate authority, API tokens, locks and
+ * The fleet directory and the fleet's membership: certificate authority, API tokens, locks and
  * revoked nodes.
  */
 @NullMarked

@@ -36,7 +36,7 @@ public final class ClusterFormation {
   private long unchangedSince;
   private boolean foreignBefore;
 
-  /** The formation as one start of a node takes part in it. */
+  /** Creates the formation state of one node process, identified by {@code self}. */
   public ClusterFormation(SharedRecords store, ClusterRecord.Seed self, LongSupplier nanos) {
     this.records = new Records<>(store, "cluster", ClusterRecord.class);
     this.self = self;
@@ -44,9 +44,9 @@ public final class ClusterFormation {
   }
 
   /**
-   * One step of a node that is no member yet.
+   * Runs one step for a node that is not a member yet.
    *
-   * @return whom to join, which is empty if the node must form the cluster; nothing if it must wait
+   * @return the seeds to join, an empty list to form the cluster, or no value to keep waiting
    */
   public Optional<List<MemberAddress>> asCandidate() {
     ClusterRecord before = last;
@@ -87,10 +87,10 @@ public final class ClusterFormation {
   }
 
   /**
-   * One step of a member. It writes the record if that is outdated or nobody else has written it.
+   * Runs one step for a member: rewrites the record if it is outdated or was not refreshed.
    *
-   * @param members those that are up, with this one
-   * @return false if the record is gone or is that of another cluster, so that this node must end
+   * @param members the members that are up, including this one
+   * @return false if the record is missing or belongs to another cluster; this node must then exit
    */
   public boolean asMember(List<ClusterRecord.Seed> members) {
     seen.removeAll(Set.copyOf(members));
@@ -102,7 +102,7 @@ public final class ClusterFormation {
       return false;
     }
     if (Collections.disjoint(seen, read.value().seeds())) {
-      // Asked twice, because gossip may be about to bring the members in the record.
+      // Must happen twice in a row: gossip may be about to announce the record's members.
       boolean confirmed = foreignBefore;
       foreignBefore = true;
       return !confirmed;

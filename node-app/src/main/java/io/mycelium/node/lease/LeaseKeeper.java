@@ -41,7 +41,7 @@ public final class LeaseKeeper {
   private static final Duration TICK = Duration.ofMillis(250);
   private static final int TICKS_PER_PROBE = 4;
 
-  /** A moment by the clock without this process's pauses, and by the machine's. */
+  /** An instant on two clocks: one that excludes this process's pauses, and the machine's. */
   private record Moment(long runningNanos, long machineNanos) {
     static final Comparator<Moment> ORDER = Comparator.comparingLong(Moment::runningNanos);
   }
@@ -167,7 +167,7 @@ public final class LeaseKeeper {
     }
   }
 
-  /** Ends the JVM at once, with all that it runs. */
+  /** Halts the JVM at once, including all tasks that run in it. */
   public static void halt(String reason) {
     LOG.error("this node is exiting, so that its tasks can run elsewhere: {}", reason);
     Runtime.getRuntime().halt(LEASE_LOST);

@@ -25,18 +25,18 @@ public final class LeaseWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
   private static final Duration KILL_LIMIT = Duration.ofSeconds(1);
 
-  /** After a pause of the warden this long, the nodes get as long to renew: all may have paused. */
+  /** After a warden pause this long, nodes get as long to renew: they may have paused too. */
   private static final Duration PAUSE = Duration.ofSeconds(3);
 
   private final LongSupplier nanos;
 
-  /** For the lease of each ended JVM, how many attempts were spared last. */
+  /** For the lease of each exited JVM, how many attempts the last check left running. */
   private final Map<NodeLease, Integer> spared = new HashMap<>();
 
   private long lookedNanos;
   private long resumedNanos;
 
-  /** A watch by the machine's monotonic clock. */
+  /** Creates a watch that uses the machine's monotonic clock. */
   public LeaseWatch(LongSupplier nanos) {
     this.nanos = nanos;
     this.lookedNanos = nanos.getAsLong();
@@ -46,7 +46,7 @@ public final class LeaseWatch {
   /**
    * Enforces the leases of one node; to be called several times a second.
    *
-   * @param pid the node's JVM; 0 if it has none
+   * @param pid the process id of the node's JVM; 0 if it has none
    * @param kill kills that JVM
    */
   public void enforce(Path directory, long pid, Runnable kill) {
@@ -91,8 +91,8 @@ public final class LeaseWatch {
   }
 
   /**
-   * Ends the processes of a node whose JVM has ended, except those of continuing attempts.
-   * Completes with those that are left after the limit.
+   * Ends the processes of a node whose JVM has exited, except those of continuing attempts.
+   * Completes with the ids of the processes that still run after the limit.
    */
   public CompletableFuture<List<Long>> endProcesses(Path directory, String node, Duration limit) {
     return ProcessTree.of(node + ":")
@@ -100,7 +100,7 @@ public final class LeaseWatch {
         .end(Optional.empty(), limit);
   }
 
-  /** Ends the processes of continuing attempts too, for the warden stops. */
+  /** Ends all processes, including those of continuing attempts, when the warden stops. */
   public static void endAll(Path directory) {
     files(directory)
         .read()

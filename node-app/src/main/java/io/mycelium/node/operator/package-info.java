@@ -1,6 +1,6 @@
 /**
- * What an operator reads: the program's version, progress, and the exceptions whose message is
- * shown without a stack trace.
+ * Text for operators: the program's version, progress, and the exceptions whose message is shown
+ * without a stack trace.
  */
 @NullMarked
 package io.mycelium.node.operator;

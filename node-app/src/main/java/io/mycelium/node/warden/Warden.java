@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the nodes of one fleet on this machine running. All decisions are taken on one thread; the
- * processes, their lines and the orders of the command line only report to it.
+ * The supervisor of one fleet's node processes on this machine. One thread makes all decisions;
+ * process exits, node connections and command line requests only post work to that thread.
  */
 public final class Warden implements AutoCloseable {
   /** How many nodes start at the same time: each takes a processor for some seconds. */
@@ -38,8 +38,8 @@ public final class Warden implements AutoCloseable {
   private static final long STEADY_NANOS = Duration.ofSeconds(60).toNanos();
   private static final long TICK_MS = 100;
 
-  /** How long a node that runs already is waited for: it calls every 2 s at least. */
-  private static final long CALL_NANOS = Backoff.MAX.multipliedBy(5).toNanos();
+  /** How long to wait for an already running node to connect; it retries at least every 2 s. */
+  private static final long CONNECT_WAIT_NANOS = Backoff.MAX.multipliedBy(5).toNanos();
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
   private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
@@ -65,23 +65,23 @@ public final class Warden implements AutoCloseable {
   private boolean stopping;
   private boolean unpublished;
 
-  /** Writes a backup of the fleet into a file; returns what it holds, in words. */
+  /** Writes a backup of the fleet into a file, and returns a description of its contents. */
   @FunctionalInterface
   interface BackupOrder {
     String write(Path file, Consumer<String> progress);
   }
 
   /**
-   * What a warden is to do.
+   * The configuration of a warden.
    *
    * @param fleet the fleet
-   * @param names its nodes, all admitted
-   * @param ports where their APIs listen
-   * @param journal the file that says where the journal listens
-   * @param secret what calls must carry
-   * @param backup how the fleet is backed up
-   * @param renewal gives a node that is about to start another certificate, if it needs one
-   * @param replacement puts a new node into the place of one that does not run
+   * @param names the names of its nodes, all already admitted
+   * @param ports the ports of their HTTP APIs
+   * @param journal the journal's connection file
+   * @param secret the secret that every connection to the warden must present
+   * @param backup writes a backup of the fleet
+   * @param renewal renews a node's certificate before its start, if needed
+   * @param replacement replaces a stopped node by a new one of the same name
    */
   record Plan(
       FleetDirectory fleet,
@@ -94,10 +94,10 @@ public final class Warden implements AutoCloseable {
       Consumer<String> replacement) {}
 
   /**
-   * Begins to keep nodes running.
+   * Starts to supervise the nodes.
    *
-   * @param before the nodes as the warden before left them; those that still run are adopted
-   * @param deaths attests what ends
+   * @param before the nodes as the previous warden recorded them; running ones are adopted
+   * @param deaths signs the death notices of exited nodes
    * @param changes called with each change of the state, on the warden's thread
    */
   Warden(
@@ -124,7 +124,7 @@ public final class Warden implements AutoCloseable {
     loop.every(TICK_MS, this::tick);
   }
 
-  /** Waits until it was told to stop and all its nodes have ended. */
+  /** Waits until the warden has been stopped and all its nodes have exited. */
   public void awaitStopped() throws InterruptedException {
     stopped.await();
   }
@@ -169,7 +169,7 @@ public final class Warden implements AutoCloseable {
             leases.enforce(plan.fleet().node(name), node.process().pid(), () -> kill(name)));
     for (StartPlan.Start start : StartPlan.next(nodes.values(), nanos.getAsLong(), MAX_STARTING)) {
       try {
-        if (!mayCall(start.name())) {
+        if (!mayConnect(start.name())) {
           start(start);
         }
       } catch (WardenException e) {
@@ -180,11 +180,12 @@ public final class Warden implements AutoCloseable {
   }
 
   /**
-   * Whether a process that this warden does not know runs the node, and may still call. One that
-   * was started beside it would be refused, and whoever waits for the fleet would hear of that.
+   * Whether a process unknown to this warden runs the node and may still connect. A second process
+   * would be refused, and a command that waits for the fleet would report that failure.
    */
-  private boolean mayCall(String name) {
-    return nanos.getAsLong() - begunNanos < CALL_NANOS && NodeLock.isHeld(plan.fleet().node(name));
+  private boolean mayConnect(String name) {
+    return nanos.getAsLong() - begunNanos < CONNECT_WAIT_NANOS
+        && NodeLock.isHeld(plan.fleet().node(name));
   }
 
   private void start(StartPlan.Start start) {
@@ -215,7 +216,7 @@ public final class Warden implements AutoCloseable {
     process.onEnd(how -> loop.later(() -> ended(name, process, how)));
   }
 
-  /** Replaces a node that was to be, now that it does not run; returns why it can't, if so. */
+  /** Replaces a stopped node if that was requested; returns the reason if it fails. */
   private Optional<String> replace(String name) {
     if (!toReplace.remove(name)) {
       return Optional.empty();
@@ -233,7 +234,7 @@ public final class Warden implements AutoCloseable {
     try {
       plan.renewal().accept(name);
     } catch (WardenException e) {
-      // The node runs with the certificate that it has, as long as that holds.
+      // The node keeps its current certificate for as long as that is valid.
       LOG.warn("{}", e.getMessage());
     }
   }
@@ -247,7 +248,7 @@ public final class Warden implements AutoCloseable {
     return node;
   }
 
-  /** A node's process has opened its line. */
+  /** Registers the connection that a node's process has opened. */
   void opened(WardenCall.Hello hello, NodeLine line) {
     String name = hello.name();
     if (!hello.fleet().equals(plan.fleet().fleet())) {
@@ -268,7 +269,7 @@ public final class Warden implements AutoCloseable {
     }
   }
 
-  // It holds the lock of the node's directory, so whatever was started beside it can't run.
+  // The connecting process holds the node's directory lock, so no other process can run the node.
   private void adopt(WardenCall.Hello hello) {
     ProcessHandle handle =
         hello
@@ -287,7 +288,7 @@ public final class Warden implements AutoCloseable {
     LOG.info("adopted {}, process {}, which has called", hello.name(), handle.pid());
   }
 
-  /** A node has reported over its line. */
+  /** Handles a report that a node has sent over its connection. */
   void said(WardenCall.Hello hello, ControlLine report) {
     if (!node(hello.name()).process().isSame(hello.process())) {
       return;
@@ -315,13 +316,13 @@ public final class Warden implements AutoCloseable {
     change(node(name).ready(ready));
   }
 
-  /** A node can't run. */
+  /** Records that a node can't run. */
   void refused(String name, ControlLine.Refused why) {
     LOG.error("{} can't run: {}", name, why.message());
     change((why.lasting() ? node(name).held() : node(name)).refused(why.message()));
   }
 
-  /** A line is broken; its process may go on. */
+  /** Forgets a closed connection; the node's process may still run. */
   void closed(String name, NodeLine line) {
     lines.remove(name, line);
   }
@@ -374,7 +375,7 @@ public final class Warden implements AutoCloseable {
     return node.state(startsTook.getOrDefault(node.name(), Duration.ZERO));
   }
 
-  /** Keeps a node down after its next end. */
+  /** Prevents the restart of a node after its next exit. */
   void hold(String name) {
     change(node(name).held());
   }
@@ -386,22 +387,19 @@ public final class Warden implements AutoCloseable {
     }
   }
 
-  /** Ends a node's process as a power failure would. */
+  /** Kills a node's process without a shutdown, as a power failure would. */
   void kill(String name) {
     running(name).kill();
   }
 
-  /** Ends a node's process in good order, however long that takes; the node stays down. */
+  /** Stops a node gracefully, without a time limit; the node is not restarted. */
   void end(String name) {
     NodeProcess process = running(name);
     hold(name);
     stop(name, process);
   }
 
-  /**
-   * Ends a node in good order, if it runs, however long that takes; then a new one takes its name
-   * and place.
-   */
+  /** Stops a node gracefully if it runs, without a time limit; a new node then takes its name. */
   void replaceAfterEnd(String name) {
     node(name);
     toReplace.add(name);
@@ -421,12 +419,12 @@ public final class Warden implements AutoCloseable {
     return process;
   }
 
-  /** Backs the fleet up; not on the warden's thread, for it takes its time. */
+  /** Backs up the fleet. This is slow, so it must not run on the warden's thread. */
   String backup(String file, Consumer<String> progress) {
     return plan.backup().write(Path.of(file), progress);
   }
 
-  /** Ends all nodes, gracefully first, and then itself. */
+  /** Stops all nodes, killing those that exceed the time limit, and then the warden. */
   @Override
   public synchronized void close() {
     if (stopped.getCount() == 0) {
@@ -453,7 +451,7 @@ public final class Warden implements AutoCloseable {
         process.awaitEnd(KILL_LIMIT);
       }
     }
-    // A node that was killed could not end what its components have started.
+    // A killed node could not end the processes that its components started.
     ids.stream()
         .map(id -> ProcessTier.endProcessesOf(id, DeathReporter.LEFTOVERS_LIMIT))
         .toList()
@@ -466,7 +464,7 @@ public final class Warden implements AutoCloseable {
 
   private void stop(String name, NodeProcess process) {
     NodeLine line = lines.get(name);
-    // A node that waits for other machines, perhaps for long, reads no orders yet.
+    // A node that still waits for other machines, possibly for long, reads no commands yet.
     if (line == null
         || (node(name).ready() == null && Machine.of(plan.fleet().root()).isPresent())) {
       process.end();

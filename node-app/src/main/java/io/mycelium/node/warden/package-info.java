@@ -1,18 +1,18 @@
 /**
- * The small process that owns a fleet on one machine: it serves the journal, and starts, watches
- * and restarts the JVMs of its nodes.
+ * The warden: the small process that manages a fleet on one machine. It serves the journal, and
+ * starts, monitors and restarts the node JVMs.
  *
- * <p>Nodes outlive their warden. A warden writes itself and its nodes into the state file of the
- * fleet directory. A node takes the lock of its own directory, reads there where its warden is,
- * calls it on loopback and keeps the connection: orders come in, reports go out, as lines of JSON.
- * The caller shows the secret of the state file, the warden signs what the caller made up; so each
- * knows that the other belongs to this fleet. When the connection breaks, the node goes on and
- * calls again until a successor answers.
+ * <p>Nodes outlive their warden. The warden records itself and its nodes in the state file of the
+ * fleet directory. A node locks its own directory, reads the warden's address from the state file,
+ * and keeps a loopback connection open for commands and reports, as lines of JSON. Both sides
+ * authenticate: the node presents the secret from the state file, and the warden signs the node's
+ * nonce. If the connection breaks, the node keeps running and reconnects until a new warden
+ * answers.
  *
- * <p>A successor adopts the processes that the state file names and that still run, by process id
- * and start, and those that call. What it does not know of can't be started twice, for the lock of
- * the node's directory is held. A death is told to the other nodes, signed, only when the process
- * is gone.
+ * <p>A new warden adopts the running processes that the state file lists, matched by process id and
+ * start time, and any node that connects. A node that the warden does not know can't be started
+ * twice, because it holds the lock of its directory. The warden sends a signed death notice to the
+ * other nodes only after the process has exited.
  */
 @NullMarked
 package io.mycelium.node.warden;

@@ -37,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Carries out what the API is told. */
+/** Implements the API's commands by sending them to the entities. */
 final class ActorFleetCommands implements FleetCommands {
   private static final long ASK_AGAIN_MS = 200;
 
@@ -115,7 +115,7 @@ final class ActorFleetCommands implements FleetCommands {
       }
       TaskReply reply = submit(task.id(), body, cause);
       long tries = KnownLog.LIMIT.toMillis() / ASK_AGAIN_MS;
-      // The task may live on a node that has not read on to a release that is known here.
+      // The task's entity may be on a node whose release log does not have this release yet.
       while (isUnreleased(reply) && isReleasedHere(body) && tries-- > 0) {
         if (never.await(ASK_AGAIN_MS, TimeUnit.MILLISECONDS)) {
           break;
@@ -134,7 +134,7 @@ final class ActorFleetCommands implements FleetCommands {
     }
   }
 
-  /** A repeated request for any version is the task that was stored with a pre-release. */
+  /** Resubmits a repeated request for any version with the pre-release that the task stored. */
   private TaskReply repeated(TaskSubmission task, TaskReply reply, Cause cause) {
     if (reply instanceof TaskReply.Refused refused
         && refused.reason() == TaskReply.Reason.OTHER_BODY
@@ -169,7 +169,7 @@ final class ActorFleetCommands implements FleetCommands {
         && refused.reason() == TaskReply.Reason.NO_RELEASE;
   }
 
-  /** Whether the task's node misses a release that is known here, as opposed to a provider. */
+  /** Whether the refusal is for a release that this node knows, not for a missing provider. */
   private boolean isBehind(TaskReply reply, NetworkTask body) {
     return reply instanceof TaskReply.Refused refused
         && isUnreleased(reply)

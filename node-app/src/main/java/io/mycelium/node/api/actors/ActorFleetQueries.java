@@ -53,29 +53,29 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Answers what is asked of the fleet. */
+/** Implements the API's queries from the entities, gossip, the release log and the journal. */
 final class ActorFleetQueries implements FleetQueries {
   /** The most statements in one answer, each of 192 KiB at most. */
   private static final int MAX_STATEMENTS = 32;
 
-  /** The most open tasks whose progress is asked for in one list. */
+  /** The most open tasks whose progress is queried for one list. */
   private static final int MAX_PROGRESS = 64;
 
   /**
-   * Where the answers come from.
+   * The data sources of the queries.
    *
-   * @param asking the entities
-   * @param spores what was heard by gossip
-   * @param opinions what this node thinks of its peers as sources
+   * @param asking the client for requests to entities
+   * @param spores the node cards received by gossip
+   * @param opinions the reputation of this node's peers as download sources
    * @param registry the releases that were verified here
-   * @param reach who is a member and can be reached
+   * @param reach the cluster's members and their reachability
    * @param tasks all tasks
    * @param residents all residents
-   * @param times when statements came into the release log
+   * @param times when statements were appended to the release log
    * @param readiness whether this node takes requests
-   * @param metrics what this node measures of itself
-   * @param swarms its downloads
-   * @param witnesses who vouches for the release log
+   * @param metrics this node's metrics
+   * @param swarms this node's downloads
+   * @param witnesses the report on the release log's witnesses
    * @param settings which keys are set for a component on this node, and where
    * @param clock says whether a maintenance window is open
    */
@@ -127,7 +127,7 @@ final class ActorFleetQueries implements FleetQueries {
     };
   }
 
-  /** Asks only the instances that the filters by component and node leave. */
+  /** Queries only the instances that match the component and node filters. */
   private ListPage instances(ListQuery query) {
     List<CompletableFuture<ComponentDescription>> questions =
         instanceIds().stream()
@@ -217,7 +217,7 @@ final class ActorFleetQueries implements FleetQueries {
     try {
       return nodes(lines(), NodeFactsView.Source.LOG);
     } catch (UnavailableException e) {
-      // Who looks after a fleet needs to see it most when nobody can be asked about it.
+      // Fall back to gossip: operators need the list most when the supervisor is unavailable.
       return nodes(heard(), NodeFactsView.Source.GOSSIP);
     }
   }
@@ -295,7 +295,7 @@ final class ActorFleetQueries implements FleetQueries {
         .status(component);
   }
 
-  /** Who needs a component that goes to a version. */
+  /** The dependents that are affected when a component moves to this version. */
   List<String> dependentsOf(ComponentId component, Version to) {
     return Dependents.of(ComponentVersionRegistry.of(sources.registry().log()), component, to);
   }
@@ -385,7 +385,7 @@ final class ActorFleetQueries implements FleetQueries {
     if (!(reply instanceof TaskReply.Description task)) {
       return Optional.empty();
     }
-    // An attempt that has ended is on no node any more; the journal knows where it was.
+    // The entity names no node once the attempt has ended, so read the node from the journal.
     Optional<TaskLine> line =
         task.node() == null ? sources.tasks().read(id.value()) : Optional.empty();
     return Optional.of(

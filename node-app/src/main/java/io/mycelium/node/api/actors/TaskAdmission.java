@@ -52,7 +52,7 @@ record TaskAdmission(PolicyGate gate, PolicyFacts facts, EntityClient asking) {
     }
   }
 
-  /** A component may have been published a moment ago, through another node. */
+  /** Catches up with the release log if needed: another node may just have published a release. */
   private NetworkTask withKnownReleases(NetworkTask body) {
     if (body.loads().stream().anyMatch(need -> facts.releases(need).isEmpty())) {
       var _ = KnownLog.await(facts.registry(), asking);

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The projection behind the list of tasks. Each query first reads the events that are new since the
- * one before, so a node that nobody asks does no work.
+ * The projection of the journal that serves the task list. Each query first reads the events since
+ * the previous query, so a node that gets no queries does no work.
  */
 public final class TaskBoard {
   /** The cache is written again after this many events. */
@@ -27,7 +27,7 @@ public final class TaskBoard {
 
   private static final String PREFIX = TaskActor.KEY.name() + "|";
 
-  /** An event has an input or a result of up to 64 KiB. */
+  /** The events per read; each may hold an input or a result of up to 64 KiB. */
   private static final int PAGE = 500;
 
   private final JournalReader journal;
@@ -63,7 +63,7 @@ public final class TaskBoard {
         .collect(Collectors.groupingBy(TaskLine::state, Collectors.counting()));
   }
 
-  /** One task from its own events, whether it is listed or not. */
+  /** Replays one task from its own events, whether or not the list still includes it. */
   Optional<TaskLine> read(String task) {
     return EntityClient.reading(() -> replay(task, Long.MAX_VALUE));
   }
@@ -125,7 +125,7 @@ public final class TaskBoard {
     return replay(journal, PREFIX + task, upTo);
   }
 
-  /** A task's entity after its event number {@code upTo}. */
+  /** Replays a task's entity up to and including the sequence number {@code upTo}. */
   static Optional<TaskLine> replay(JournalReader journal, String entity, long upTo) {
     Optional<TaskLine> line = Optional.empty();
     long from = 1;
@@ -144,7 +144,7 @@ public final class TaskBoard {
     return after(before, row.ordering(), row.envelope());
   }
 
-  /** A task after the event with this index in the feed. */
+  /** Applies the event with this feed index to a task's list entry. */
   static Optional<TaskLine> after(@Nullable TaskLine before, long index, Envelope envelope) {
     TaskEvent event = TaskActor.EVENTS.decode(envelope.payload());
     long timeMs = envelope.time().wallMs();

@@ -25,17 +25,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The fleet at any past time, from an index in memory. Each query first reads the events that are
- * new, so a node that nobody asks has no index. Times before its horizon are replayed.
+ * An in-memory index of the fleet's past states. Each query first reads the new events, so a node
+ * that gets no queries has no index. Times before the index's horizon are replayed instead.
  */
 public final class Timeline {
   /** Enough for 100,000 tasks with their leases. */
   public static final long CAPACITY = 750_000;
 
-  /** The index is dropped when nobody has asked for this long. */
+  /** The index is dropped after this long without a query. */
   private static final Duration IDLE = Duration.ofMinutes(30);
 
-  /** A query that has read for this long reports its progress instead of the fleet. */
+  /** A query that has indexed events for this long returns its progress instead of a state. */
   private static final Duration TURN = Duration.ofSeconds(1);
 
   private static final int PAGE = 500;
@@ -112,7 +112,7 @@ public final class Timeline {
     }
   }
 
-  /** Whether the end of the log was reached within one turn. */
+  /** Indexes new events for about {@link #TURN} at most; returns whether it reached the end. */
   private boolean catchUp() {
     askedAtMs = clock.millis();
     List<StoredRow> rows;

@@ -1,9 +1,9 @@
 /**
  * The ports of the API, implemented over entities, gossip, the release log and the journal.
  *
- * <p>Every request to an entity has a time limit. An entity that is moving is asked again, since
- * all requests here are idempotent. A missing answer is told apart from an unreachable journal, so
- * that the caller learns which it was. An answer is valid only for the moment when it was given.
+ * <p>Every request to an entity has a time limit. A request to a moving entity is repeated, which
+ * is safe because all requests here are idempotent. The failure tells the caller whether the entity
+ * did not answer or the journal is unreachable. An answer may be stale as soon as it is given.
  */
 @NullMarked
 package io.mycelium.node.api.actors;

@@ -26,17 +26,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The route table: the one place that says what the API can do and who may do it. */
+/** The route table: the API's methods and paths, each with its required access and handler. */
 public final class Routes {
-  /** The largest signed statement: no more than the release log takes. */
+  /** The size limit of a signed statement, the same as the release log's. */
   public static final int MAX_STATEMENT_BYTES = SignedStatement.MAX_BYTES;
 
-  /** The largest task: its input in base64 and the rest. */
+  /** The size limit of a task submission: its input in base64 plus the other fields. */
   public static final int MAX_TASK_BYTES = TaskContext.MAX_INPUT_BYTES * 2;
 
   private Routes() {}
 
-  /** All routes over a fleet. */
+  /** All routes of the API for this fleet. */
   public static List<Route> over(FleetApi fleet) {
     // The audit comes first, because /v1/{kind}/{name} would match its paths too.
     return Stream.of(
@@ -51,14 +51,14 @@ public final class Routes {
   }
 
   private static List<Route> current(FleetApi fleet) {
-    FeedRoutes story = new FeedRoutes(fleet.story());
+    FeedRoutes feed = new FeedRoutes(fleet.story());
     CacheRoutes cache = new CacheRoutes(fleet.cache());
     return List.of(
         get("/health/live", PUBLIC, request -> ApiResponse.ok(Map.of("live", true))),
         get("/health/ready", PUBLIC, request -> readiness(fleet.queries().readiness())),
         get("/metrics", VIEWER, request -> metrics(fleet)),
-        get("/v1/events", VIEWER, story::events),
-        get("/v1/tasks/{task}/log", VIEWER, story::log),
+        get("/v1/events", VIEWER, feed::events),
+        get("/v1/tasks/{task}/log", VIEWER, feed::log),
         get("/v1/whoami", VIEWER, request -> ApiResponse.ok(request.who())),
         get("/v1/statements", VIEWER, request -> statements(fleet, request)),
         get("/v1/witnesses", VIEWER, request -> ApiResponse.ok(fleet.queries().witnesses())),
@@ -157,7 +157,7 @@ public final class Routes {
     return outcome(fleet.commands().release(request.body(), request.who()));
   }
 
-  /** For people all of them in words; as they were signed, for whoever says after which one. */
+  /** Lists statements in readable form, or with {@code after}, the later ones as signed. */
   private static ApiResponse statements(FleetApi fleet, ApiRequest request) {
     if (request.query("after", "").isEmpty()) {
       ListPage page = fleet.queries().page(ResourceKind.STATEMENTS, ListParameters.of(request));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A builder for what the document says of a route beyond its path, role and body limit. */
+/** A builder for a route's OpenAPI description beyond its path, role and body limit. */
 public final class Operation {
   static final String JSON = "application/json";
 
@@ -19,15 +19,15 @@ public final class Operation {
   final List<Parameter> parameters = new ArrayList<>();
   final Set<ApiError> errors = EnumSet.noneOf(ApiError.class);
 
-  /** By content type, as are {@link #answers}. */
+  /** The schemas of the request body by content type; {@link #answers} is keyed likewise. */
   final Map<String, Schema> bodies = new LinkedHashMap<>();
 
   final Map<String, Schema> answers = new LinkedHashMap<>();
 
-  /** The statuses that come with the answer, and what each means. */
+  /** The HTTP statuses that return the answer's schema, each with its description. */
   final Map<Integer, String> statuses = new LinkedHashMap<>(Map.of(200, "success"));
 
-  /** The template of the route that serves it. */
+  /** The path template of the route that serves this operation. */
   String route;
 
   /** {@code in} is {@code path}, {@code query} or {@code header}. */
@@ -41,7 +41,7 @@ public final class Operation {
     this.summary = summary;
   }
 
-  /** A GET; generated clients name a method after {@code id}, so it never changes. */
+  /** A GET operation. Generated clients name a method after {@code id}, so it must not change. */
   public static Operation get(String path, String id, String summary) {
     return new Operation("GET", path, id, summary);
   }
@@ -62,7 +62,7 @@ public final class Operation {
             ApiError.UNAVAILABLE);
   }
 
-  /** Describes a placeholder of the path; the others are text. */
+  /** Describes a path parameter; those without a description are strings. */
   public Operation path(String name, Schema schema, String description) {
     return parameter(new Parameter("path", name, schema, description));
   }
@@ -94,7 +94,7 @@ public final class Operation {
     return this;
   }
 
-  /** It also answers with server-sent events. */
+  /** Declares that the operation can also answer with server-sent events. */
   Operation streams(String description) {
     return answers("text/event-stream", Schema.TEXT.described(description));
   }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** How an answer is shown. */
+/** The {@code --output} option, and the rendering of results in the chosen format. */
 public final class OutputOptions {
   @Option(
       names = {"-o", "--output"},
@@ -34,12 +34,12 @@ public final class OutputOptions {
     YAML
   }
 
-  /** Whether a program reads the answer. */
+  /** Whether the format is machine-readable: JSON or YAML. */
   public boolean isForPrograms() {
     return format != Format.TABLE;
   }
 
-  /** Words values with the node names of the fleet that the command is for. */
+  /** A formatter of values that uses the node names of the command's fleet. */
   public Display display() {
     return Display.of(command);
   }
@@ -52,7 +52,7 @@ public final class OutputOptions {
     };
   }
 
-  /** Resources as a table and below it what is said of all of them, or both in JSON or YAML. */
+  /** A report as a table followed by its overall facts, or both in JSON or YAML. */
   public String report(JsonNode report, List<String> columns) {
     return switch (format) {
       case TABLE ->
@@ -68,7 +68,7 @@ public final class OutputOptions {
     return one(resource, false);
   }
 
-  /** The same; with {@code trace}, a failed task shows its stack trace. */
+  /** One resource with all its facts; with {@code trace}, a failed task shows its stack trace. */
   public String one(JsonNode resource, boolean trace) {
     return switch (format) {
       case TABLE -> Table.facts(resource.path("facts"), display(), trace);
@@ -76,7 +76,7 @@ public final class OutputOptions {
     };
   }
 
-  /** What has been done: a sentence for people, the resource for programs. */
+  /** The result of a command: the sentence in table format, the resource in JSON or YAML. */
   public String done(JsonNode resource, String sentence) {
     return switch (format) {
       case TABLE -> TerminalText.block(sentence, 0);
@@ -84,7 +84,7 @@ public final class OutputOptions {
     };
   }
 
-  /** One of many that come one after the other: a line, a line of JSON, or a document of YAML. */
+  /** One item of a stream: a line of text, a line of JSON, or a YAML document. */
   public String each(JsonNode resource, Function<JsonNode, String> line) {
     return switch (format) {
       case TABLE -> TerminalText.block(line.apply(resource), 2);

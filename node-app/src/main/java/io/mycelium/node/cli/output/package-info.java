@@ -1,4 +1,4 @@
-/** How commands answer: tables, JSON, YAML, progress bars and exit codes. */
+/** The output of commands: tables, JSON, YAML, progress bars and exit codes. */
 @NullMarked
 package io.mycelium.node.cli.output;
 
