@@ -48,7 +48,8 @@ final class BftEndToEnd {
     Shell shell = new Shell(work, work, work);
     String output = "";
     for (Block block :
-        Tutorial.read(fleet.projectHome().resolve("docs/operating/bft.md")).blocks()) {
+        Tutorial.read(fleet.projectHome().resolve("components/advanced-consensus/bft.md"))
+            .blocks()) {
       if (block.language().equals("text")) {
         assertThat(Tutorial.missing(block.text(), output)).as(output).isEmpty();
       } else if (block.argument().equals("install")) {

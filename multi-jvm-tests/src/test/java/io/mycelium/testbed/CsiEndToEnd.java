@@ -46,7 +46,7 @@ final class CsiEndToEnd {
   void page_works_theControllerReachesTheOtherNode_andTheDriverUnloads() throws Exception {
     PageRun.run(
         fleet,
-        "docs/operating/csi.md",
+        "components/storage-management/csi.md",
         Map.of(
             "csi.serve --on all", "csi.serve --on node=node-1 --input '%s'".formatted(input("one")),
             "/var/lib/kubelet/plugins/csi.mycelium.io/csi.sock", temp + "/one",

@@ -49,7 +49,8 @@ final class CsiManifestsTest {
       api.done("kubectl", "apply", "--filename=cluster.yaml");
       api.done("kubectl", "wait", "--for=condition=Established", "crd", "--all");
       for (Block block :
-          Tutorial.read(DeployFiles.HOME.resolve("docs/operating/csi.md")).blocks()) {
+          Tutorial.read(DeployFiles.HOME.resolve("components/storage-management/csi.md"))
+              .blocks()) {
         if (block.argument().equals("cluster")) {
           api.done("bash", "-ec", block.text());
         }

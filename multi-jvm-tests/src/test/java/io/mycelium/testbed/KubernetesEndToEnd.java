@@ -33,7 +33,7 @@ final class KubernetesEndToEnd {
   private static final Path HOME =
       Path.of(System.getProperty("mycelium.home", "..")).toAbsolutePath().normalize();
   private static final Path RESOURCES = HOME.resolve("multi-jvm-tests/src/test/resources");
-  private static final List<Block> PAGE = blocks("kubernetes.md");
+  private static final List<Block> PAGE = blocks("docs/operating/kubernetes.md");
 
   @RegisterExtension
   static final FleetExtension FLEET =
@@ -55,7 +55,7 @@ final class KubernetesEndToEnd {
 
   private static List<Block> blocks(String page) {
     try {
-      return Tutorial.read(HOME.resolve("docs/operating").resolve(page)).blocks();
+      return Tutorial.read(HOME.resolve(page)).blocks();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -244,7 +244,7 @@ final class KubernetesEndToEnd {
     Path spec = fleet.work().resolve("db.yaml");
     Files.writeString(
         spec,
-        blocks("virtual-machines.md").stream()
+        blocks("components/vm-manager/README.md").stream()
             .filter(it -> it.argument().equals("cluster.yaml"))
             .findFirst()
             .orElseThrow()

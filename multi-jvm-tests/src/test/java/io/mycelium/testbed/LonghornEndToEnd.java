@@ -37,7 +37,9 @@ final class LonghornEndToEnd {
   void page_works_commandsCanBeRepeated_andVolumesInUseAreKept() throws Exception {
     assertThat(verbs.refused("volume", "list")).contains("401", "longhorn-authorization");
     PageRun.run(
-        FLEET.fleet(), "docs/operating/longhorn.md", Map.of("$TOKEN", LonghornServer.TOKEN));
+        FLEET.fleet(),
+        "components/storage-management/longhorn.md",
+        Map.of("$TOKEN", LonghornServer.TOKEN));
     assertThat(LONGHORN.names()).isEmpty();
 
     for (int i = 0; i < 2; i++) {

@@ -49,7 +49,8 @@ final class OverlaysEndToEnd {
     assertThat(refused("network.plan", "name=apps", "subnet=10.77.0.0/24"))
         .contains("no node runs network.serve");
     String output = "";
-    for (var block : Tutorial.read(Fleet.home().resolve("docs/operating/overlays.md")).blocks()) {
+    for (var block :
+        Tutorial.read(Fleet.home().resolve("components/network-services/overlays.md")).blocks()) {
       if (block.language().equals("text")) {
         assertThat(Tutorial.missing(block.text(), output)).as(output).isEmpty();
       } else {

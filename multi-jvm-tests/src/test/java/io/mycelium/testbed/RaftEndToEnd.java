@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs {@code docs/operating/consensus.md}, which ends with a promotion and a demotion. */
+/**
+ * Runs {@code components/advanced-consensus/README.md}, which ends with a promotion and a demotion.
+ */
 @Tag("consensus")
 final class RaftEndToEnd {
   private static final String COMPONENT = "advanced-consensus";
@@ -90,7 +92,8 @@ final class RaftEndToEnd {
     Shell shell = new Shell(work, work, work);
     String output = "";
     for (Block block :
-        Tutorial.read(fleet.projectHome().resolve("docs/operating/consensus.md")).blocks()) {
+        Tutorial.read(fleet.projectHome().resolve("components/advanced-consensus/README.md"))
+            .blocks()) {
       if (block.language().equals("text")) {
         assertThat(Tutorial.missing(block.text(), output)).as(output).isEmpty();
       } else if (block.language().equals("sh")) {

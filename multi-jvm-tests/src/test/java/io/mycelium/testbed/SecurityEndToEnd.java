@@ -83,7 +83,7 @@ final class SecurityEndToEnd {
             .formatted(fleet.directory(), verbs.launcher()));
     Shell shell = new Shell(work, programs, work);
     String output = "";
-    Path page = fleet.projectHome().resolve("docs/operating/security-services.md");
+    Path page = fleet.projectHome().resolve("components/security-services/README.md");
     for (Block block : Tutorial.read(page).blocks()) {
       if (block.isFile()) {
         Files.writeString(work.resolve(block.argument()), block.text());

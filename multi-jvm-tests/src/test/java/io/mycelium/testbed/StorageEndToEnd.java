@@ -69,7 +69,7 @@ final class StorageEndToEnd {
   }
 
   private static List<Block> page() throws IOException {
-    return Tutorial.read(HOME.resolve("docs/operating/storage.md")).blocks();
+    return Tutorial.read(HOME.resolve("components/storage-management/README.md")).blocks();
   }
 
   private Shell shell() throws IOException {

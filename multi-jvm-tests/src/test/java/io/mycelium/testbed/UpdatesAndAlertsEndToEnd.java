@@ -176,7 +176,7 @@ final class UpdatesAndAlertsEndToEnd {
     Process alertmanager = alertmanager(port, address);
     try {
       runPage(
-          "network-services.md",
+          "README.md",
           Map.of(
               "127.0.0.1:9093",
               "127.0.0.1:" + port,
@@ -277,7 +277,7 @@ final class UpdatesAndAlertsEndToEnd {
         "MYCELIUM_SKIP_BUILD=1 MYCELIUM_DATA=%s exec %s \"$@\""
             .formatted(fleet.directory(), verbs.launcher()));
     Shell shell = new Shell(fleet.work(), programs, fleet.work());
-    Path page = fleet.projectHome().resolve("docs/operating").resolve(name);
+    Path page = fleet.projectHome().resolve("components/network-services").resolve(name);
     replacements.keySet().forEach(text -> assertThat(page).content(UTF_8).contains(text));
     String output = "";
     for (var block : Tutorial.read(page).blocks()) {

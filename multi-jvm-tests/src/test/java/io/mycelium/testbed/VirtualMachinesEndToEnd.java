@@ -165,7 +165,7 @@ final class VirtualMachinesEndToEnd {
   }
 
   private static List<Block> page() throws IOException {
-    return Tutorial.read(HOME.resolve("docs/operating/virtual-machines.md")).blocks();
+    return Tutorial.read(HOME.resolve("components/vm-manager/README.md")).blocks();
   }
 
   /** Runs the lines of a block; files are in the test's folder, and the port is a free one. */

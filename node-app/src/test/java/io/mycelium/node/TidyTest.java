@@ -191,7 +191,7 @@ class TidyTest {
                     file.getFileName().toString().replace(".java", ""),
                     String.join("\n", lines(file).toList())));
     List<String> missing = new ArrayList<>();
-    files(ROOT.resolve("docs"), ".md")
+    documents()
         .forEach(
             document ->
                 NAMED_TEST
@@ -210,15 +210,22 @@ class TidyTest {
   @Test
   void documents_linkOnlyToFilesThatExist() {
     List<String> missing = new ArrayList<>();
-    List<Path> documents = new ArrayList<>(files(ROOT.resolve("docs"), ".md"));
-    documents.addAll(List.of(ROOT.resolve("README.md"), ROOT.resolve("CHANGELOG.md")));
-    for (Path document : documents) {
+    for (Path document : documents()) {
       LINK.matcher(String.join("\n", lines(document).toList()))
           .results()
           .filter(link -> !Files.exists(document.resolveSibling(link.group(1))))
           .forEach(link -> missing.add(ROOT.relativize(document) + ": " + link.group(1)));
     }
     assertThat(missing).isEmpty();
+  }
+
+  private static List<Path> documents() {
+    return Stream.concat(
+            Stream.of("README.md", "CHANGELOG.md").map(ROOT::resolve),
+            Stream.of("benchmarks", "components", "docker", "docs")
+                .flatMap(folder -> files(ROOT.resolve(folder), ".md").stream()))
+        .filter(file -> !ROOT.relativize(file).toString().contains("/target/"))
+        .toList();
   }
 
   private static List<Path> allSources() {
