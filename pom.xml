@@ -42,7 +42,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <scala.binary>2.13</scala.binary>
 
-    <!-- A module with a version of its own has another project.version; see docs/operating/upgrade.md. -->
+    <!-- A module with a version of its own has another project.version; see docs/internals/compatibility.md. -->
     <program.version>0.2.0</program.version>
     <component-api.version>0.1.0</component-api.version>
 

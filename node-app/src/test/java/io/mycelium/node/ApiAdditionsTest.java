@@ -42,7 +42,7 @@ class ApiAdditionsTest {
 
     assertThat(released ? added : Set.<String>of())
         .as(
-            "additions to the released component API %s: raise its last number, as docs/operating/upgrade.md says",
+            "additions to the released component API %s: raise its last number, as docs/internals/compatibility.md says",
             Component.API_VERSION)
         .isEmpty();
   }

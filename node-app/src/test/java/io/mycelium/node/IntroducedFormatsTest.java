@@ -38,7 +38,7 @@ class IntroducedFormatsTest {
             """
             Older nodes can't read what follows. Refuse the command that first writes it with \
             VersionGate.refusal(what, since), for a statement or a manifest in VersionGate.since; \
-            see docs/operating/upgrade.md. Then add these lines to node-app/%s:
+            see docs/internals/compatibility.md. Then add these lines to node-app/%s:
             %s""",
             LIST,
             String.join(
