@@ -1,15 +1,11 @@
 package io.mycelium.node.api;
 
-import io.mycelium.api.ComponentId;
 import java.util.List;
 
 /**
  * Changes and shows the security policy. Calls block, and may throw {@link UnavailableException}.
  */
 public interface PolicyControl {
-
-  /** The component that evaluates the policy. The policy does not apply to it. */
-  ComponentId ENGINE = new ComponentId("security-services");
 
   /** The largest policy; it fits into a value of the key-value store. */
   int MAX_BYTES = 32_000;

@@ -3,11 +3,13 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.identity.Endorsement;
 import io.mycelium.node.identity.Expulsion;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.NodeNameFiles;
@@ -16,7 +18,6 @@ import io.mycelium.node.join.JoinRoutes;
 import io.mycelium.node.journal.CassandraSetup;
 import io.mycelium.node.operator.OperatorWords;
 import io.mycelium.node.operator.WardenException;
-import io.mycelium.node.proof.FleetTrust;
 import io.mycelium.node.settings.MemberSettings;
 import io.mycelium.node.settings.NodeAddress;
 import io.mycelium.node.settings.NodeFolders;
@@ -142,7 +143,7 @@ public final class BootstrapAgent {
                 new NodeFolders(fleet.node(order.name())),
                 fleet.source(),
                 fleet.rootPublicKeyFor(order.name()),
-                FleetTrust.of(fleet, identity),
+                Endorsement.trustOf(fleet, identity),
                 fleet.archives(),
                 tokens(fleet, order.name()),
                 HttpSettings.loopback(order.httpPort()),
@@ -176,9 +177,9 @@ public final class BootstrapAgent {
                 WardenState.read(fleet.root())
                     .map(
                         state ->
-                            new Tokens.Token(
+                            new ApiToken(
                                 new Principal("machine:" + name, Role.ADMIN),
-                                Tokens.hash(state.machineToken()))));
+                                ApiToken.hash(state.machineToken()))));
   }
 
   private static void awaitUp(BasicNetworking networking, CompletionStage<Void> up, String which) {

@@ -7,13 +7,13 @@ import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.api.Audit;
 import io.mycelium.api.json.Json;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.FleetQueries;
-import io.mycelium.node.api.PolicyControl;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.UnavailableException;
 import io.mycelium.node.api.actors.PolicyFacts;
 import io.mycelium.node.api.http.RefusedLogin;
 import io.mycelium.node.api.http.Route;
-import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.FleetTokens;
 import io.mycelium.node.security.DeniedSlots;
 import io.mycelium.node.security.EngineClient;
@@ -56,13 +56,13 @@ final class SecurityWiring {
     this.journal = SystemStore.of(context.system()).reader();
     this.tokens = new FleetTokens(setup.keptPort().root());
     // The core's records go into the stream of security-services, which need not be installed.
-    this.audit = ports.audit(PolicyControl.ENGINE, false);
+    this.audit = ports.audit(Protocol.POLICY_ENGINE, false);
     this.lease =
         new EngineLease(
             context.entities(),
             context.node(),
             agent::incarnation,
-            () -> ports.streams().servesHttp(PolicyControl.ENGINE),
+            () -> ports.streams().servesHttp(Protocol.POLICY_ENGINE),
             System::nanoTime);
     this.policy =
         new FleetPolicy(
@@ -124,7 +124,7 @@ final class SecurityWiring {
 
   PastTasks pastTasks(FleetQueries queries) {
     return new PastTasks(
-        queries, journal, facts, () -> tokens.all().stream().map(Tokens.Token::principal).toList());
+        queries, journal, facts, () -> tokens.all().stream().map(ApiToken::principal).toList());
   }
 
   void refused(RefusedLogin login) {
@@ -139,7 +139,7 @@ final class SecurityWiring {
         components.access(),
         components.maxBodyBytes(),
         request -> {
-          if (request.path("component").equals(PolicyControl.ENGINE.value())) {
+          if (request.path("component").equals(Protocol.POLICY_ENGINE.value())) {
             load();
           }
           return components.handler().handle(request);
@@ -152,7 +152,7 @@ final class SecurityWiring {
     } catch (IOException e) {
       throw new UnavailableException(
           "%s can't be loaded: %s; 'mycelium release install-bundled %s' publishes it"
-              .formatted(PolicyControl.ENGINE, e.getMessage(), PolicyControl.ENGINE),
+              .formatted(Protocol.POLICY_ENGINE, e.getMessage(), Protocol.POLICY_ENGINE),
           e);
     }
   }

@@ -20,6 +20,7 @@ final class LocalCommands {
           "node-process",
           "doctor",
           "dev",
+          "journal accept-restore",
           "journal init",
           "journal migrate",
           "journal archive",

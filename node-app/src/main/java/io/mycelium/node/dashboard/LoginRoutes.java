@@ -1,6 +1,7 @@
 package io.mycelium.node.dashboard;
 
 import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.http.Access;
 import io.mycelium.node.api.http.ApiError;
 import io.mycelium.node.api.http.ApiException;
@@ -23,8 +24,6 @@ import org.eclipse.jetty.util.Callback;
 
 /** Logs browsers in and out, and checks the login of their requests. */
 public final class LoginRoutes implements BrowserLogins {
-  /** Gives a caller with an API token a one-time code. */
-  public static final String CODES = "/dashboard/codes";
 
   static final String CODE_HEADER = "Mycelium-Code";
   static final String KEY_HEADER = "Mycelium-Key";
@@ -47,7 +46,7 @@ public final class LoginRoutes implements BrowserLogins {
   /** The routes of the login, then those of the pages. */
   public List<Route> routes() {
     return List.of(
-        new Route("POST", CODES, Access.VIEWER, 0, this::code),
+        new Route("POST", Protocol.DASHBOARD_CODES, Access.VIEWER, 0, this::code),
         new Route("POST", "/dashboard/login", Access.PUBLIC, 0, _ -> raw(this::logIn)),
         new Route("POST", "/dashboard/logout", Access.PUBLIC, 0, _ -> raw(this::logOut)),
         new Route("GET", "/", Access.PUBLIC, 0, _ -> raw(Pages::redirect)),

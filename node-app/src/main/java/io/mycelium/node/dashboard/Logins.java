@@ -1,6 +1,6 @@
 package io.mycelium.node.dashboard;
 
-import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.api.ApiToken;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class Logins {
   /** A code that gives one login for the token with this hash. */
   synchronized String newCode(String token) {
     String code = secret();
-    add(codes, new Grant(Tokens.hash(code), "", token, endOf(CODE_LIFETIME)));
+    add(codes, new Grant(ApiToken.hash(code), "", token, endOf(CODE_LIFETIME)));
     return code;
   }
 
@@ -54,8 +54,8 @@ public final class Logins {
               add(
                   logins,
                   new Grant(
-                      Tokens.hash(login.key()),
-                      Tokens.hash(login.cookie()),
+                      ApiToken.hash(login.key()),
+                      ApiToken.hash(login.cookie()),
                       grant.token(),
                       endOf(LOGIN_LIFETIME)));
               return login;
@@ -65,7 +65,7 @@ public final class Logins {
   /** The hash of the token that a login stands for. */
   synchronized Optional<String> token(Login login) {
     return find(logins, login.key())
-        .filter(grant -> grant.cookie().equals(Tokens.hash(login.cookie())))
+        .filter(grant -> grant.cookie().equals(ApiToken.hash(login.cookie())))
         .map(Grant::token);
   }
 
@@ -75,7 +75,7 @@ public final class Logins {
 
   // The time of a comparison tells something about a hash only, which does not help to guess.
   private Optional<Grant> find(List<Grant> grants, String secret) {
-    String hash = Tokens.hash(secret);
+    String hash = ApiToken.hash(secret);
     long nowMs = clock.millis();
     return grants.stream()
         .filter(grant -> grant.secret().equals(hash) && nowMs < grant.endsAtMs())

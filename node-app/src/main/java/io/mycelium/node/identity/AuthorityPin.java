@@ -1,6 +1,5 @@
 package io.mycelium.node.identity;
 
-import io.mycelium.cluster.NodeCertificates;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -52,10 +51,9 @@ public final class AuthorityPin extends X509ExtendedTrustManager {
   public static String digestOf(X509Certificate authority) {
     try {
       return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(NodeCertificates.encoded(authority)));
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(authority.getEncoded()));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no SHA-256", e);
+      throw new IllegalStateException("the digest of a certificate can't be computed", e);
     }
   }
 

@@ -6,9 +6,9 @@ import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
-import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.operator.WardenException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,8 +75,8 @@ final class FleetFounding {
     PrivateFiles.write(
         root.resolve(FleetTokens.FILE),
         List.of(
-            new Tokens.Token(
-                new Principal(operator.name(), Role.ADMIN), Tokens.hash(operator.token()))));
+            new ApiToken(
+                new Principal(operator.name(), Role.ADMIN), ApiToken.hash(operator.token()))));
     PrivateFiles.write(root.resolve("client.json"), operator);
     PrivateFiles.createDirectories(root.resolve("source"));
     // INVARIANT: written last; a directory without it was not founded.

@@ -1,9 +1,9 @@
 package io.mycelium.node.identity;
 
 import io.mycelium.actors.token.TokenState;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
-import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.operator.WardenException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -43,16 +43,16 @@ public final class FleetTokens {
   }
 
   /** The content of the file. */
-  public record Copy(List<Tokens.Token> entries) {
+  public record Copy(List<ApiToken> entries) {
     /** The tokens that count. */
-    public List<Tokens.Token> valid() {
+    public List<ApiToken> valid() {
       return entries.stream().filter(each -> !each.sha256().startsWith(REVOKED)).toList();
     }
 
     /** The hashes that were revoked here since the last merge. */
     public List<String> revoked() {
       return entries.stream()
-          .map(Tokens.Token::sha256)
+          .map(ApiToken::sha256)
           .filter(hash -> hash.startsWith(REVOKED))
           .map(hash -> hash.substring(REVOKED.length()))
           .toList();
@@ -62,18 +62,16 @@ public final class FleetTokens {
   /** Reads the file; a machine that has just joined has none. */
   public Copy copy() {
     return new Copy(
-        PrivateFiles.read(root.resolve(FILE), Tokens.Token[].class)
-            .map(List::of)
-            .orElse(List.of()));
+        PrivateFiles.read(root.resolve(FILE), ApiToken[].class).map(List::of).orElse(List.of()));
   }
 
   /** The valid tokens, hashed, in the order in which they were made. */
-  public List<Tokens.Token> all() {
+  public List<ApiToken> all() {
     return copy().valid();
   }
 
   /** Stores the result of a merge, unless the file has changed since it was read. */
-  public void replace(Copy read, List<Tokens.Token> merged) {
+  public void replace(Copy read, List<ApiToken> merged) {
     if (!read.entries().equals(merged)) {
       try (LockFile _ = lock()) {
         if (copy().equals(read)) {
@@ -94,15 +92,15 @@ public final class FleetTokens {
       Copy copy = copy();
       requireNew(copy.valid(), name);
       String text = newText(random);
-      List<Tokens.Token> entries = new ArrayList<>(copy.entries());
-      entries.add(new Tokens.Token(new Principal(name, role), Tokens.hash(text)));
+      List<ApiToken> entries = new ArrayList<>(copy.entries());
+      entries.add(new ApiToken(new Principal(name, role), ApiToken.hash(text)));
       PrivateFiles.write(root.resolve(FILE), entries);
       return text;
     }
   }
 
   /** Refuses a name that is malformed or taken, and a token beyond the limit. */
-  public static void requireNew(List<Tokens.Token> tokens, String name) {
+  public static void requireNew(List<ApiToken> tokens, String name) {
     if (name.length() > MAX_NAME_LENGTH || !NAME.matcher(name).matches()) {
       throw new WardenException(
           "token name '%s' is not 1 to %d characters of a-z, 0-9 and '-', starting with a letter"
@@ -127,17 +125,17 @@ public final class FleetTokens {
           && copy.valid().stream().noneMatch(each -> each.principal().name().equals(name))) {
         return;
       }
-      Tokens.Token token = revocable(copy.valid(), name);
-      List<Tokens.Token> entries = new ArrayList<>(copy.entries());
+      ApiToken token = revocable(copy.valid(), name);
+      List<ApiToken> entries = new ArrayList<>(copy.entries());
       entries.remove(token);
-      entries.add(new Tokens.Token(token.principal(), REVOKED + token.sha256()));
+      entries.add(new ApiToken(token.principal(), REVOKED + token.sha256()));
       PrivateFiles.write(root.resolve(FILE), entries);
     }
   }
 
   /** The token of this name; refuses the last one with the role admin. */
-  public static Tokens.Token revocable(List<Tokens.Token> tokens, String name) {
-    Tokens.Token token =
+  public static ApiToken revocable(List<ApiToken> tokens, String name) {
+    ApiToken token =
         tokens.stream()
             .filter(each -> each.principal().name().equals(name))
             .findFirst()

@@ -1,9 +1,9 @@
 package io.mycelium.node.join;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.http.ApiError;
 import io.mycelium.node.api.http.ApiException;
-import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.Machine;
 import io.mycelium.persistence.SharedRecords;
 import java.time.Duration;
@@ -65,7 +65,7 @@ final class JoinTokens {
 
   /** The public name of a token. */
   static String idOf(String secret) {
-    return Tokens.hash(secret).substring(0, ID_LENGTH);
+    return ApiToken.hash(secret).substring(0, ID_LENGTH);
   }
 
   /** Stores a new token. At the limit, expired ones make room. */
@@ -86,7 +86,7 @@ final class JoinTokens {
     makeRoom();
     Entry entry =
         new Entry(
-            Tokens.hash(secret),
+            ApiToken.hash(secret),
             clock.instant().plus(ttl).truncatedTo(ChronoUnit.MILLIS).toString(),
             order.uses(),
             order.zone(),
@@ -139,7 +139,7 @@ final class JoinTokens {
 
   /** The token with this secret, if it admits the node now; a node may repeat its own use. */
   static Entry usable(List<Entry> tokens, String secret, String node, Instant now) {
-    String hash = Tokens.hash(secret);
+    String hash = ApiToken.hash(secret);
     Entry token =
         tokens.stream()
             .filter(each -> each.sha256().equals(hash))

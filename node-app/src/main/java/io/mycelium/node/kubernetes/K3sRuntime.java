@@ -14,11 +14,6 @@ import org.slf4j.LoggerFactory;
 
 /** The Kubernetes of one node: its own k3s, or a cluster that it is attached to. */
 public final class K3sRuntime implements Kubernetes, AutoCloseable {
-  /** The name of the capability. */
-  public static final String CAPABILITY = "kubernetes";
-
-  /** The remedy of a node that is not meant to have Kubernetes. */
-  public static final String OFF = "turned off: set mycelium.kubernetes.mode to k3s or attach";
 
   private static final Logger LOG = LoggerFactory.getLogger(K3sRuntime.class);
 
@@ -43,7 +38,9 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
     this.shared = shared;
     this.process = new K3sProcess(configuration.folder(), nanoTime);
     this.supervisor = new K3sSupervisor(configuration, process, shared);
-    this.health = new Health(Optional.empty(), isOn() ? "the node is starting" : OFF);
+    this.health =
+        new Health(
+            Optional.empty(), isOn() ? "the node is starting" : KubernetesSettings.TURNED_OFF);
     if (settings.mode() != Mode.K3S) {
       process.stop();
     }
@@ -56,7 +53,7 @@ public final class K3sRuntime implements Kubernetes, AutoCloseable {
 
   /** The result of the last checks. */
   public Capability capability() {
-    return new Capability(CAPABILITY, health.remedy());
+    return new Capability(KubernetesSettings.CAPABILITY, health.remedy());
   }
 
   @Override

@@ -9,7 +9,8 @@ import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.node.api.AuditException;
 import io.mycelium.node.api.Outcome;
-import io.mycelium.node.identity.PrivateFiles;
+import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.node.operator.WardenException;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -114,7 +116,14 @@ public final class TaskArchiver {
     ExportHeader header = log.header(new ExportHeader.Scope(null, time, true));
     Path file = log.archives().resolve(NAME.format(header.created()));
     progress.accept("writing %d tasks to %s".formatted(tasks.size(), file));
-    PrivateFiles.createDirectories(log.archives());
+    try {
+      Files.createDirectories(
+          log.archives(),
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    } catch (IOException e) {
+      throw new WardenException(
+          "%s can't be made: %s".formatted(log.archives(), OperatorWords.reason(e)), e);
+    }
     if (Files.exists(file)) {
       throw new IOException(file + " exists already; run the command again");
     }

@@ -2,7 +2,7 @@ package io.mycelium.node.security;
 
 import io.mycelium.api.HttpRoutes;
 import io.mycelium.api.json.Json;
-import io.mycelium.node.api.PolicyControl;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.runtime.port.HttpHeads;
 import io.mycelium.runtime.stream.HttpCall;
 import io.mycelium.runtime.stream.StreamExchange;
@@ -24,7 +24,7 @@ public record EngineClient(StreamExchange streams, EngineLease lease)
     lease.ensure();
     ByteArrayInputStream body = new ByteArrayInputStream(Json.bytes(request));
     try (HttpCall call =
-        HttpCall.start(streams, PolicyControl.ENGINE, CHECK, body)
+        HttpCall.start(streams, Protocol.POLICY_ENGINE, CHECK, body)
             .orElseThrow(() -> new IOException("it serves no routes"))) {
       ByteArrayOutputStream answer = new ByteArrayOutputStream();
       call.writeTo(answer);

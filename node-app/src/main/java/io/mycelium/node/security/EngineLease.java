@@ -11,7 +11,7 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
-import io.mycelium.node.api.PolicyControl;
+import io.mycelium.node.api.Protocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
@@ -62,7 +62,7 @@ public final class EngineLease {
       LongSupplier nanos) {
     this.serving = serving;
     this.entities = entities;
-    this.instance = new InstanceId(node, PolicyControl.ENGINE).toString();
+    this.instance = new InstanceId(node, Protocol.POLICY_ENGINE).toString();
     this.incarnation = incarnation;
     this.nanos = nanos;
   }

@@ -10,6 +10,7 @@ import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.PolicyControl;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.UnavailableException;
 import io.mycelium.node.api.http.Json;
@@ -146,7 +147,7 @@ public final class FleetPolicy implements PolicyControl, PolicyGate {
       throw new UnavailableException(
           ("security policy %d is set, but %s can't answer: %s; repair it, or have an admin run"
                   + " 'mycelium policy clear'")
-              .formatted(policy.version(), ENGINE, e.getMessage()),
+              .formatted(policy.version(), Protocol.POLICY_ENGINE, e.getMessage()),
           e);
     }
   }
@@ -191,7 +192,7 @@ public final class FleetPolicy implements PolicyControl, PolicyGate {
           Outcome.Reason.UNAVAILABLE,
           ("nothing was changed, because %s can't check the rules: %s;"
                   + " 'mycelium release install-bundled %s' publishes it")
-              .formatted(ENGINE, e.getMessage(), ENGINE));
+              .formatted(Protocol.POLICY_ENGINE, e.getMessage(), Protocol.POLICY_ENGINE));
     }
     return write(
         rules, who, version -> store.apply(who.name()).put(KEY, rules.getBytes(UTF_8), version));

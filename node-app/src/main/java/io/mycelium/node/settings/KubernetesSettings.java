@@ -19,6 +19,13 @@ import java.util.regex.Pattern;
  * @param kubeconfig the file of the cluster to attach to; without it, a secret is used
  */
 public record KubernetesSettings(Mode mode, String nodeName, Optional<Path> kubeconfig, K3s k3s) {
+  /** The capability of a node that reaches a Kubernetes API server. */
+  public static final String CAPABILITY = "kubernetes";
+
+  /** Why a node whose mode is off lacks that capability. */
+  public static final String TURNED_OFF =
+      "turned off: set mycelium.kubernetes.mode to k3s or attach";
+
   private static final String PATH = "mycelium.kubernetes";
   private static final int MAX_CLUSTER_CHARS = 40;
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");

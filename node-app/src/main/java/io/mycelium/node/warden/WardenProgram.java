@@ -2,13 +2,13 @@ package io.mycelium.node.warden;
 
 import io.mycelium.node.backup.ComponentArchives;
 import io.mycelium.node.backup.FleetBackup;
+import io.mycelium.node.identity.Endorsement;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.identity.FleetLock;
 import io.mycelium.node.identity.PrivateFiles;
 import io.mycelium.node.identity.WardenKey;
 import io.mycelium.node.journal.ServedJournal;
 import io.mycelium.node.operator.WardenException;
-import io.mycelium.node.proof.FleetTrust;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ public final class WardenProgram {
       List<String> names = names(fleet.nodeNames(), settings);
       // What is wrong with the nodes that are there is said before one is added.
       fleet.nodeIds();
-      FleetTrust.endorseIn(fleet);
+      Endorsement.createIn(fleet);
       ComponentArchives.handOver(fleet);
       names.forEach(name -> fleet.admit(name, CLOCK, random));
       keep(fleet, names, settings.ports(), random, changes, finished);

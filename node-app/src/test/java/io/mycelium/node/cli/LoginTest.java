@@ -8,6 +8,7 @@ import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Resource;
@@ -68,7 +69,7 @@ final class LoginTest {
     var tls =
         new TlsListener(
             "127.0.0.1", "127.0.0.1", 0, Set.of(), new MutualTls(self, _ -> true).context());
-    var ada = new Tokens.Token(new Principal("ada", Role.ADMIN), Tokens.hash(TOKEN));
+    var ada = new ApiToken(new Principal("ada", Role.ADMIN), ApiToken.hash(TOKEN));
     Resource identity =
         new Resource("one", Map.of("root-key", Base64.getEncoder().encodeToString(ROOT.encoded())));
     List<Route> routes = new ArrayList<>(FakeRemote.routes(new FakeFleet().api(), identity));

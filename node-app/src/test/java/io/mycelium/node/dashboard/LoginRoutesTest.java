@@ -3,6 +3,7 @@ package io.mycelium.node.dashboard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.http.Access;
@@ -120,7 +121,7 @@ final class LoginRoutesTest {
   }
 
   private HttpApi start() {
-    Tokens tokens = new Tokens(() -> List.of(new Tokens.Token(ADA, Tokens.hash(token))));
+    Tokens tokens = new Tokens(() -> List.of(new ApiToken(ADA, ApiToken.hash(token))));
     LoginRoutes login =
         new LoginRoutes(new Logins(() -> Instant.EPOCH, new SecureRandom()), tokens);
     Route.Handler whoami = request -> ApiResponse.ok(request.who());

@@ -2,8 +2,8 @@ package io.mycelium.node.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Role;
-import io.mycelium.node.api.http.Tokens;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class FleetTokensTest {
     tokens.revoke("ci");
     tokens.replace(before, before.valid().reversed());
 
-    assertThat(tokens.copy().revoked()).containsExactly(Tokens.hash(text));
+    assertThat(tokens.copy().revoked()).containsExactly(ApiToken.hash(text));
     assertThat(tokens.all()).containsExactly(before.valid().getFirst());
     tokens.replace(tokens.copy(), tokens.all());
     assertThat(tokens.copy().revoked()).isEmpty();

@@ -11,7 +11,7 @@ import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.node.api.NodeNames;
-import io.mycelium.node.api.PolicyControl;
+import io.mycelium.node.api.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -88,7 +88,7 @@ public record PolicyFacts(
 
   /** Whether the policy applies to a component. */
   public static boolean isPoliced(ComponentId component) {
-    return !component.equals(PolicyControl.ENGINE);
+    return !component.equals(Protocol.POLICY_ENGINE);
   }
 
   List<Manifest> releases(NetworkTask.Need need) {

@@ -6,11 +6,11 @@ import io.mycelium.actors.token.TokenActor;
 import io.mycelium.actors.token.TokenCommand;
 import io.mycelium.actors.token.TokenHash;
 import io.mycelium.actors.token.TokenReply;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.RemoteApi;
 import io.mycelium.node.api.Role;
-import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.identity.FleetTokens;
 import io.mycelium.node.operator.WardenException;
 import io.mycelium.persistence.JournalReader;
@@ -72,11 +72,11 @@ public final class TokenOrders implements RemoteApi.TokenControl {
   }
 
   /** Whether the fleet has dropped a token, which a copy that can't be written still has. */
-  public boolean isRevoked(Tokens.Token token) {
+  public boolean isRevoked(ApiToken token) {
     return revoked.contains(token.sha256());
   }
 
-  private List<Tokens.Token> synchronise(
+  private List<ApiToken> synchronise(
       Function<Function<ActorRef<TokenReply>, TokenCommand>, TokenReply> ask) {
     FleetTokens.Copy copy = file.copy();
     TokenReply.Current known = last;
@@ -96,24 +96,24 @@ public final class TokenOrders implements RemoteApi.TokenControl {
     revoked =
         copy.valid().stream()
             .filter(each -> !tokens(current).contains(each))
-            .map(Tokens.Token::sha256)
+            .map(ApiToken::sha256)
             .collect(Collectors.toSet());
     file.replace(copy, tokens(current));
     return tokens(current);
   }
 
-  private List<Tokens.Token> current() {
+  private List<ApiToken> current() {
     return synchronise(merge -> asking.untilAnswered(TokenActor.KEY, TokenActor.ID, merge));
   }
 
   @Override
   public List<Principal> list() {
-    return current().stream().map(Tokens.Token::principal).toList();
+    return current().stream().map(ApiToken::principal).toList();
   }
 
   @Override
   public Outcome create(Principal owner, Principal who) {
-    List<Tokens.Token> before = current();
+    List<ApiToken> before = current();
     try {
       FleetTokens.requireNew(before, owner.name());
     } catch (WardenException e) {
@@ -121,7 +121,7 @@ public final class TokenOrders implements RemoteApi.TokenControl {
       return refused(taken ? Outcome.Reason.CONFLICT : Outcome.Reason.INVALID, e);
     }
     String text = FleetTokens.newText(random);
-    Tokens.Token token = new Tokens.Token(owner, Tokens.hash(text));
+    ApiToken token = new ApiToken(owner, ApiToken.hash(text));
     return order(List.of(hash(token)), List.of(), Cause.of(who.name(), "token-create"))
             .contains(token)
         ? Outcome.done(owner.name(), Map.of("token", text))
@@ -131,8 +131,8 @@ public final class TokenOrders implements RemoteApi.TokenControl {
 
   @Override
   public Outcome revoke(String name, Principal who) {
-    List<Tokens.Token> before = current();
-    Tokens.Token token;
+    List<ApiToken> before = current();
+    ApiToken token;
     try {
       token = FleetTokens.revocable(before, name);
     } catch (WardenException e) {
@@ -144,7 +144,7 @@ public final class TokenOrders implements RemoteApi.TokenControl {
   }
 
   /** The list after the change; the copy has it too, unless the fleet has stopped answering. */
-  private List<Tokens.Token> order(List<TokenHash> added, List<String> revoked, Cause cause) {
+  private List<ApiToken> order(List<TokenHash> added, List<String> revoked, Cause cause) {
     TokenReply reply =
         asking.order(
             TokenActor.KEY,
@@ -159,16 +159,15 @@ public final class TokenOrders implements RemoteApi.TokenControl {
     return new Outcome.Refused(reason, String.valueOf(why.getMessage()));
   }
 
-  private static TokenHash hash(Tokens.Token token) {
+  private static TokenHash hash(ApiToken token) {
     return new TokenHash(token.principal().name(), token.principal().role().name(), token.sha256());
   }
 
-  private static List<Tokens.Token> tokens(TokenReply.Current list) {
+  private static List<ApiToken> tokens(TokenReply.Current list) {
     return list.tokens().stream()
         .map(
             each ->
-                new Tokens.Token(
-                    new Principal(each.name(), Role.valueOf(each.role())), each.sha256()))
+                new ApiToken(new Principal(each.name(), Role.valueOf(each.role())), each.sha256()))
         .toList();
   }
 }

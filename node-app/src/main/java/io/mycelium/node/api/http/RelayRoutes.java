@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.UnavailableException;
@@ -20,8 +21,6 @@ import org.slf4j.LoggerFactory;
  * receives the request checks the token; the target runs the route.
  */
 public final class RelayRoutes {
-  /** The query parameter. */
-  public static final String TARGET = "target";
 
   private static final Logger LOG = LoggerFactory.getLogger(RelayRoutes.class);
 
@@ -68,7 +67,7 @@ public final class RelayRoutes {
   }
 
   private static ApiResponse send(Route route, ApiRequest request, Carrier carrier) {
-    String target = request.query(TARGET, "");
+    String target = request.query(Protocol.TARGET, "");
     String kind = route.template().contains("{kind}") ? request.path("kind") : "swarms";
     if (target.isEmpty() || !ResourceKind.named(kind).equals(Optional.of(ResourceKind.SWARMS))) {
       return route.handler().handle(request);

@@ -6,19 +6,16 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.node.api.Outcome;
 import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.RemoteApi;
-import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.Role;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The routes for tokens, bundles and moving tasks. */
 public final class RemoteRoutes {
-  /** The largest part of an upload. */
-  public static final int MAX_PART_BYTES = 1 << 20;
 
   private static final String RELEASE = "/v1/releases/{component}/{version}";
 
@@ -39,7 +36,11 @@ public final class RemoteRoutes {
         new Route("GET", "/v1/tokens", Access.ADMIN, 0, _ -> tokens()),
         post("/v1/tokens/{token}/create", Access.ADMIN, 0, this::create),
         post("/v1/tokens/{token}/revoke", Access.ADMIN, 0, this::revoke),
-        post("/v1/uploads/{upload}/parts/{offset}", Access.OPERATOR, MAX_PART_BYTES, this::upload),
+        post(
+            "/v1/uploads/{upload}/parts/{offset}",
+            Access.OPERATOR,
+            Protocol.MAX_PART_BYTES,
+            this::upload),
         post("/v1/uploads/{upload}/discard", Access.OPERATOR, 0, this::discard),
         post(RELEASE + "/store/{upload}", Access.OPERATOR, 0, this::store),
         post(RELEASE + "/copy", Access.OPERATOR, 0, this::copy),
@@ -54,16 +55,9 @@ public final class RemoteRoutes {
         "POST", template, access, maxBodyBytes, request -> Routes.outcome(handler.apply(request)));
   }
 
-  /** A token as lists show it. */
-  public static Resource shown(Principal owner) {
-    return new Resource(
-        owner.name(),
-        Map.of("name", owner.name(), "role", owner.role().name().toLowerCase(Locale.ROOT)));
-  }
-
   private ApiResponse tokens() {
     return ApiResponse.ok(
-        Map.of("items", api.tokens().list().stream().map(RemoteRoutes::shown).toList()));
+        Map.of("items", api.tokens().list().stream().map(Principal::shown).toList()));
   }
 
   private Outcome create(ApiRequest request) {

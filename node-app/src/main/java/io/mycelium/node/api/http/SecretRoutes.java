@@ -2,7 +2,7 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Secrets;
-import io.mycelium.node.api.PolicyControl;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.SecretControl;
 import io.mycelium.runtime.port.PortNames;
@@ -41,7 +41,7 @@ final class SecretRoutes {
   private static ComponentId component(ApiRequest request) {
     ComponentId component = new ComponentId(request.path("component"));
     // Whoever chooses one of its secrets can read the key of the authority for workloads.
-    if (component.equals(PolicyControl.ENGINE) && !request.who().role().includes(Role.ADMIN)) {
+    if (component.equals(Protocol.POLICY_ENGINE) && !request.who().role().includes(Role.ADMIN)) {
       throw new ApiException(
           ApiError.FORBIDDEN,
           "changing the secrets of %s needs the role admin".formatted(component));

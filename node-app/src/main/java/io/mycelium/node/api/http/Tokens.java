@@ -1,48 +1,36 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Principal;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * The named bearer tokens of a fleet. Only hashes are kept: a token has 256 random bits, so that a
- * plain SHA-256 can't be searched.
- */
+/** Authenticates requests by the fleet's tokens. */
 public final class Tokens {
   /** The most requests that wait for a refresh, so that wrong tokens can't use up the server. */
   private static final int MAX_REFRESHING = 8;
 
-  private final Supplier<List<Token>> known;
+  private final Supplier<List<ApiToken>> known;
   private final Runnable refresh;
   private final BrowserLogins logins;
-  private final Supplier<Optional<Token>> machine;
+  private final Supplier<Optional<ApiToken>> machine;
   private final Semaphore refreshing = new Semaphore(MAX_REFRESHING);
 
-  /**
-   * One token.
-   *
-   * @param principal who it stands for
-   * @param sha256 the hash of its text, in lower-case hexadecimal digits
-   */
-  public record Token(Principal principal, String sha256) {}
-
   /** Those that are known at the time of a request. */
-  public Tokens(Supplier<List<Token>> known) {
+  public Tokens(Supplier<List<ApiToken>> known) {
     this(known, () -> {}, BrowserLogins.NONE, Optional::empty);
   }
 
   private Tokens(
-      Supplier<List<Token>> known,
+      Supplier<List<ApiToken>> known,
       Runnable refresh,
       BrowserLogins logins,
-      Supplier<Optional<Token>> machine) {
+      Supplier<Optional<ApiToken>> machine) {
     this.machine = machine;
     this.known = known;
     this.refresh = refresh;
@@ -55,7 +43,7 @@ public final class Tokens {
   }
 
   /** The same tokens, except for these. */
-  public Tokens without(Predicate<Token> revoked) {
+  public Tokens without(Predicate<ApiToken> revoked) {
     return new Tokens(
         () -> known.get().stream().filter(revoked.negate()).toList(), refresh, logins, machine);
   }
@@ -66,7 +54,7 @@ public final class Tokens {
   }
 
   /** The same tokens, and that of this machine's own commands, which counts only on loopback. */
-  public Tokens withMachine(Supplier<Optional<Token>> own) {
+  public Tokens withMachine(Supplier<Optional<ApiToken>> own) {
     return new Tokens(known, refresh, logins, own);
   }
 
@@ -78,7 +66,7 @@ public final class Tokens {
   public Optional<String> hashOf(Principal owner) {
     return known.get().stream()
         .filter(is -> is.principal().equals(owner))
-        .map(Token::sha256)
+        .map(ApiToken::sha256)
         .findFirst();
   }
 
@@ -86,18 +74,8 @@ public final class Tokens {
   public Optional<Principal> ownerOf(String sha256) {
     return known.get().stream()
         .filter(is -> is.sha256().equals(sha256))
-        .map(Token::principal)
+        .map(ApiToken::principal)
         .findFirst();
-  }
-
-  /** The hash that is stored instead of a token. */
-  public static String hash(String token) {
-    try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      return HexFormat.of().formatHex(sha256.digest(token.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256", e);
-    }
   }
 
   /** Whom a token stands for, after a refresh if it is unknown. */
@@ -120,11 +98,11 @@ public final class Tokens {
         .or(() -> loopback ? find(token, machine.get().stream().toList()) : Optional.empty());
   }
 
-  private static Optional<Principal> find(String token, List<Token> among) {
-    byte[] given = hash(token).getBytes(StandardCharsets.US_ASCII);
+  private static Optional<Principal> find(String token, List<ApiToken> among) {
+    byte[] given = ApiToken.hash(token).getBytes(StandardCharsets.US_ASCII);
     Optional<Principal> found = Optional.empty();
     // All are compared, each in constant time, so that the time tells nothing of what is known.
-    for (Token each : among) {
+    for (ApiToken each : among) {
       if (MessageDigest.isEqual(given, each.sha256().getBytes(StandardCharsets.US_ASCII))) {
         found = Optional.of(each.principal());
       }

@@ -5,6 +5,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.api.AuditQuery;
 import io.mycelium.node.api.NodeNames;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
@@ -107,7 +108,7 @@ final class AuditSource implements NameSource {
       case AuditQuery.At(Instant time, List<ResourceKind> kinds, String name) ->
           "/v1/audit/at?time=%s&kind=%s&name=%s"
               .formatted(
-                  time, kinds.size() == 1 ? kinds.getFirst().path() : "", Names.encode(name));
+                  time, kinds.size() == 1 ? kinds.getFirst().path() : "", Protocol.encode(name));
       case AuditQuery.Diff(Instant from, Instant to) ->
           "/v1/audit/diff?from=%s&to=%s".formatted(from, to);
       case AuditQuery.WhyTask(TaskId task, Instant time) ->

@@ -3,11 +3,11 @@ package io.mycelium.node.cli.audit;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.node.api.AuditException;
 import io.mycelium.node.cli.client.FleetOptions;
+import io.mycelium.node.identity.Endorsement;
 import io.mycelium.node.identity.FleetDirectory;
 import io.mycelium.node.journal.FleetStore;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.proof.CheckpointFile;
-import io.mycelium.node.proof.FleetTrust;
 import io.mycelium.node.proof.JournalProof;
 import io.mycelium.node.proof.NodeKey;
 import io.mycelium.node.proof.Witnesses;
@@ -66,7 +66,7 @@ public final class LocalLog {
           new JournalProof(
               store.reader(),
               fleet.archives(),
-              FleetTrust.of(fleet, signer),
+              Endorsement.trustOf(fleet, signer),
               NodeKey.of(signer),
               witnesses,
               InstantSource.system());

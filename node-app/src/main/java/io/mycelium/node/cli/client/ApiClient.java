@@ -2,9 +2,9 @@ package io.mycelium.node.cli.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.http.ApiError;
 import io.mycelium.node.api.http.Json;
-import io.mycelium.node.api.http.RelayRoutes;
 import io.mycelium.node.identity.AuthorityPin;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.UndecidedException;
@@ -221,7 +221,7 @@ public final class ApiClient {
     String others = path.replaceAll("(?<=[?&])after=\\d*&?", "");
     return (others + (others.contains("?") ? "&" : "?")).replaceAll("([?&])&$", "$1")
         + "after="
-        + Names.encode(index);
+        + Protocol.encode(index);
   }
 
   /** The answer of a node that starts or stops. Like a refused connection, it has had no effect. */
@@ -274,7 +274,7 @@ public final class ApiClient {
   }
 
   private HttpRequest.Builder request(URI node, String path) {
-    String relay = (path.contains("?") ? "&" : "?") + RelayRoutes.TARGET + "=" + target;
+    String relay = (path.contains("?") ? "&" : "?") + Protocol.TARGET + "=" + target;
     return HttpRequest.newBuilder(node.resolve(target.isEmpty() ? path : path + relay))
         .header("Authorization", "Bearer " + token);
   }

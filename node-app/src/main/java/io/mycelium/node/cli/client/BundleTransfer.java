@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.distribution.bundle.BundleCopy;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.SignedStatement;
-import io.mycelium.node.api.http.RemoteRoutes;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.cli.output.ProgressBar;
 import io.mycelium.node.operator.RefusedException;
 import io.mycelium.node.operator.UndecidedException;
@@ -110,14 +110,14 @@ public final class BundleTransfer {
     long size = Files.size(file);
     try (InputStream in = Files.newInputStream(file)) {
       long offset = 0;
-      byte[] part = in.readNBytes(RemoteRoutes.MAX_PART_BYTES);
+      byte[] part = in.readNBytes(Protocol.MAX_PART_BYTES);
       while (part.length > 0) {
         status.accept(
             "%s uploading %d bytes".formatted(ProgressBar.of((double) offset / size), size));
         node.postIdempotent(
             "/v1/uploads/%s/parts/%d".formatted(upload, offset), "application/octet-stream", part);
         offset += part.length;
-        part = in.readNBytes(RemoteRoutes.MAX_PART_BYTES);
+        part = in.readNBytes(Protocol.MAX_PART_BYTES);
       }
     }
     return upload;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.node.api.NodeNames;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.cli.output.NameSource;
 import io.mycelium.node.identity.AuthorityPin;
@@ -226,7 +227,7 @@ public final class FleetOptions implements NameSource {
   /** A client of the API; the token comes from MYCELIUM_TOKEN, the context or the directory. */
   public ApiClient client() {
     ApiClient any = anyNode();
-    return node == null || isLocalNode() ? any : any.about(Names.encode(node));
+    return node == null || isLocalNode() ? any : any.about(Protocol.encode(node));
   }
 
   private ApiClient anyNode() {

@@ -1,12 +1,11 @@
 package io.mycelium.node.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.cli.output.Table;
 import io.mycelium.node.operator.RefusedException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +69,7 @@ public final class Names {
     if (name.isBlank()) {
       throw new RefusedException("a name is required, but '%s' was given".formatted(name));
     }
-    return encode(name);
-  }
-
-  /** Encodes a value in an address. */
-  public static String encode(String part) {
-    return URLEncoder.encode(part, StandardCharsets.UTF_8).replace("+", "%20");
+    return Protocol.encode(name);
   }
 
   /** A fact of a resource as text. */

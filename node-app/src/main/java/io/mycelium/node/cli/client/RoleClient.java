@@ -2,6 +2,7 @@ package io.mycelium.node.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.operator.UndecidedException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -35,7 +36,7 @@ public final class RoleClient {
   /** Starts a promotion; an empty {@code replace} lets the fleet choose. */
   public JsonNode promote(String node, String replace, boolean dedicated) {
     return post(
-        node, "promote?replace=%s&dedicated=%s".formatted(Names.encode(replace), dedicated));
+        node, "promote?replace=%s&dedicated=%s".formatted(Protocol.encode(replace), dedicated));
   }
 
   /** Starts a demotion. */

@@ -1,6 +1,7 @@
 package io.mycelium.node.cli.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.ApiClient;
@@ -8,11 +9,11 @@ import io.mycelium.node.cli.client.Contexts;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
-import io.mycelium.node.dashboard.LoginRoutes;
 import io.mycelium.node.operator.RefusedException;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
@@ -59,11 +60,15 @@ public final class DashboardCommand implements Callable<Integer> {
     }
     ApiClient client = fleet.client();
     if (!proxy && port == 0 && !client.isPinnedTls()) {
-      JsonNode answer = client.post(LoginRoutes.CODES, "application/json", new byte[0]);
+      JsonNode answer = client.post(Protocol.DASHBOARD_CODES, "application/json", new byte[0]);
       show(client.address(), answer.path("code").asText());
       return ExitCodes.DONE;
     }
-    try (DashboardProxy server = DashboardProxy.start(client, port)) {
+    try (DashboardServer server =
+        ServiceLoader.load(DashboardServer.Provider.class)
+            .findFirst()
+            .orElseThrow()
+            .start(client, port)) {
       show(server.address(), server.newCode());
       PrintWriter err = spec.commandLine().getErr();
       err.println("The dashboard works while this command runs; end it with Ctrl-C.");

@@ -1,7 +1,9 @@
 package io.mycelium.node.cli.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Principal;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.http.Access;
 import io.mycelium.node.api.http.ApiError;
@@ -14,7 +16,6 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.cli.client.ApiClient;
-import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.dashboard.LoginRoutes;
 import io.mycelium.node.dashboard.Logins;
 import io.mycelium.node.operator.RefusedException;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Serves the dashboard on loopback, and passes its requests on with the user's API token. */
-final class DashboardProxy implements AutoCloseable {
+public final class DashboardProxy implements DashboardServer {
   /** The most parts of a path after {@code /v1}. */
   private static final int MAX_PARTS = 5;
 
@@ -49,17 +50,25 @@ final class DashboardProxy implements AutoCloseable {
     this.user = user;
   }
 
-  static DashboardProxy start(ApiClient fleet, int port) {
+  /** Gives the command line this server. */
+  public static final class Provider implements DashboardServer.Provider {
+    @Override
+    public DashboardServer start(ApiClient fleet, int port) {
+      return DashboardProxy.start(fleet, port);
+    }
+  }
+
+  private static DashboardProxy start(ApiClient fleet, int port) {
     JsonNode who = fleet.get("/v1/whoami");
     Role role = Role.valueOf(who.path("role").asText().toUpperCase(Locale.ROOT));
     Principal user = new Principal(who.path("name").asText(), role);
     // No text has this hash, so only logins are accepted.
-    Tokens tokens = new Tokens(() -> List.of(new Tokens.Token(user, "proxy")));
+    Tokens tokens = new Tokens(() -> List.of(new ApiToken(user, "proxy")));
     LoginRoutes login =
         new LoginRoutes(new Logins(InstantSource.system(), new SecureRandom()), tokens);
     List<Route> routes = new ArrayList<>(login.routes());
     routes.addFirst(
-        new Route("POST", LoginRoutes.CODES, Access.PUBLIC, 0, DashboardProxy::refuseToken));
+        new Route("POST", Protocol.DASHBOARD_CODES, Access.PUBLIC, 0, DashboardProxy::refuseToken));
     StringBuilder template = new StringBuilder("/v1");
     for (int part = 0; part < MAX_PARTS; part++) {
       String path = template.append("/{").append(part).append('}').toString();
@@ -93,10 +102,10 @@ final class DashboardProxy implements AutoCloseable {
     }
     String path =
         new TreeMap<>(request.path())
-            .values().stream().map(Names::encode).collect(Collectors.joining("/", "/v1/", "?"));
+            .values().stream().map(Protocol::encode).collect(Collectors.joining("/", "/v1/", "?"));
     String query =
         request.query().entrySet().stream()
-            .map(each -> Names.encode(each.getKey()) + "=" + Names.encode(each.getValue()))
+            .map(each -> Protocol.encode(each.getKey()) + "=" + Protocol.encode(each.getValue()))
             .collect(Collectors.joining("&"));
     try {
       if (path.startsWith("/v1/audit/verify?") || path.startsWith("/v1/audit/why/")) {
@@ -134,11 +143,13 @@ final class DashboardProxy implements AutoCloseable {
         .orElseGet(() -> new ApiException(ApiError.UNAVAILABLE, message));
   }
 
-  URI address() {
+  @Override
+  public URI address() {
     return http.address();
   }
 
-  String newCode() {
+  @Override
+  public String newCode() {
     return login.code(user);
   }
 

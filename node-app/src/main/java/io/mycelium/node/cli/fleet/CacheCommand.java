@@ -3,6 +3,7 @@ package io.mycelium.node.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
@@ -76,7 +77,7 @@ public final class CacheCommand implements Runnable {
             .clientOfOneNode("a cache")
             .get(
                 "/v1/cache/plan?need=%d&component=%s"
-                    .formatted(bytes(need), Names.encode(component))),
+                    .formatted(bytes(need), Protocol.encode(component))),
         List.of("verdict", "bundle", "bytes", "reason", "why"));
   }
 

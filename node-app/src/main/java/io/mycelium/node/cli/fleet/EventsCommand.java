@@ -1,9 +1,9 @@
 package io.mycelium.node.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
-import io.mycelium.node.cli.client.Names;
 import io.mycelium.node.cli.output.ExitCodes;
 import io.mycelium.node.cli.output.OutputOptions;
 import io.mycelium.node.cli.output.TerminalText;
@@ -62,7 +62,7 @@ public final class EventsCommand implements Callable<Integer> {
     }
     String filter =
         "limit=%d&id=%s&node=%s"
-            .formatted(PAGE, Names.encode(id), on == null ? "" : fleet.nodeId(on));
+            .formatted(PAGE, Protocol.encode(id), on == null ? "" : fleet.nodeId(on));
     if (follow) {
       client.follow("/v1/events?%s&after=%d".formatted(filter, after), this::print);
       return ExitCodes.DONE;

@@ -1,7 +1,7 @@
 package io.mycelium.node.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.kubernetes.K3sRuntime;
+import io.mycelium.node.settings.KubernetesSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,8 +16,8 @@ final class KubernetesReport {
 
   /** Adds a node by the facts of its description. */
   void add(String node, JsonNode facts) {
-    String remedy = remedy(facts, K3sRuntime.CAPABILITY);
-    if (remedy.equals(K3sRuntime.OFF)) {
+    String remedy = remedy(facts, KubernetesSettings.CAPABILITY);
+    if (remedy.equals(KubernetesSettings.TURNED_OFF)) {
       off = true;
       add(node, (remedy + "; " + remedy(facts, "k3s")).replaceFirst("; $", ""));
     } else if (!remedy.isEmpty()) {
@@ -28,7 +28,7 @@ final class KubernetesReport {
           facts
               .path("capabilities")
               .valueStream()
-              .anyMatch(name -> name.asText().equals(K3sRuntime.CAPABILITY));
+              .anyMatch(name -> name.asText().equals(KubernetesSettings.CAPABILITY));
       add(node, has ? "ready" : "not reported");
     }
   }

@@ -3,6 +3,7 @@ package io.mycelium.node.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.mycelium.node.api.ListQuery;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.audit.TimeConverter;
@@ -86,7 +87,7 @@ final class ListOptions {
 
   private static void add(List<String> parts, String name, @Nullable Object value) {
     if (value != null) {
-      parts.add(name + "=" + Names.encode(value.toString()));
+      parts.add(name + "=" + Protocol.encode(value.toString()));
     }
   }
 }

@@ -1,11 +1,10 @@
 package io.mycelium.node.cli.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Resource;
 import io.mycelium.node.api.Role;
 import io.mycelium.node.api.http.Json;
-import io.mycelium.node.api.http.RemoteRoutes;
-import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.cli.client.DirectoryAccess;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
@@ -68,7 +67,9 @@ public final class TokenCommand implements Runnable {
             .orElseGet(() -> Names.fact(post(fleet, name, "create?role=" + role), "token"));
     Optional<String> unshared = whyNotShared(fleet);
     if (file(fleet)
-        .filter(file -> new Tokens(file::all).ownerOf(Tokens.hash(token)).isEmpty())
+        .filter(
+            file ->
+                file.all().stream().noneMatch(each -> each.sha256().equals(ApiToken.hash(token))))
         .isPresent()) {
       throw new RefusedException(
           "another machine has created a token '%s' first; revoke it or choose another name"
@@ -90,7 +91,7 @@ public final class TokenCommand implements Runnable {
   int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     JsonNode items =
         file(fleet)
-            .map(file -> file.all().stream().map(each -> RemoteRoutes.shown(each.principal())))
+            .map(file -> file.all().stream().map(each -> each.principal().shown()))
             .<JsonNode>map(tokens -> Json.MAPPER.valueToTree(tokens.toList()))
             .orElseGet(() -> fleet.client().get("/v1/tokens").path("items"));
     spec.commandLine().getOut().println(output.list(items, List.of("name", "role")));

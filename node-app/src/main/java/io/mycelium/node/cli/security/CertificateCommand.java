@@ -3,7 +3,7 @@ package io.mycelium.node.cli.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.PolicyControl;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
@@ -69,7 +69,7 @@ public final class CertificateCommand implements Runnable {
     SecureRandom random = new SecureRandom();
     // A new name, so that an existing authority keeps its secret if this one is refused.
     String secret = "authority-" + Long.toHexString(random.nextLong());
-    String path = "/v1/secrets/%s/%s".formatted(PolicyControl.ENGINE, secret);
+    String path = "/v1/secrets/%s/%s".formatted(Protocol.POLICY_ENGINE, secret);
     var _ = client.post(path, BYTES, FleetTokens.newText(random).getBytes(UTF_8));
     JsonNode answer;
     try {

@@ -3,6 +3,7 @@ package io.mycelium.node.cli.security;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.node.api.PolicyControl;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.http.Json;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.operator.RefusedException;
@@ -16,7 +17,7 @@ import java.util.Map;
 /** Reads the files that these commands take, and sends them to {@code security-services}. */
 final class Documents {
 
-  static final String ROUTES = "/components/" + PolicyControl.ENGINE;
+  static final String ROUTES = "/components/" + Protocol.POLICY_ENGINE;
 
   /** The largest policy, saved as UTF-32 with a byte order mark. */
   private static final int MAX_BYTES = 4 * (PolicyControl.MAX_BYTES + 1);

@@ -2,6 +2,7 @@ package io.mycelium.node.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.api.ResourceKind;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.Names;
@@ -64,7 +65,8 @@ public final class TaskWaiting {
     CountDownLatch never = new CountDownLatch(1);
     String shown = "";
     while (true) {
-      JsonNode seen = client.get(Names.path(ResourceKind.TASKS) + "/" + Names.encode(task.value()));
+      JsonNode seen =
+          client.get(Names.path(ResourceKind.TASKS) + "/" + Protocol.encode(task.value()));
       String state = Names.fact(seen, "state");
       if (OVER.contains(state)) {
         return seen;

@@ -3,6 +3,7 @@ package io.mycelium.node.cli.vm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.Protocol;
 import io.mycelium.node.cli.client.ApiClient;
 import io.mycelium.node.cli.client.FleetOptions;
 import io.mycelium.node.cli.client.Names;
@@ -108,7 +109,7 @@ final class VmConsoleCommand implements Callable<Integer> {
     for (String line = typed.poll(); line != null; line = typed.poll()) {
       var _ = host.post(path, "text/plain", (line + "\n").getBytes(UTF_8));
     }
-    JsonNode page = host.get(path + "?after=" + Names.encode(cursor));
+    JsonNode page = host.get(path + "?after=" + Protocol.encode(cursor));
     cursor = page.path("next").asText();
     PrintWriter out = spec.commandLine().getOut();
     String text = page.path("text").asText();

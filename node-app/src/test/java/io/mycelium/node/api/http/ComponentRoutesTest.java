@@ -3,6 +3,7 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
 import io.mycelium.runtime.port.HttpHeads;
@@ -36,8 +37,7 @@ final class ComponentRoutesTest {
   @ValueSource(strings = {"", "x"})
   void request_withOrWithoutABody_reachesTheComponent(String body) throws Exception {
     Tokens tokens =
-        new Tokens(
-            () -> List.of(new Tokens.Token(new Principal("a", Role.ADMIN), Tokens.hash("a"))));
+        new Tokens(() -> List.of(new ApiToken(new Principal("a", Role.ADMIN), ApiToken.hash("a"))));
     StreamExchange.Dialer none =
         _ -> {
           throw new IOException("there is no other node");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
@@ -45,8 +46,8 @@ final class HttpApiTest {
   private final HttpClient client = HttpClient.newHttpClient();
   private HttpApi api;
 
-  private static Tokens.Token token(String name, Role role) {
-    return new Tokens.Token(new Principal(name, role), Tokens.hash("secret-of-" + name));
+  private static ApiToken token(String name, Role role) {
+    return new ApiToken(new Principal(name, role), ApiToken.hash("secret-of-" + name));
   }
 
   @BeforeEach

@@ -3,6 +3,7 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Resource;
@@ -35,7 +36,7 @@ final class ListRoutesTest {
             release("c", "red", "live", 3));
     fleet.has(ResourceKind.RELEASES, () -> releases);
     fleet.has(ResourceKind.STATEMENTS, () -> releases);
-    Tokens.Token token = new Tokens.Token(new Principal("viewer", Role.VIEWER), Tokens.hash("s"));
+    ApiToken token = new ApiToken(new Principal("viewer", Role.VIEWER), ApiToken.hash("s"));
     api =
         HttpApi.start(
             new HttpSettings("127.0.0.1", 0, Set.of(), 8, 2),

@@ -3,6 +3,7 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.CacheControl;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetApi;
@@ -141,8 +142,8 @@ final class OpenApiAnswersTest {
     return server;
   }
 
-  private static Tokens.Token token(String name, Role role) {
-    return new Tokens.Token(new Principal(name, role), Tokens.hash("secret-of-" + name));
+  private static ApiToken token(String name, Role role) {
+    return new ApiToken(new Principal(name, role), ApiToken.hash("secret-of-" + name));
   }
 
   private List<Operation> operations() {

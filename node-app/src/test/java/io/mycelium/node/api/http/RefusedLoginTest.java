@@ -2,6 +2,7 @@ package io.mycelium.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
 import java.net.http.HttpClient;
@@ -26,7 +27,7 @@ final class RefusedLoginTest {
             new Route("GET", "/task", Access.VIEWER, 0, refusing));
     Tokens tokens =
         new Tokens(
-            () -> List.of(new Tokens.Token(new Principal("vic", Role.VIEWER), Tokens.hash("v"))));
+            () -> List.of(new ApiToken(new Principal("vic", Role.VIEWER), ApiToken.hash("v"))));
     List<RefusedLogin> reported = new CopyOnWriteArrayList<>();
 
     try (HttpApi api = HttpApi.start(HttpSettings.loopback(0), tokens, routes, reported::add);

@@ -2,6 +2,7 @@ package io.mycelium.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.node.api.ApiToken;
 import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.Role;
 import java.io.IOException;
@@ -21,12 +22,12 @@ import org.junit.jupiter.api.Test;
 final class RevocationWatchTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  private final List<Tokens.Token> valid =
+  private final List<ApiToken> valid =
       new CopyOnWriteArrayList<>(List.of(token("ada"), token("bob")));
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  private static Tokens.Token token(String name) {
-    return new Tokens.Token(new Principal(name, Role.VIEWER), Tokens.hash(name));
+  private static ApiToken token(String name) {
+    return new ApiToken(new Principal(name, Role.VIEWER), ApiToken.hash(name));
   }
 
   /** A stream that says nothing between its first line and its end. */
