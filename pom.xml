@@ -18,6 +18,10 @@
     <module>cluster-config</module>
     <module>actors</module>
     <module>persistence</module>
+    <module>fleet-api</module>
+    <module>audit</module>
+    <module>machine</module>
+    <module>cli</module>
     <module>component-kit</module>
     <module>components/consensus-api</module>
     <module>components/advanced-consensus</module>
@@ -141,6 +145,8 @@
       </dependency>
 
       <dependency><groupId>io.mycelium</groupId><artifactId>actors</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>audit</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>cli</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>cluster-config</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><version>${component-api.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><version>${component-api.version}</version></dependency>
@@ -148,6 +154,8 @@
       <dependency><groupId>io.mycelium</groupId><artifactId>consensus-api</artifactId><version>0.1.0</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram-contract</artifactId><version>0.1.0</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>distribution</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>fleet-api</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>machine</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>multi-jvm-tests</artifactId><version>${component-api.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId><version>${program.version}</version></dependency>

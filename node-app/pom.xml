@@ -12,7 +12,7 @@
 
   <artifactId>node-app</artifactId>
   <name>Mycelium :: node-app</name>
-  <description>The program: warden, wiring, HTTP API, command line, packaging.</description>
+  <description>The program: the main class, the wiring of a node, its HTTP server and dashboard.</description>
 
   <properties>
     <!-- As a node runs: the API is a module of the boot layer, everything else a class path. -->
@@ -32,22 +32,16 @@
 
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>actors</artifactId></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>cluster-config</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-runtime</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>distribution</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
-    <dependency>
-      <groupId>org.apache.maven.resolver</groupId>
-      <artifactId>maven-resolver-supplier-mvn3</artifactId>
-      <exclusions><exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion></exclusions>
-    </dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks;
 
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
-import io.mycelium.node.startup.RunFailedException;
 import io.mycelium.runtime.lease.LeasedSlot;
 import io.mycelium.runtime.lease.SlotHandle;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.node.journal.CassandraSetup;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.persistence.cassandra.CassandraAddress;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import io.mycelium.persistence.cassandra.Cql;

@@ -2,11 +2,11 @@ package io.mycelium.benchmarks;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.startup.EmptyBundle;
-import io.mycelium.node.startup.RunFailedException;
-import io.mycelium.node.startup.TemporaryFleet;
-import io.mycelium.node.warden.OwnProgram;
+import io.mycelium.cli.startup.EmptyBundle;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.cli.startup.TemporaryFleet;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.machine.warden.OwnProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

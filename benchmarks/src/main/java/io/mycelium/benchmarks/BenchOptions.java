@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.node.cli.output.JsonFile;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.output.JsonFile;
+import io.mycelium.cli.startup.RunFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;

@@ -4,9 +4,9 @@ import static io.mycelium.benchmarks.ConsensusBench.BENCH;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.startup.RunFailedException;
-import io.mycelium.node.startup.TemporaryFleet;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.cli.startup.TemporaryFleet;
+import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

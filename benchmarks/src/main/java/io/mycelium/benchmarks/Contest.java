@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

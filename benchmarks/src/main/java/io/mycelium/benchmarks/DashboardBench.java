@@ -1,8 +1,8 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.node.journal.FleetStore;
-import io.mycelium.node.startup.RunFailedException;
-import io.mycelium.node.startup.TemporaryFleet;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.cli.startup.TemporaryFleet;
+import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.testbed.Browser;
 import io.mycelium.testbed.FleetException;
 import java.io.IOException;

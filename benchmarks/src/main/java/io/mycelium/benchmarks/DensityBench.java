@@ -1,9 +1,9 @@
 package io.mycelium.benchmarks;
 
 import io.mycelium.api.TaskId;
+import io.mycelium.cli.startup.EmptyBundle;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
-import io.mycelium.node.startup.EmptyBundle;
-import io.mycelium.node.startup.RunFailedException;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;

@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks;
 
 import io.mycelium.api.ComponentId;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.runtime.memory.ComponentMemoryManager;
 import io.mycelium.runtime.memory.LRUTracker;
 import io.mycelium.runtime.memory.MemoryLimits;

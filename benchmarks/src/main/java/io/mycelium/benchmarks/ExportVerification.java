@@ -1,9 +1,9 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.node.proof.Verdict;
-import io.mycelium.node.proof.Verifier;
-import io.mycelium.node.startup.RunFailedException;
-import io.mycelium.node.startup.TemporaryFleet;
+import io.mycelium.audit.proof.Verdict;
+import io.mycelium.audit.proof.Verifier;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.cli.startup.TemporaryFleet;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

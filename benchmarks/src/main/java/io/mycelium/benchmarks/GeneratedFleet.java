@@ -26,7 +26,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
-import io.mycelium.node.journal.FleetStore;
+import io.mycelium.machine.journal.FleetStore;
 import io.mycelium.persistence.NewEvent;
 import java.io.PrintWriter;
 import java.time.Duration;

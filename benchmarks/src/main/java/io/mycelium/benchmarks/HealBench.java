@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.testbed.Fault;
 import io.mycelium.testbed.FleetException;
 import io.mycelium.testbed.FleetPlan;

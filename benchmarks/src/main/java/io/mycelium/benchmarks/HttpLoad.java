@@ -2,9 +2,9 @@ package io.mycelium.benchmarks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.startup.EmptyBundle;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.EmptyBundle;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,5 +1,6 @@
 package io.mycelium.benchmarks;
 
+import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.BundleWriter;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
@@ -9,7 +10,6 @@ import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.TrustView;
-import io.mycelium.node.startup.EmptyBundle;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -9,7 +9,7 @@ import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.event.Payload;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;

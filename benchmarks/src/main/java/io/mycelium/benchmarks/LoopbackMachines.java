@@ -2,10 +2,10 @@ package io.mycelium.benchmarks;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.node.startup.RunFailedException;
-import io.mycelium.node.warden.OwnProgram;
-import io.mycelium.node.warden.WardenClient;
-import io.mycelium.node.warden.WardenState;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.machine.warden.OwnProgram;
+import io.mycelium.machine.warden.WardenClient;
+import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.mycelium.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.testbed.FleetException;
 import io.mycelium.testbed.FleetPlan;
 import io.mycelium.testbed.Host;

@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;

@@ -3,8 +3,8 @@ package io.mycelium.benchmarks;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.testbed.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;

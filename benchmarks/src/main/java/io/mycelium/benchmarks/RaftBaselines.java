@@ -5,7 +5,7 @@ import static io.mycelium.benchmarks.RaftLoadComponent.VALUE_BYTES;
 import static io.mycelium.benchmarks.RaftLoadComponent.WRITERS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.runtime.port.FreePorts;
 import java.io.File;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.mycelium.benchmarks;
 import static io.mycelium.benchmarks.ConsensusBench.BENCH;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.startup.EmptyBundle;
-import io.mycelium.node.startup.TemporaryFleet;
+import io.mycelium.cli.startup.EmptyBundle;
+import io.mycelium.cli.startup.TemporaryFleet;
+import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,6 +2,8 @@ package io.mycelium.benchmarks;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.cli.startup.EmptyBundle;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
@@ -13,8 +15,6 @@ import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.VerificationException;
-import io.mycelium.node.startup.EmptyBundle;
-import io.mycelium.node.startup.RunFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;

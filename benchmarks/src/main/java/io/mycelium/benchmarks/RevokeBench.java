@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.identity.FleetDirectory;
-import io.mycelium.node.startup.EmptyBundle;
-import io.mycelium.node.startup.RunFailedException;
-import io.mycelium.node.startup.TemporaryFleet;
+import io.mycelium.cli.startup.EmptyBundle;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.cli.startup.TemporaryFleet;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.machine.identity.FleetDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

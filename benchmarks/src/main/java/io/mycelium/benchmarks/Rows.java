@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.mycelium.node.api.http.Json;
+import io.mycelium.fleet.api.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

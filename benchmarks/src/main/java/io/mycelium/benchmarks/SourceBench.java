@@ -1,5 +1,6 @@
 package io.mycelium.benchmarks;
 
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.bundle.VerifiedManifest;
@@ -12,7 +13,6 @@ import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.distribution.source.Sources;
 import io.mycelium.distribution.swarm.TransferLimits;
-import io.mycelium.node.startup.RunFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

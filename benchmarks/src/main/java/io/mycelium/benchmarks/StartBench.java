@@ -1,8 +1,8 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.node.startup.RunFailedException;
-import io.mycelium.node.startup.TemporaryFleet;
-import io.mycelium.node.warden.OwnProgram;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.cli.startup.TemporaryFleet;
+import io.mycelium.machine.warden.OwnProgram;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.benchmarks.Row.Compared;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.testbed.Fleet;
 import io.mycelium.testbed.FleetException;
 import io.mycelium.testbed.FleetNode;

@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.node.startup.TemporaryFleet;
+import io.mycelium.cli.startup.TemporaryFleet;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;

@@ -1,10 +1,10 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.node.identity.FleetDirectory;
-import io.mycelium.node.startup.EmptyBundle;
-import io.mycelium.node.startup.RunFailedException;
-import io.mycelium.node.startup.TemporaryFleet;
-import io.mycelium.node.warden.WardenState;
+import io.mycelium.cli.startup.EmptyBundle;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.cli.startup.TemporaryFleet;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;

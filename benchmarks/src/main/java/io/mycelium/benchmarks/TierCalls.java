@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks;
 
 import io.mycelium.api.TaskId;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;

@@ -1,8 +1,8 @@
 package io.mycelium.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
+import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

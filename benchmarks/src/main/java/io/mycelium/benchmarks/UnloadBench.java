@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks;
 
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
-import io.mycelium.node.startup.RunFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

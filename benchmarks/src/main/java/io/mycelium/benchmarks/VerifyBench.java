@@ -1,5 +1,7 @@
 package io.mycelium.benchmarks;
 
+import io.mycelium.cli.startup.EmptyBundle;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.MerkleProof;
@@ -10,8 +12,6 @@ import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.TrustView;
-import io.mycelium.node.startup.EmptyBundle;
-import io.mycelium.node.startup.RunFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.http.Json;
+import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

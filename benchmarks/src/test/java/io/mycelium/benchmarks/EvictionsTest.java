@@ -3,7 +3,7 @@ package io.mycelium.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

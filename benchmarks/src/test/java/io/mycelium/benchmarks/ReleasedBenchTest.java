@@ -3,7 +3,7 @@ package io.mycelium.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.benchmarks.cli.BenchCommands;
-import io.mycelium.node.cli.RootCommand;
+import io.mycelium.cli.RootCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.mycelium.testbed;
 
-import io.mycelium.node.operator.ProgramVersion;
+import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

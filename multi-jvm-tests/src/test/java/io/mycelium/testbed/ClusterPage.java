@@ -2,7 +2,7 @@ package io.mycelium.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.node.operator.ProgramVersion;
+import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
 import java.nio.file.Files;

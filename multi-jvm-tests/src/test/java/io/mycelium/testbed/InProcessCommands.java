@@ -1,6 +1,6 @@
 package io.mycelium.testbed;
 
-import io.mycelium.node.cli.RootCommand;
+import io.mycelium.cli.RootCommand;
 import java.io.PrintWriter;
 import java.util.spi.ToolProvider;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.distribution.FileTree;
-import io.mycelium.node.warden.FleetProcesses;
+import io.mycelium.machine.warden.FleetProcesses;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import io.mycelium.persistence.cassandra.Cql;
 import java.io.IOException;

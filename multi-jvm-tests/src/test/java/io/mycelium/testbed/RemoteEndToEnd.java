@@ -3,7 +3,7 @@ package io.mycelium.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.operator.ProgramVersion;
+import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

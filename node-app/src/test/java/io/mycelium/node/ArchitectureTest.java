@@ -42,6 +42,10 @@ class ArchitectureTest {
           "cluster-config",
           "actors",
           "persistence",
+          "fleet-api",
+          "audit",
+          "machine",
+          "cli",
           "node-app");
 
   /** Takes a state and a fact and gives events or effects: nothing else. */
@@ -174,7 +178,7 @@ class ArchitectureTest {
         .anyMatch(wrong -> wrong.contains("java.time.InstantSource"));
     assertThat(shell(type("component-runtime", "runtime.context.SlotThreads")))
         .anyMatch(wrong -> wrong.contains("java.lang.System.nanoTime"));
-    assertThat(shell(type("node-app", "node.identity.PrivateFiles")))
+    assertThat(shell(type("machine", "machine.identity.PrivateFiles")))
         .anyMatch(wrong -> wrong.contains("java.nio.file"));
   }
 

@@ -2,7 +2,7 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.node.warden.WardenState;
+import io.mycelium.machine.warden.WardenState;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.server.JournalServer;

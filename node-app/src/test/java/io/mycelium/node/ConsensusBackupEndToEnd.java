@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.http.Json;
+import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.http.Json;
+import io.mycelium.fleet.api.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mycelium.node.identity.FleetDirectory;
-import io.mycelium.node.join.JoinToken;
-import io.mycelium.node.warden.ProcessMark;
-import io.mycelium.node.warden.WardenState;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.join.JoinToken;
+import io.mycelium.machine.warden.ProcessMark;
+import io.mycelium.machine.warden.WardenState;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.mycelium.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.node.operator.ProgramVersion;
+import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.security.auth.module.UnixSystem;
-import io.mycelium.node.operator.ProgramVersion;
+import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.bundle.PreparedBundle;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.warden.WardenState;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

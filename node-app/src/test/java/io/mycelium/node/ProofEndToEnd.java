@@ -3,9 +3,9 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.audit.proof.H2Log;
 import io.mycelium.distribution.trust.KeyFiles;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.proof.H2Log;
+import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

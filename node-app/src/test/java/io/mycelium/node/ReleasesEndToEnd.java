@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.PreparedBundle;
-import io.mycelium.node.api.http.Json;
+import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -85,7 +85,7 @@ class TidyTest {
   void sources_callNothingThatIsBanned() {
     List<String> wrong = new ArrayList<>();
     for (Path file : allSources()) {
-      if (file.endsWith("TidyTest.java") || file.endsWith("cli/client/Polling.java")) {
+      if (file.endsWith("TidyTest.java") || file.endsWith("fleet/client/Polling.java")) {
         continue;
       }
       List<String> lines = lines(file).toList();
@@ -105,7 +105,7 @@ class TidyTest {
   @Test
   void commands_doNotSleepByOtherMeans() {
     Pattern sleep = Pattern.compile("parkNanos\\(|new CountDownLatch\\(1\\)\\.await\\(\\w");
-    assertThat(sources("node-app", "src/main/java/io/mycelium/node/cli"))
+    assertThat(sources("cli", "src/main/java"))
         .filteredOn(file -> lines(file).anyMatch(sleep.asPredicate()))
         .as("use Polling.pause")
         .isEmpty();

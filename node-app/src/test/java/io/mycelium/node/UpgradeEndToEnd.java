@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.operator.ProgramVersion;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import java.io.IOException;
 import java.nio.file.Files;

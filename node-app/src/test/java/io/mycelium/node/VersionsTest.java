@@ -3,7 +3,7 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.Component;
-import io.mycelium.node.operator.ProgramVersion;
+import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

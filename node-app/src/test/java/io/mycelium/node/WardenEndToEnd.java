@@ -3,8 +3,8 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.cluster.FleetAuthority;
-import io.mycelium.node.identity.FleetDirectory;
-import io.mycelium.node.warden.WardenState;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.warden.WardenState;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.h2.H2Reader;
 import java.io.IOException;

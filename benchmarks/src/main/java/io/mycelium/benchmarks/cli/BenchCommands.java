@@ -4,7 +4,7 @@ import io.mycelium.benchmarks.BenchCommand;
 import io.mycelium.benchmarks.BenchNodeCommand;
 import io.mycelium.benchmarks.swarm.BenchPeerCommand;
 import io.mycelium.benchmarks.swarm.SwarmBench;
-import io.mycelium.node.cli.CommandProvider;
+import io.mycelium.cli.CommandProvider;
 import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine;

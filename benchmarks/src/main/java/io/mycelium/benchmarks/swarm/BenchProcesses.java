@@ -1,6 +1,6 @@
 package io.mycelium.benchmarks.swarm;
 
-import io.mycelium.node.warden.OwnProgram;
+import io.mycelium.machine.warden.OwnProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.mycelium.benchmarks.swarm;
 
 import io.mycelium.benchmarks.LargeBundle;
-import io.mycelium.node.startup.RunFailedException;
+import io.mycelium.cli.startup.RunFailedException;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.mycelium.benchmarks.swarm;
 
 import io.mycelium.benchmarks.Row;
 import io.mycelium.benchmarks.Samples;
+import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.distribution.FileTree;
-import io.mycelium.node.startup.RunFailedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

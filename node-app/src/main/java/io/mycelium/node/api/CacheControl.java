@@ -1,6 +1,9 @@
 package io.mycelium.node.api;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Report;
 import java.util.Optional;
 
 /** The disk cache of the node that is asked. Calls block; they are made on virtual threads. */

@@ -1,6 +1,8 @@
 package io.mycelium.node.api;
 
 import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.EventQuery;
+import io.mycelium.fleet.api.FeedPage;
 import java.time.Duration;
 import java.util.Optional;
 

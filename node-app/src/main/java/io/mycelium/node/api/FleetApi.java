@@ -1,5 +1,8 @@
 package io.mycelium.node.api;
 
+import io.mycelium.audit.proof.FleetProof;
+import io.mycelium.audit.replay.FleetAudit;
+
 /**
  * All that the HTTP API needs of a fleet.
  *

@@ -4,6 +4,13 @@ import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.PinOrder;
+import io.mycelium.fleet.api.PolicyOrder;
+import io.mycelium.fleet.api.PreheatOrder;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.RolloutOrder;
+import io.mycelium.fleet.api.TaskSubmission;
 
 /** Changes the fleet. Each call blocks until the change is on disk or refused. */
 public interface FleetCommands {

@@ -1,6 +1,12 @@
 package io.mycelium.node.api;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.Readiness;
+import io.mycelium.fleet.api.Report;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.Optional;

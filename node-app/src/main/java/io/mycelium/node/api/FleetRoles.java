@@ -1,6 +1,9 @@
 package io.mycelium.node.api;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Report;
 import org.jspecify.annotations.Nullable;
 
 /** Promotion and demotion. Calls block; they are made on virtual threads. */

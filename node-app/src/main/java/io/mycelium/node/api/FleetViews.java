@@ -1,11 +1,13 @@
 package io.mycelium.node.api;
 
 import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.Resource;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Views that are cheap enough to be polled. Calls block, and may throw {@link AuditException}. */
+/** Views that are cheap enough to be polled. Calls block, and may throw {@code AuditException}. */
 public interface FleetViews {
   /** The number of listed tasks in each state. */
   Map<String, Long> taskCounts();

@@ -1,5 +1,9 @@
 package io.mycelium.node.api;
 
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,9 @@
 package io.mycelium.node.api;
 
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Report;
+
 /**
  * What components hold in the memory of the node that is asked. Calls block; they are made on
  * virtual threads.

@@ -1,14 +1,14 @@
 package io.mycelium.node.api;
 
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
 import java.util.List;
 
 /**
- * Changes and shows the security policy. Calls block, and may throw {@link UnavailableException}.
+ * Changes and shows the security policy. Calls block, and may throw {@code UnavailableException}.
  */
 public interface PolicyControl {
-
-  /** The largest policy; it fits into a value of the key-value store. */
-  int MAX_BYTES = 32_000;
 
   /** The most recent versions, oldest first. */
   List<Resource> versions();

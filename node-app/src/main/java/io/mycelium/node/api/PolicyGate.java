@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Asks the security policy. Calls block, and throw {@link UnavailableException} without answer. */
+/** Asks the security policy. Calls block, and throw {@code UnavailableException} without answer. */
 public interface PolicyGate {
 
   /** The version in force; 0 if no policy is set. */

@@ -2,6 +2,7 @@ package io.mycelium.node.api;
 
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.Selector;
+import io.mycelium.fleet.api.TaskSubmission;
 
 /**
  * A resident as it is added.

@@ -1,6 +1,9 @@
 package io.mycelium.node.api;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
 import java.util.List;
 
 /** The secrets of components. Values go in and never come out. */

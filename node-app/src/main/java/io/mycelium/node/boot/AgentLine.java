@@ -6,7 +6,7 @@ import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
-import io.mycelium.node.settings.ComponentValues;
+import io.mycelium.machine.settings.ComponentValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,7 @@ import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.spore.PublishPace;
 import io.mycelium.actors.spore.SporeDrops;
-import io.mycelium.node.identity.WriteProbe;
+import io.mycelium.machine.identity.WriteProbe;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;

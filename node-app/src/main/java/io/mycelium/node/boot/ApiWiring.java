@@ -1,12 +1,12 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.machine.settings.TlsListener;
+import io.mycelium.machine.warden.KeptPort;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.RefusedLogin;
 import io.mycelium.node.api.http.Route;
-import io.mycelium.node.api.http.TlsListener;
 import io.mycelium.node.api.http.Tokens;
-import io.mycelium.node.warden.KeptPort;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

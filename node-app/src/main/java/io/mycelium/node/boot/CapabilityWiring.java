@@ -2,8 +2,8 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.CapabilityExchange;
+import io.mycelium.machine.settings.DeclaredCapabilities;
 import io.mycelium.node.capability.CapabilityProbe;
-import io.mycelium.node.settings.DeclaredCapabilities;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;

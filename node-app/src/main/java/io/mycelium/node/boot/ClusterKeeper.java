@@ -1,10 +1,10 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.cluster.FleetShards;
-import io.mycelium.node.join.ClusterFormation;
-import io.mycelium.node.join.ClusterRecord;
-import io.mycelium.node.lease.LeaseKeeper;
-import io.mycelium.node.warden.MemberAddress;
+import io.mycelium.machine.join.ClusterFormation;
+import io.mycelium.machine.join.ClusterRecord;
+import io.mycelium.machine.lease.LeaseKeeper;
+import io.mycelium.machine.warden.MemberAddress;
 import io.mycelium.persistence.SharedRecords;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.mycelium.distribution.peer.PeerServer;
 import io.mycelium.distribution.peer.PeerServerSettings;
 import io.mycelium.distribution.peer.TicketBook;
 import io.mycelium.distribution.peer.Transport;
-import io.mycelium.node.settings.DataPlaneSettings;
+import io.mycelium.machine.settings.DataPlaneSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;

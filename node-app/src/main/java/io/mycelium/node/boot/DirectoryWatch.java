@@ -1,7 +1,7 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.resource.Resources;
-import io.mycelium.node.identity.WriteProbe;
+import io.mycelium.machine.identity.WriteProbe;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

@@ -5,7 +5,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.trust.NamePattern;
-import io.mycelium.node.settings.DataPlaneSettings;
+import io.mycelium.machine.settings.DataPlaneSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;

@@ -12,7 +12,7 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.VerifiedManifest;
-import io.mycelium.node.settings.CacheSettings;
+import io.mycelium.machine.settings.CacheSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

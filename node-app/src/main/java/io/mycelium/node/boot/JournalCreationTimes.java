@@ -2,7 +2,7 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.node.NodeActor;
-import io.mycelium.node.api.ResourceKind;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;

@@ -1,6 +1,6 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.lease.LeaseKeeper;
+import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.runtime.confinement.LeaseFiles;
 
 /** Wires the node's lease. */

@@ -11,7 +11,7 @@ import io.mycelium.distribution.cache.Copies;
 import io.mycelium.distribution.cache.DiskUsageTracker;
 import io.mycelium.distribution.cache.Eviction;
 import io.mycelium.distribution.cache.RetentionPorts;
-import io.mycelium.node.settings.CacheSettings;
+import io.mycelium.machine.settings.CacheSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.audit.proof.FleetTrust;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.PublicKeySet;
-import io.mycelium.node.api.NodeNames;
+import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.machine.identity.Expulsion;
+import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.machine.warden.KeptPort;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
-import io.mycelium.node.identity.Expulsion;
-import io.mycelium.node.proof.FleetTrust;
-import io.mycelium.node.settings.NodeAddress;
-import io.mycelium.node.settings.NodeFolders;
-import io.mycelium.node.warden.KeptPort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;

@@ -10,7 +10,7 @@ import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.node.NodeReply;
 import io.mycelium.api.NodeId;
-import io.mycelium.node.operator.WardenException;
+import io.mycelium.fleet.operator.WardenException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;

@@ -3,7 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.slot.Tiers;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.Isolation;
-import io.mycelium.node.settings.NodeSettings;
+import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.confinement.Confinement;
 import io.mycelium.runtime.confinement.ProcessLimits;

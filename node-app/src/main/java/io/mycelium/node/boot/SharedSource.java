@@ -3,7 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.ContentLayout;
 import io.mycelium.distribution.cache.SharedContent;
-import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.fleet.operator.OperatorWords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.mycelium.actors.witness.WitnessLedger;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.DurableFile;
-import io.mycelium.node.settings.NodeFolders;
+import io.mycelium.machine.settings.NodeFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.mycelium.distribution.source.ByteBudget;
 import io.mycelium.distribution.source.MeteredPeer;
 import io.mycelium.distribution.source.Source;
 import io.mycelium.distribution.source.SourceId;
-import io.mycelium.node.settings.NodeSettings;
+import io.mycelium.machine.settings.NodeSettings;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;

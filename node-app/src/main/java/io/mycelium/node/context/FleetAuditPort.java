@@ -6,7 +6,7 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.api.Audit;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
-import io.mycelium.node.api.UnavailableException;
+import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.StoredRow;

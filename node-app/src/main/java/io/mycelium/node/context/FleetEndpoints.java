@@ -7,7 +7,7 @@ import io.mycelium.api.Endpoints;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
-import io.mycelium.node.settings.EndpointSettings;
+import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.runtime.port.FreePorts;
 import io.mycelium.runtime.port.PortNames;
 import java.net.InetAddress;

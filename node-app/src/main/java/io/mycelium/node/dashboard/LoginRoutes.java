@@ -1,14 +1,14 @@
 package io.mycelium.node.dashboard;
 
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Protocol;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Protocol;
 import io.mycelium.node.api.http.Access;
-import io.mycelium.node.api.http.ApiError;
-import io.mycelium.node.api.http.ApiException;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
 import io.mycelium.node.api.http.BrowserLogins;
-import io.mycelium.node.api.http.Json;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.mycelium.node.dashboard;
 
-import io.mycelium.node.api.ApiToken;
+import io.mycelium.fleet.api.ApiToken;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

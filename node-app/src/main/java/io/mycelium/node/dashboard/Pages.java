@@ -1,7 +1,7 @@
 package io.mycelium.node.dashboard;
 
-import io.mycelium.node.api.http.ApiError;
-import io.mycelium.node.api.http.ApiException;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
 import java.io.IOException;

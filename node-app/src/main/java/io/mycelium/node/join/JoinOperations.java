@@ -1,11 +1,11 @@
 package io.mycelium.node.join;
 
-import static io.mycelium.node.api.http.ApiError.CONFLICT;
-import static io.mycelium.node.api.http.ApiError.FORBIDDEN;
-import static io.mycelium.node.api.http.ApiError.INVALID;
-import static io.mycelium.node.api.http.ApiError.NOT_FOUND;
-import static io.mycelium.node.api.http.ApiError.OVERLOADED;
-import static io.mycelium.node.api.http.ApiError.UNAVAILABLE;
+import static io.mycelium.fleet.api.ApiError.CONFLICT;
+import static io.mycelium.fleet.api.ApiError.FORBIDDEN;
+import static io.mycelium.fleet.api.ApiError.INVALID;
+import static io.mycelium.fleet.api.ApiError.NOT_FOUND;
+import static io.mycelium.fleet.api.ApiError.OVERLOADED;
+import static io.mycelium.fleet.api.ApiError.UNAVAILABLE;
 import static io.mycelium.node.api.openapi.Operation.get;
 import static io.mycelium.node.api.openapi.Operation.post;
 import static io.mycelium.node.api.openapi.Schema.BODY;
@@ -18,9 +18,10 @@ import static io.mycelium.node.api.openapi.Schema.anyOf;
 import static io.mycelium.node.api.openapi.Schema.list;
 import static io.mycelium.node.api.openapi.Schema.resource;
 
+import io.mycelium.machine.join.JoinMessages;
+import io.mycelium.machine.warden.DeathNotice;
 import io.mycelium.node.api.openapi.Operation;
 import io.mycelium.node.api.openapi.Schema;
-import io.mycelium.node.warden.DeathNotice;
 import java.util.List;
 
 /** What the OpenAPI document says of {@link JoinRoutes}. */

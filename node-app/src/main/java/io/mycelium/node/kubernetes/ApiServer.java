@@ -2,8 +2,8 @@ package io.mycelium.node.kubernetes;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.operator.OperatorWords;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.operator.OperatorWords;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

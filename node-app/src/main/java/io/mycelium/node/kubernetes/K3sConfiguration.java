@@ -1,7 +1,7 @@
 package io.mycelium.node.kubernetes;
 
-import io.mycelium.node.settings.KubernetesSettings;
-import io.mycelium.node.settings.NodeAddress;
+import io.mycelium.machine.settings.KubernetesSettings;
+import io.mycelium.machine.settings.NodeAddress;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;

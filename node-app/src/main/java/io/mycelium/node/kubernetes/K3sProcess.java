@@ -2,10 +2,10 @@ package io.mycelium.node.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mycelium.node.identity.PrivateFiles;
-import io.mycelium.node.operator.OperatorWords;
-import io.mycelium.node.operator.WardenException;
-import io.mycelium.node.warden.ProcessMark;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.PrivateFiles;
+import io.mycelium.machine.warden.ProcessMark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

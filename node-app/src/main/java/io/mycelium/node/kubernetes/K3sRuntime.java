@@ -2,9 +2,9 @@ package io.mycelium.node.kubernetes;
 
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.api.Kubernetes;
-import io.mycelium.node.operator.OperatorWords;
-import io.mycelium.node.settings.KubernetesSettings;
-import io.mycelium.node.settings.KubernetesSettings.Mode;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.machine.settings.KubernetesSettings;
+import io.mycelium.machine.settings.KubernetesSettings.Mode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.mycelium.node.kubernetes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.distribution.DurableFile;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.identity.PrivateFiles;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.machine.identity.PrivateFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

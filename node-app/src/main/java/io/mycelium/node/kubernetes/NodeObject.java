@@ -2,7 +2,7 @@ package io.mycelium.node.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mycelium.node.api.http.Json;
+import io.mycelium.fleet.api.Json;
 import java.util.Optional;
 
 /** Decisions about a Node object of Kubernetes. */

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
-import io.mycelium.node.api.Outcome;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
-import io.mycelium.node.api.http.Json;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.runtime.port.SecretPort;
 import java.io.IOException;

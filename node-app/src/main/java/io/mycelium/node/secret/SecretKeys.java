@@ -2,7 +2,7 @@ package io.mycelium.node.secret;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.DurableFile;
-import io.mycelium.node.operator.WardenException;
+import io.mycelium.fleet.operator.WardenException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

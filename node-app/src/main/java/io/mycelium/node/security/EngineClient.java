@@ -2,7 +2,7 @@ package io.mycelium.node.security;
 
 import io.mycelium.api.HttpRoutes;
 import io.mycelium.api.json.Json;
-import io.mycelium.node.api.Protocol;
+import io.mycelium.fleet.api.Protocol;
 import io.mycelium.runtime.port.HttpHeads;
 import io.mycelium.runtime.stream.HttpCall;
 import io.mycelium.runtime.stream.StreamExchange;

@@ -11,7 +11,7 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
-import io.mycelium.node.api.Protocol;
+import io.mycelium.fleet.api.Protocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;

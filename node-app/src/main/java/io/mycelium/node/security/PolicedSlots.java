@@ -4,8 +4,8 @@ import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.api.PolicyGate;
-import io.mycelium.node.api.UnavailableException;
 import io.mycelium.node.api.actors.PolicyFacts;
 import java.util.Optional;
 

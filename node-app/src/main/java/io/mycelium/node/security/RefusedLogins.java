@@ -1,7 +1,7 @@
 package io.mycelium.node.security;
 
+import io.mycelium.machine.join.RateLimit;
 import io.mycelium.node.api.http.RefusedLogin;
-import io.mycelium.node.join.RateLimit;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,5 +1,8 @@
 package io.mycelium.node.api;
 
+import io.mycelium.audit.proof.FleetProof;
+import io.mycelium.fleet.api.ExportOrder;
+import io.mycelium.fleet.api.Report;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;

@@ -1,6 +1,10 @@
 package io.mycelium.node.api;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Report;
+import io.mycelium.fleet.api.Resource;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package io.mycelium.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.machine.warden.KeptPort;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Tokens;
-import io.mycelium.node.warden.KeptPort;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

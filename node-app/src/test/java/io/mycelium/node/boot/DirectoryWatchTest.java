@@ -3,7 +3,7 @@ package io.mycelium.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.agent.resource.Resources;
-import io.mycelium.node.identity.WriteProbe;
+import io.mycelium.machine.identity.WriteProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

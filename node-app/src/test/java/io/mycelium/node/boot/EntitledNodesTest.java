@@ -8,7 +8,7 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.trust.NamePattern;
-import io.mycelium.node.settings.DataPlaneSettings.Entitled;
+import io.mycelium.machine.settings.DataPlaneSettings.Entitled;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

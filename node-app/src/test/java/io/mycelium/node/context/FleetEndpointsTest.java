@@ -8,7 +8,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Endpoints;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
-import io.mycelium.node.settings.EndpointSettings;
+import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.runtime.port.FreePorts;
 import java.net.InetAddress;
 import java.util.Optional;

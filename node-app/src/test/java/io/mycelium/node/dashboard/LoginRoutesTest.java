@@ -3,14 +3,14 @@ package io.mycelium.node.dashboard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.node.api.ApiToken;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.node.api.http.Access;
 import io.mycelium.node.api.http.ApiResponse;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
-import io.mycelium.node.api.http.Json;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
 import java.net.http.HttpClient;

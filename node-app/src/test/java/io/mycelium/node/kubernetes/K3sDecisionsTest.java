@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.mycelium.node.api.http.Json;
-import io.mycelium.node.settings.KubernetesSettings;
-import io.mycelium.node.settings.KubernetesSettings.Mode;
-import io.mycelium.node.settings.NodeAddress;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.machine.settings.KubernetesSettings;
+import io.mycelium.machine.settings.KubernetesSettings.Mode;
+import io.mycelium.machine.settings.NodeAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

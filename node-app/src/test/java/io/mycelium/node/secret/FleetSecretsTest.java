@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.ComponentId;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.node.context.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Registration;
-import io.mycelium.node.api.Outcome;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
-import io.mycelium.node.api.UnavailableException;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.api.UnavailableException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -3,7 +3,7 @@ package io.mycelium.node.api.actors;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
-import io.mycelium.node.api.Resource;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.persistence.StoredRow;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -3,7 +3,7 @@ package io.mycelium.node.api.actors;
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.CapabilityBoard;
 import io.mycelium.api.NodeId;
-import io.mycelium.node.api.Resource;
+import io.mycelium.fleet.api.Resource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;

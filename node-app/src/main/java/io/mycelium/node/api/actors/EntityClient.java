@@ -1,7 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Entities;
-import io.mycelium.node.api.UnavailableException;
+import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;

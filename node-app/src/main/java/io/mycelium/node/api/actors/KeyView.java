@@ -8,7 +8,7 @@ import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.TrustView;
-import io.mycelium.node.api.Resource;
+import io.mycelium.fleet.api.Resource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;

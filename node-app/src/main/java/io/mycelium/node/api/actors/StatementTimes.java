@@ -2,7 +2,7 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogEvent;
-import io.mycelium.node.api.UnavailableException;
+import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import java.time.Instant;

@@ -1,10 +1,11 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.audit.views.DownloadView;
 import io.mycelium.distribution.download.DownloadReport;
 import io.mycelium.distribution.download.DownloadReport.SourceUse;
 import io.mycelium.distribution.download.Swarm;
 import io.mycelium.distribution.source.SourceKind;
-import io.mycelium.node.api.Resource;
+import io.mycelium.fleet.api.Resource;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

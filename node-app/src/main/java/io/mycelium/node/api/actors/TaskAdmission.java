@@ -6,11 +6,11 @@ import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.TaskId;
-import io.mycelium.node.api.Outcome;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.api.PolicyGate;
-import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.ResidentOrder;
-import io.mycelium.node.api.UnavailableException;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.node.api.ListQuery;
+import io.mycelium.audit.views.TaskLine;
+import io.mycelium.fleet.api.ListQuery;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

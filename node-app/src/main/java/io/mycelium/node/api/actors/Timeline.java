@@ -1,15 +1,17 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.EventFormatException;
-import io.mycelium.node.api.AuditException;
-import io.mycelium.node.api.AuditQuery;
-import io.mycelium.node.api.FleetAudit;
+import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.audit.replay.FleetAudit;
+import io.mycelium.audit.views.TaskLine;
+import io.mycelium.audit.views.TaskView;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.node.api.ListFilter;
-import io.mycelium.node.api.ListPage;
-import io.mycelium.node.api.ListQuery;
-import io.mycelium.node.api.Outcome;
-import io.mycelium.node.api.Resource;
-import io.mycelium.node.api.ResourceKind;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import java.time.Duration;

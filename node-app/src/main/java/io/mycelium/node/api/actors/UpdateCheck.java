@@ -16,7 +16,7 @@ import io.mycelium.actors.version.Rollout;
 import io.mycelium.actors.version.SeenEvidence;
 import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
-import io.mycelium.node.api.Resource;
+import io.mycelium.fleet.api.Resource;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.Role;
+import io.mycelium.fleet.api.Role;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

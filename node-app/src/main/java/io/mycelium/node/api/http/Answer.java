@@ -1,6 +1,8 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.AuditException;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

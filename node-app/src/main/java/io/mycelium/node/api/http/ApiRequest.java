@@ -1,6 +1,8 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.Principal;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Principal;
 import java.util.Map;
 
 /**

@@ -1,6 +1,6 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.FleetProof;
+import io.mycelium.audit.proof.FleetProof;
 import java.io.IOException;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;

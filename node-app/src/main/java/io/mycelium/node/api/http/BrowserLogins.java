@@ -1,6 +1,6 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.Principal;
+import io.mycelium.fleet.api.Principal;
 import java.util.Optional;
 import org.eclipse.jetty.server.Request;
 

@@ -1,6 +1,8 @@
 package io.mycelium.node.api.http;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
 import io.mycelium.node.api.CacheControl;
 import java.util.Optional;
 

@@ -2,7 +2,8 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.HttpRoutes;
-import io.mycelium.node.api.Principal;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.Principal;
 import io.mycelium.runtime.port.HttpHeads;
 import io.mycelium.runtime.stream.HttpCall;
 import io.mycelium.runtime.stream.StreamExchange;

@@ -1,10 +1,12 @@
 package io.mycelium.node.api.http;
 
 import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.EventQuery;
+import io.mycelium.fleet.api.FeedPage;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.node.api.EventFeed;
-import io.mycelium.node.api.EventQuery;
-import io.mycelium.node.api.FeedPage;
-import io.mycelium.node.api.Resource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,12 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
-import io.mycelium.node.api.UnavailableException;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.machine.settings.TlsListener;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;

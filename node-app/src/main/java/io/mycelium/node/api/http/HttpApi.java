@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.machine.settings.TlsListener;
 import java.net.BindException;
 import java.net.URI;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.machine.settings.TlsListener;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

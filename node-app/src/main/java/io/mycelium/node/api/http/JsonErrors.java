@@ -1,5 +1,7 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.Json;
 import java.util.Arrays;
 import java.util.Map;
 import org.eclipse.jetty.http.HttpHeader;

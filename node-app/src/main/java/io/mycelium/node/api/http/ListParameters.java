@@ -1,7 +1,7 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.ListQuery;
-import io.mycelium.node.api.Times;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.Times;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;

@@ -1,7 +1,7 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.FeedPage;
-import io.mycelium.node.api.Resource;
+import io.mycelium.fleet.api.FeedPage;
+import io.mycelium.fleet.api.Resource;
 import java.util.List;
 
 /** Selects the events of one node: its own, those of its instances, and those that name it. */

@@ -2,6 +2,7 @@ package io.mycelium.node.api.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.fleet.api.Protocol;
 import io.mycelium.node.api.PolicyControl;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ public final class PolicyRoutes {
             "POST",
             "/v1/policy",
             Access.ADMIN,
-            PolicyControl.MAX_BYTES,
+            Protocol.MAX_POLICY_BYTES,
             request ->
                 Routes.outcome(policy.set(new String(request.body(), UTF_8), request.who()))),
         new Route(

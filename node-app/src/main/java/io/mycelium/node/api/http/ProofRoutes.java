@@ -1,8 +1,10 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.AuditException;
-import io.mycelium.node.api.ExportOrder;
-import io.mycelium.node.api.FleetProof;
+import io.mycelium.audit.proof.FleetProof;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.ExportOrder;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

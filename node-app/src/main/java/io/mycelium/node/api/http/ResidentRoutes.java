@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.Selector;
 import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.TaskJson;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.ResidentOrder;
 import java.nio.charset.StandardCharsets;

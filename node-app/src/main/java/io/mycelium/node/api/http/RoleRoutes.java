@@ -1,6 +1,8 @@
 package io.mycelium.node.api.http;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
 import io.mycelium.node.api.FleetRoles;
 import java.util.List;
 import java.util.Locale;

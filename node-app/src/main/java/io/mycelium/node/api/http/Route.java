@@ -28,7 +28,7 @@ public record Route(
   /** What a route does; runs on a virtual thread and may block. */
   @FunctionalInterface
   public interface Handler {
-    /** Answers, or throws {@link ApiException}. */
+    /** Answers, or throws {@code ApiException}. */
     ApiResponse handle(ApiRequest request);
   }
 

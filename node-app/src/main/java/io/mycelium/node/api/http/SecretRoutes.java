@@ -2,8 +2,10 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Secrets;
-import io.mycelium.node.api.Protocol;
-import io.mycelium.node.api.Role;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.node.api.SecretControl;
 import io.mycelium.runtime.port.PortNames;
 import java.util.List;

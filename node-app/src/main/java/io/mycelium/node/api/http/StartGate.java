@@ -1,6 +1,8 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.Readiness;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Readiness;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.node.api.ApiToken;
-import io.mycelium.node.api.Principal;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.api.Principal;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;

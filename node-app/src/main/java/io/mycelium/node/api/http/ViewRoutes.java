@@ -2,10 +2,13 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.TaskId;
-import io.mycelium.node.api.AuditException;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.node.api.FleetViews;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Resource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.mycelium.node.api.openapi;
 
-import static io.mycelium.node.api.http.ApiError.INVALID;
+import static io.mycelium.fleet.api.ApiError.INVALID;
 import static io.mycelium.node.api.openapi.Operation.get;
 import static io.mycelium.node.api.openapi.Operation.post;
 import static io.mycelium.node.api.openapi.Schema.ANY;

@@ -1,7 +1,7 @@
 package io.mycelium.node.api.openapi;
 
-import static io.mycelium.node.api.http.ApiError.INVALID;
-import static io.mycelium.node.api.http.ApiError.NOT_FOUND;
+import static io.mycelium.fleet.api.ApiError.INVALID;
+import static io.mycelium.fleet.api.ApiError.NOT_FOUND;
 import static io.mycelium.node.api.openapi.Operation.get;
 import static io.mycelium.node.api.openapi.Operation.order;
 import static io.mycelium.node.api.openapi.Schema.BOOLEAN;
@@ -14,7 +14,7 @@ import static io.mycelium.node.api.openapi.Schema.listOf;
 import static io.mycelium.node.api.openapi.Schema.report;
 import static io.mycelium.node.api.openapi.Schema.resource;
 
-import io.mycelium.node.api.Readiness;
+import io.mycelium.fleet.api.Readiness;
 import io.mycelium.node.api.openapi.Operation.Parameter;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.mycelium.node.api.openapi;
 
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.node.api.http.Access;
-import io.mycelium.node.api.http.ApiError;
 import io.mycelium.node.api.http.ApiResponse;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.openapi.Operation.Parameter;

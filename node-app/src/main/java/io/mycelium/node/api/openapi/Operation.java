@@ -1,6 +1,6 @@
 package io.mycelium.node.api.openapi;
 
-import io.mycelium.node.api.http.ApiError;
+import io.mycelium.fleet.api.ApiError;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

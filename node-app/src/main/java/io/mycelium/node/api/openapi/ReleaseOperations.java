@@ -1,7 +1,7 @@
 package io.mycelium.node.api.openapi;
 
-import static io.mycelium.node.api.http.ApiError.INVALID;
-import static io.mycelium.node.api.http.ApiError.NOT_FOUND;
+import static io.mycelium.fleet.api.ApiError.INVALID;
+import static io.mycelium.fleet.api.ApiError.NOT_FOUND;
 import static io.mycelium.node.api.openapi.Operation.get;
 import static io.mycelium.node.api.openapi.Operation.order;
 import static io.mycelium.node.api.openapi.Schema.BINARY;

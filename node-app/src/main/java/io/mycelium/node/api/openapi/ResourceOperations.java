@@ -1,7 +1,7 @@
 package io.mycelium.node.api.openapi;
 
-import static io.mycelium.node.api.http.ApiError.INVALID;
-import static io.mycelium.node.api.http.ApiError.NOT_FOUND;
+import static io.mycelium.fleet.api.ApiError.INVALID;
+import static io.mycelium.fleet.api.ApiError.NOT_FOUND;
 import static io.mycelium.node.api.openapi.Operation.get;
 import static io.mycelium.node.api.openapi.Schema.ANY;
 import static io.mycelium.node.api.openapi.Schema.INTEGER;
@@ -12,7 +12,7 @@ import static io.mycelium.node.api.openapi.Schema.mapOf;
 import static io.mycelium.node.api.openapi.Schema.report;
 import static io.mycelium.node.api.openapi.Schema.resource;
 
-import io.mycelium.node.api.ResourceKind;
+import io.mycelium.fleet.api.ResourceKind;
 import java.util.ArrayList;
 import java.util.List;
 

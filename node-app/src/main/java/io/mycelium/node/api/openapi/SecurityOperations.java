@@ -13,8 +13,8 @@ import static io.mycelium.node.api.openapi.Schema.list;
 import static io.mycelium.node.api.openapi.Schema.resource;
 import static io.mycelium.node.api.openapi.Schema.words;
 
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import java.util.List;
 
 /** The operations on tokens, secrets and the security policy. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.views.ReleaseView;
 import io.mycelium.distribution.release.LogEntry;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.StatementDraft;

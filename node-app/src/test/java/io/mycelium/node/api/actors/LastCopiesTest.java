@@ -6,7 +6,7 @@ import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Digest;
-import io.mycelium.node.identity.FleetMember;
+import io.mycelium.machine.identity.FleetMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
-import io.mycelium.node.api.TaskSubmission;
+import io.mycelium.fleet.api.TaskSubmission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

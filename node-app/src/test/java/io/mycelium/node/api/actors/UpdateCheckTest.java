@@ -21,7 +21,7 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Isolation;
-import io.mycelium.node.api.Resource;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.server.JournalServer;

@@ -3,9 +3,9 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.ComponentId;
-import io.mycelium.node.api.ApiToken;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.runtime.port.HttpHeads;
 import io.mycelium.runtime.port.StreamPort;
 import io.mycelium.runtime.stream.StreamExchange;

@@ -2,13 +2,14 @@ package io.mycelium.node.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.PolicyControl;
-import io.mycelium.node.api.Principal;
 import io.mycelium.node.api.RemoteApi;
-import io.mycelium.node.api.Resource;
-import io.mycelium.node.api.Role;
 import io.mycelium.node.api.openapi.OpenApi;
 import java.lang.reflect.Proxy;
 import java.util.List;

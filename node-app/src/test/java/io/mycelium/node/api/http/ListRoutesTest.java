@@ -3,12 +3,13 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.node.api.ApiToken;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.node.api.FakeFleet;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Resource;
-import io.mycelium.node.api.ResourceKind;
-import io.mycelium.node.api.Role;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

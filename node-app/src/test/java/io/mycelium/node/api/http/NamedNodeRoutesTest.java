@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.FeedPage;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.node.api.FakeFleet;
-import io.mycelium.node.api.FeedPage;
-import io.mycelium.node.api.NodeNames;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Resource;
-import io.mycelium.node.api.Role;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

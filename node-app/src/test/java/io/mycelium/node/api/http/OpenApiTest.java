@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetViews;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
 import io.mycelium.node.api.openapi.OpenApi;
 import io.mycelium.node.join.JoinOperations;
 import io.mycelium.node.join.JoinRoutes;

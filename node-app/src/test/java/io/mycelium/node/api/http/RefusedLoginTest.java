@@ -2,9 +2,11 @@ package io.mycelium.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mycelium.node.api.ApiToken;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

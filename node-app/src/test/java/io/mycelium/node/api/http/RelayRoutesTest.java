@@ -3,8 +3,8 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.relay.RelayEndpoint;
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Role;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

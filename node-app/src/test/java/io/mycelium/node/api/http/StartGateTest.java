@@ -3,9 +3,10 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mycelium.node.api.Principal;
-import io.mycelium.node.api.Readiness;
-import io.mycelium.node.api.Role;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Readiness;
+import io.mycelium.fleet.api.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.mycelium</groupId>
+    <artifactId>mycelium</artifactId>
+    <version>0.2.0</version>
+    <relativePath>../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>audit</artifactId>
+  <name>Mycelium :: audit</name>
+  <description>Replay, causes, checkpoints and exports of the event log.</description>
+
+  <dependencies>
+    <dependency><groupId>io.mycelium</groupId><artifactId>cluster-config</artifactId></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>fleet-api</artifactId></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

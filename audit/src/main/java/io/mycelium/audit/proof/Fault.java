@@ -1,0 +1,16 @@
+package io.mycelium.audit.proof;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is wrong with a log.
+ *
+ * @param event the first event that is wrong; null if the fault is not one of an event
+ * @param reason what is wrong with it
+ */
+public record Fault(@Nullable EventName event, String reason) {
+  @Override
+  public String toString() {
+    return event == null ? reason : event + ": " + reason;
+  }
+}

@@ -1,0 +1,36 @@
+package io.mycelium.audit.proof;
+
+import io.mycelium.fleet.api.ExportOrder;
+import io.mycelium.fleet.api.Report;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/** Verifies and exports the event log. The methods block, and may throw {@code AuditException}. */
+public interface FleetProof {
+  /**
+   * The latest checkpoint and the alarm of each node.
+   *
+   * @param sign whether the asked node first signs the log up to its present end
+   */
+  Report checkpoints(boolean sign);
+
+  /**
+   * The result of a verification as a JSON object.
+   *
+   * @param skipArchives whether archived events are checked by their digests alone
+   * @param progress is regularly given the number of events read so far; it may throw to abort
+   */
+  Map<String, Object> verify(boolean skipArchives, LongConsumer progress);
+
+  /** Checks the order, and returns what writes the export. */
+  Content export(ExportOrder order);
+
+  /** A file that is too large to be held in memory. */
+  @FunctionalInterface
+  interface Content {
+    /** Writes it; the stream stays open. */
+    void writeTo(OutputStream out) throws IOException;
+  }
+}

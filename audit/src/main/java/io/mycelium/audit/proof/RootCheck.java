@@ -1,0 +1,99 @@
+package io.mycelium.audit.proof;
+
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.MerkleRange;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the Merkle tree over the feed and compares its roots with checkpoints. */
+final class RootCheck {
+  private final MerkleRange tree = new MerkleRange(0);
+  private final Deque<Checkpoint> ahead;
+  private @Nullable Checkpoint lastGood;
+  private @Nullable Checkpoint refuted;
+  private @Nullable EventName firstUnproven;
+
+  RootCheck(List<Checkpoint> checkpoints) {
+    ahead =
+        new ArrayDeque<>(
+            checkpoints.stream().sorted(Comparator.comparingLong(Checkpoint::size)).toList());
+  }
+
+  void add(Leaf leaf) {
+    if (firstUnproven == null) {
+      firstUnproven = leaf.name();
+    }
+    tree.addLeaf(leaf.bytes());
+    compare();
+  }
+
+  /** Adds events that are left out; false if the subtree can't stand here. */
+  boolean add(MerkleRange.Subtree omitted) {
+    if (!tree.fits(omitted.level())) {
+      return false;
+    }
+    tree.add(omitted);
+    compare();
+    return true;
+  }
+
+  private void compare() {
+    while (refuted == null && !ahead.isEmpty() && ahead.element().size() <= tree.end()) {
+      Checkpoint next = ahead.remove();
+      if (next.size() == tree.end() && next.root().equals(tree.root())) {
+        lastGood = next;
+        firstUnproven = null;
+      } else {
+        refuted = next;
+      }
+    }
+  }
+
+  long size() {
+    return tree.end();
+  }
+
+  Digest root() {
+    return tree.root();
+  }
+
+  boolean isRefuted() {
+    return refuted != null;
+  }
+
+  Optional<Checkpoint> lastGood() {
+    return Optional.ofNullable(lastGood);
+  }
+
+  /** The first event after the last good checkpoint. */
+  Optional<EventName> firstUnproven() {
+    return Optional.ofNullable(firstUnproven);
+  }
+
+  /** The first checkpoint that is refuted or was not reached. */
+  Optional<Checkpoint> unmet() {
+    return Optional.ofNullable(refuted == null ? ahead.peek() : refuted);
+  }
+
+  /** What is wrong, once the whole feed was added. */
+  Optional<Fault> fault() {
+    return unmet().map(this::fault);
+  }
+
+  private Fault fault(Checkpoint unmet) {
+    if (unmet.equals(refuted)) {
+      return new Fault(
+          firstUnproven,
+          "this event, or one up to index %d, was changed, removed or added; the checkpoint of %s has another root"
+              .formatted(unmet.last().index(), unmet));
+    }
+    return new Fault(
+        unmet.last(),
+        "this event or earlier ones are missing; the log has %d events, but there is a checkpoint of %s"
+            .formatted(tree.end(), unmet));
+  }
+}

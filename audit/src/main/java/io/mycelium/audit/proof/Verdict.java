@@ -1,0 +1,96 @@
+package io.mycelium.audit.proof;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a verification.
+ *
+ * @param trust whose signatures were accepted
+ * @param events the number of events that were read
+ * @param omitted the number of events of which only digests were read
+ * @param fault the first thing that is wrong; null for an intact log
+ * @param lastGood the latest checkpoint that holds
+ * @param firstUnproven the first event after that checkpoint
+ * @param notes what the result does not prove
+ */
+public record Verdict(
+    FleetTrust trust,
+    long events,
+    long omitted,
+    @Nullable Fault fault,
+    @Nullable Checkpoint lastGood,
+    @Nullable EventName firstUnproven,
+    List<String> notes) {
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
+
+  /** Copies the list. */
+  public Verdict {
+    notes = List.copyOf(notes);
+  }
+
+  /** The number of events after the last good checkpoint. */
+  public long unproven() {
+    return events + omitted - (lastGood == null ? 0 : lastGood.size());
+  }
+
+  /** For JSON; {@code summary} is the same in sentences. */
+  public Map<String, Object> facts() {
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("intact", fault == null);
+    facts.put("fleet", trust.fleet());
+    facts.put("root", trust.root().id().hex());
+    facts.put("authority", trust.authorityDigest().hex());
+    facts.put("events", events);
+    facts.put("omitted", omitted);
+    if (fault != null) {
+      facts.put("wrong", withEvent("reason", fault.reason(), fault.event()));
+    } else {
+      facts.put("unproven", withEvent("events", unproven(), firstUnproven));
+    }
+    if (lastGood != null) {
+      facts.put("last-good-checkpoint", lastGood.facts());
+    }
+    facts.put("summary", summary().stream().map(Verdict::printable).toList());
+    facts.put("notes", notes.stream().map(Verdict::printable).toList());
+    return facts;
+  }
+
+  private static Map<String, Object> withEvent(String key, Object value, @Nullable EventName at) {
+    Map<String, Object> facts = new LinkedHashMap<>(Map.of(key, value));
+    if (at != null && !at.entity().isEmpty()) {
+      facts.put("entity", at.entity());
+      facts.put("number", at.number());
+    }
+    if (at != null && at.index() != 0) {
+      facts.put("index", at.index());
+    }
+    return facts;
+  }
+
+  private List<String> summary() {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        fault == null
+            ? "intact: %d events of fleet %s".formatted(events, trust.fleet())
+            : "NOT INTACT: " + fault);
+    lines.add("last good checkpoint: " + (lastGood == null ? "none" : lastGood));
+    if (fault == null && unproven() > 0) {
+      lines.add(
+          "unproven: the last %d events%s; no checkpoint covers them"
+              .formatted(unproven(), firstUnproven == null ? "" : ", from " + firstUnproven));
+    }
+    lines.add("root: " + trust.root().id());
+    lines.add("authority: " + trust.authorityDigest());
+    return lines;
+  }
+
+  /** Text from a log that may be forged, without characters that control a terminal. */
+  static String printable(String text) {
+    return CONTROL.matcher(text).replaceAll("?");
+  }
+}

@@ -1,0 +1,116 @@
+package io.mycelium.audit.replay;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import io.mycelium.actors.agent.memory.MemorySettings;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.api.Times;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A question about the past. A name may be cut to a unique prefix. */
+public sealed interface AuditQuery {
+  /** The kinds whose past states are in the event log. */
+  List<ResourceKind> KINDS =
+      List.of(
+          ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS, ResourceKind.RELEASES);
+
+  /**
+   * The state at a time.
+   *
+   * @param name one resource of the only kind; empty for all
+   */
+  record At(Instant time, List<ResourceKind> kinds, String name) implements AuditQuery {
+    /** Refuses a name without a kind. */
+    public At {
+      kinds = List.copyOf(kinds);
+      if (!name.isEmpty() && kinds.size() != 1) {
+        throw new IllegalArgumentException("the name '%s' needs a kind".formatted(name));
+      }
+    }
+  }
+
+  /** What changed after {@code from}, up to {@code to}. */
+  record Diff(Instant from, Instant to) implements AuditQuery {
+    /** Refuses times in the wrong order. */
+    public Diff {
+      if (from.isAfter(to)) {
+        throw new IllegalArgumentException(
+            "%s is after %s; give the earlier time first".formatted(from, to));
+      }
+    }
+  }
+
+  /** The causes of a task's state at a time. */
+  record WhyTask(TaskId task, Instant time) implements AuditQuery {}
+
+  /** The causes of a node's role at a time. */
+  record WhyNode(String node, Instant time) implements AuditQuery {}
+
+  /** The causes of an instance's state at a time. */
+  record WhyInstance(String node, ComponentId component, Instant time) implements AuditQuery {}
+
+  /** The rule of a resident, and why it started and stopped its tasks, up to a time. */
+  record WhyResident(ResidentName resident, Instant time) implements AuditQuery {}
+
+  /**
+   * The use up to a time, replayed under other limits. A limit that is null stays as recorded.
+   *
+   * @param retention how long an unused bundle stays on a node's disk
+   * @param memoryBytes the hard limit for all components of a node
+   * @param idleGrace how long a slot without leases stays loaded
+   */
+  record WhatIf(
+      @Nullable Duration retention,
+      @Nullable Long memoryBytes,
+      @Nullable Duration idleGrace,
+      Instant time)
+      implements AuditQuery {
+    /** Reads limits as people type them; an empty one stays as recorded. */
+    public static WhatIf parse(String retention, String memory, String idleGrace, Instant time) {
+      return new WhatIf(
+          retention.isEmpty() ? null : Times.duration(retention),
+          memory.isEmpty() ? null : bytes(memory),
+          idleGrace.isEmpty() ? null : Times.duration(idleGrace),
+          time);
+    }
+
+    private static long bytes(String text) {
+      String refusal =
+          "'%s' is not a memory limit of at least %d bytes, such as 256MiB"
+              .formatted(text, MemorySettings.MIN_QUOTA);
+      String size = text.toUpperCase(Locale.ROOT).replace("IB", "iB").replace("KB", "kB");
+      long bytes;
+      try {
+        bytes = ConfigFactory.parseMap(Map.of("size", size)).getBytes("size");
+      } catch (ConfigException | IllegalArgumentException e) {
+        throw new IllegalArgumentException(refusal, e);
+      }
+      if (bytes < MemorySettings.MIN_QUOTA) {
+        throw new IllegalArgumentException(refusal);
+      }
+      return bytes;
+    }
+  }
+
+  /** The kind with this name, or all kinds for an empty one. */
+  static List<ResourceKind> kinds(String name) {
+    if (name.isEmpty()) {
+      return KINDS;
+    }
+    return ResourceKind.named(name)
+        .filter(KINDS::contains)
+        .map(List::of)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "kind '%s' is none of nodes, instances, tasks, releases".formatted(name)));
+  }
+}

@@ -1,0 +1,405 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.HybridTime;
+import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.fleet.FleetState;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.fleet.Roles;
+import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.ComponentEvent;
+import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.release.ReleaseEvent;
+import io.mycelium.actors.release.ReleaseState;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.ResidentState;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskState;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.audit.replay.History.Kind;
+import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.audit.views.RecordedViews;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects, from several entities, the events that led to the state of a task, an instance or a
+ * node.
+ */
+final class CauseChain {
+  /** The most steps in one answer. */
+  static final int MAX_STEPS = 1_000;
+
+  /** A task may learn of a node's loss before the supervisor has recorded it. */
+  private static final Duration LOSS_DELAY = Duration.ofSeconds(10);
+
+  private final History history;
+  private final PastReleases releases;
+  private final Instant time;
+  private final Set<String> notes;
+  private final Map<Long, Step> steps = new HashMap<>();
+  private final Map<ComponentId, Set<Version>> versions = new HashMap<>();
+  private boolean writtenBeforeMergedClocks;
+
+  private record Step(HybridTime time, long index, Map<String, Object> facts) {}
+
+  /** An incarnation of a node that took work with it no later than a time. */
+  private record Loss(NodeId node, long incarnation, Instant by) {}
+
+  CauseChain(History history, PastReleases releases, Instant time, Set<String> notes) {
+    this.history = history;
+    this.releases = releases;
+    this.time = time;
+    this.notes = notes;
+  }
+
+  /** Collects the steps of a task, and returns its state in a sentence. */
+  String ofTask(String id) {
+    Set<InstanceId> instances = new LinkedHashSet<>();
+    List<Loss> losses = new ArrayList<>();
+    TaskState state =
+        history.replay(
+            Kind.TASK,
+            id,
+            time,
+            recorded -> {
+              add(recorded, Sentences.ofTask(id, recorded));
+              if (recorded.before().after(recorded.event()) instanceof TaskState.Attempting now) {
+                now.needs()
+                    .forEach(is -> instances.add(new InstanceId(now.node(), is.component())));
+              }
+              if (recorded.event() instanceof TaskEvent.AttemptLost
+                  && recorded.before() instanceof TaskState.Attempting was) {
+                losses.add(new Loss(was.node(), was.incarnation(), recorded.time()));
+              }
+            });
+    if (!(state instanceof TaskState.Known task)) {
+      throw Lookup.missing(ResourceKind.TASKS, id, time);
+    }
+    addResident(task.order().task());
+    for (InstanceId instance : instances) {
+      InstanceTrail trail = new InstanceTrail(task.order().task());
+      addAll(
+          instance, trail.entries(history.replay(Kind.INSTANCE, instance.toString(), time, trail)));
+    }
+    addLosses(losses);
+    addReleases();
+    String where =
+        task instanceof TaskState.Attempting now ? " on " + Sentences.node(now.node()) : "";
+    return "At %s, task %s had the state %s%s, in attempt %d."
+        .formatted(time, id, RecordedViews.task(task, "", "").text("state"), where, task.attempt());
+  }
+
+  /** Collects the last steps of a resident, and returns its state in a sentence. */
+  String ofResident(ResidentName name) {
+    ResidentTrail trail = new ResidentTrail(name, null);
+    ResidentState state = history.replay(Kind.RESIDENT, name.value(), time, trail);
+    if (state.equals(ResidentState.EMPTY)) {
+      throw new AuditException(
+          Outcome.Reason.NOT_FOUND,
+          "there was no resident '%s' up to %s; 'mycelium get residents' lists the present ones"
+              .formatted(name, time));
+    }
+    trail.forEach(this::add);
+    trail.omitted().ifPresent(notes::add);
+    return trail.summary(state, time);
+  }
+
+  /** The rule behind a resident's task, and why the resident started and stopped the task. */
+  private void addResident(TaskId task) {
+    ResidentName.ofTask(task)
+        .ifPresent(
+            name -> {
+              ResidentTrail trail = new ResidentTrail(name, task);
+              var _ = history.replay(Kind.RESIDENT, name.value(), time, trail);
+              trail.forEach(this::add);
+            });
+  }
+
+  /** Collects the steps of an instance, and returns its state in a sentence. */
+  String ofInstance(InstanceId id) {
+    InstanceTrail trail = new InstanceTrail(null);
+    ComponentState state = history.replay(Kind.INSTANCE, id.toString(), time, trail);
+    if (state.equals(ComponentState.EMPTY)) {
+      throw Lookup.missing(ResourceKind.INSTANCES, id.toString(), time);
+    }
+    List<InstanceTrail.Entry> entries = trail.entries(state);
+    addAll(id, entries);
+    addLosses(
+        entries.stream()
+            .map(InstanceTrail.Entry::recorded)
+            .filter(recorded -> recorded.event() instanceof ComponentEvent.SlotLost)
+            .map(lost -> new Loss(id.node(), lost.before().lost(), lost.time()))
+            .toList());
+    addReleases();
+    String slots =
+        InstanceTrail.explained(state).stream()
+            .map(
+                slot ->
+                    "%s@%s was %s with %s"
+                        .formatted(
+                            id.component(),
+                            slot.version(),
+                            slot.phase().name().toLowerCase(Locale.ROOT),
+                            Sentences.leases(state.refCount(slot.generation()))))
+            .collect(Collectors.joining(" and "));
+    return "At %s on %s, %s."
+        .formatted(
+            time,
+            Sentences.node(id.node()),
+            slots.isEmpty() ? id.component() + " had never been loaded" : slots);
+  }
+
+  /** Collects the steps of a node's role, and returns the role in a sentence. */
+  String ofNode(NodeId id) {
+    RoleTrail trail = new RoleTrail(id);
+    FleetState fleet = history.replay(Kind.FLEET, FleetSupervisor.ID, time, trail);
+    FleetState.Node node =
+        fleet.node(id).orElseThrow(() -> Lookup.missing(ResourceKind.NODES, id.value(), time));
+    trail.steps().forEach(recorded -> add(recorded, RoleSentences.of(recorded)));
+    var _ =
+        history.replay(
+            Kind.NODE,
+            id.value(),
+            time,
+            recorded -> RoleSentences.ofNode(id, recorded).ifPresent(text -> add(recorded, text)));
+    return RoleSentences.summary(time, id, node, fleet.roles());
+  }
+
+  /** The collected steps, causes first. */
+  List<Resource> steps() {
+    Comparator<Step> byTime =
+        writtenBeforeMergedClocks
+            ? Comparator.comparing(step -> step.time().wall())
+            : Comparator.comparing(Step::time);
+    return steps.values().stream()
+        .sorted(byTime.thenComparingLong(Step::index))
+        .map(step -> new Resource(Long.toString(step.index()), step.facts()))
+        .toList();
+  }
+
+  private void addAll(InstanceId id, List<InstanceTrail.Entry> entries) {
+    Set<Long> loadedForTask = new HashSet<>();
+    for (InstanceTrail.Entry entry : entries) {
+      Version version = entry.version();
+      Recorded<ComponentEvent, ComponentState> recorded = entry.recorded();
+      versions.computeIfAbsent(id.component(), _ -> new TreeSet<>()).add(version);
+      Map<String, Object> facts = add(recorded, Sentences.ofInstance(id, version, recorded));
+      facts.put("node", id.node().value());
+      facts.put("release", id.component() + "@" + version);
+      TaskId task = recorded.envelope().cause().task();
+      switch (recorded.event()) {
+        case ComponentEvent.BundleCached cached -> putEvidence(facts, cached.evidence());
+        case ComponentEvent.DiscoveryStarted _ -> addSubmission(task, id.node(), recorded.time());
+        case ComponentEvent.LeaseGranted(Lease lease) ->
+            addSubmission(lease.task(), id.node(), recorded.time());
+        case ComponentEvent.LoadStarted e -> {
+          if (task != null) {
+            loadedForTask.add(e.generation());
+          }
+          addSubmission(task, id.node(), recorded.time());
+          addVersionChoice(id, version, recorded.time());
+        }
+        case ComponentEvent.SlotActivated e ->
+            writtenBeforeMergedClocks |= task == null && loadedForTask.contains(e.generation());
+        default -> {}
+      }
+    }
+    if (writtenBeforeMergedClocks) {
+      notes.add(
+          "These download and load events name no task, as in logs written by 0.1.0: only their"
+              + " version and generation link them to it. That release did not merge clocks"
+              + " either, so its times don't prove the order of events on different nodes.");
+    }
+  }
+
+  private static void putEvidence(Map<String, Object> facts, AgentReport.BundleEvidence evidence) {
+    facts.put("publisher", evidence.key().hex());
+    facts.put("root", evidence.root().hex());
+    facts.put("sources", RecordedViews.sources(evidence.sources()));
+  }
+
+  /** Who submitted a task, and its last placement on a node by a time. */
+  private void addSubmission(@Nullable TaskId task, NodeId node, Instant by) {
+    if (task == null) {
+      return;
+    }
+    List<Recorded<TaskEvent, TaskState>> placements = new ArrayList<>();
+    TaskState state =
+        history.replay(
+            Kind.TASK,
+            task.value(),
+            time,
+            recorded -> {
+              if (recorded.event() instanceof TaskEvent.Submitted
+                  || recorded.event() instanceof TaskEvent.Retried) {
+                add(recorded, Sentences.ofTask(task.value(), recorded));
+              } else if (recorded.event() instanceof TaskEvent.Placed placed
+                  && placed.node().equals(node)
+                  && (placements.isEmpty() || !recorded.time().isAfter(by))) {
+                placements.clear();
+                placements.add(recorded);
+              }
+            });
+    placements.forEach(placed -> add(placed, Sentences.ofTask(task.value(), placed)));
+    if (state instanceof TaskState.Absent) {
+      notes.add(
+          task.value().startsWith(Roles.PRELOAD_HOLDER)
+              ? "%s is a promotion of this node; 'mycelium audit why node' explains it."
+                  .formatted(task)
+              : task.value().startsWith(LeaseHolder.OF_CORE)
+                  ? "%s is this node, which needed the component for the security policy or a request."
+                      .formatted(task)
+                  : "This log has no events of task %s.".formatted(task));
+    }
+  }
+
+  /** The last pin, rollout or move that chose a version before it was loaded. */
+  private void addVersionChoice(InstanceId id, Version version, Instant by) {
+    Map<String, Recorded<ReleaseEvent, ReleaseState>> last = new HashMap<>();
+    String release = id.component() + "@" + version;
+    var _ =
+        history.replay(
+            Kind.RELEASE,
+            id.component().value(),
+            by,
+            recorded -> {
+              String who = Sentences.who(recorded.envelope().cause());
+              String text =
+                  switch (recorded.event()) {
+                    case ReleaseEvent.Pinned e
+                        when e.version().equals(version)
+                            && (e.node() == null || id.node().equals(e.node())) ->
+                        "%s was pinned by %s.".formatted(release, who);
+                    case ReleaseEvent.RolloutStarted e when e.to().equals(version) ->
+                        "A rollout from %s to %s was started by %s."
+                            .formatted(e.from(), release, who);
+                    case ReleaseEvent.CurrentMoved e when e.version().equals(version) ->
+                        "%s became the fleet's version: %s.".formatted(release, e.reason());
+                    default -> "";
+                  };
+              if (!text.isEmpty()) {
+                last.clear();
+                last.put(text, recorded);
+              }
+            });
+    last.forEach((text, recorded) -> add(recorded, text));
+  }
+
+  private void addLosses(List<Loss> losses) {
+    if (losses.isEmpty()) {
+      return;
+    }
+    var _ =
+        history.replay(
+            Kind.FLEET,
+            FleetSupervisor.ID,
+            time,
+            recorded -> {
+              if (recorded.event() instanceof FleetEvent.NodeLost(NodeId node, long incarnation)
+                  && losses.stream()
+                      .filter(loss -> loss.node().equals(node) && loss.incarnation() == incarnation)
+                      .anyMatch(loss -> recorded.time().isBefore(loss.by().plus(LOSS_DELAY)))) {
+                String text =
+                    "The fleet declared node %s (incarnation %d) lost."
+                        .formatted(node, incarnation);
+                add(recorded, text).put("node", node.value());
+              }
+            });
+  }
+
+  /** The statements that published and withdrew each version that a step names. */
+  private void addReleases() {
+    versions.forEach(
+        (component, used) ->
+            used.stream()
+                .flatMap(version -> releases.log().release(component, version).stream())
+                .forEach(
+                    release -> {
+                      addStatement(release.index(), release);
+                      release.withdrawn().ifPresent(is -> addStatement(is.index(), release));
+                    }));
+  }
+
+  private void addStatement(long index, Release release) {
+    Manifest manifest = release.verified().manifest();
+    String name = manifest.component() + "@" + manifest.version();
+    PastReleases.Append append = Objects.requireNonNull(releases.appends().get(index));
+    List<String> signers =
+        releases.log().entriesFrom(index, 1).getFirst().signers().stream().map(KeyId::hex).toList();
+    String did =
+        release
+            .withdrawn()
+            .filter(withdrawn -> withdrawn.index() == index)
+            .map(
+                is ->
+                    "%s %s (%s)".formatted(is.revoked() ? "revoked" : "yanked", name, is.reason()))
+            .orElse("published " + name);
+    String text =
+        "%s %s in statement %d, signed by key %s."
+            .formatted(
+                Sentences.who(append.cause()), did, index, String.join(" and key ", signers));
+    Map<String, Object> facts = add(append.feedIndex(), append.time(), append.cause(), text);
+    facts.put("entity", PastReleases.ENTITY);
+    facts.put("number", index);
+    facts.put("type", "release-log.appended");
+    facts.put("release", name);
+    facts.put("publisher", manifest.publisher().hex());
+    facts.put("signers", signers);
+    facts.put("root", manifest.root().hex());
+  }
+
+  private Map<String, Object> add(Recorded<?, ?> recorded, String text) {
+    Envelope envelope = recorded.envelope();
+    Map<String, Object> facts = add(recorded.index(), envelope.time(), envelope.cause(), text);
+    facts.put("entity", envelope.persistenceId());
+    facts.put("number", envelope.sequenceNr());
+    facts.put("type", envelope.payload().type());
+    return facts;
+  }
+
+  private Map<String, Object> add(long index, HybridTime at, Cause cause, String text) {
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("index", index);
+    facts.put("at", at.wall().toString());
+    facts.put("says", text);
+    facts.put("principal", cause.principal());
+    if (cause.task() != null) {
+      facts.put("task", cause.task().value());
+    }
+    if (steps.size() < MAX_STEPS) {
+      steps.putIfAbsent(index, new Step(at, index, facts));
+    } else {
+      notes.add("Only %d steps are shown; 'mycelium events' has all events.".formatted(MAX_STEPS));
+    }
+    return facts;
+  }
+}

@@ -1,0 +1,166 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.Folding;
+import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.fleet.FleetState;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.instance.ComponentActor;
+import io.mycelium.actors.instance.ComponentEvent;
+import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeEvent;
+import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.release.ReleaseActor;
+import io.mycelium.actors.release.ReleaseEvent;
+import io.mycelium.actors.release.ReleaseState;
+import io.mycelium.actors.resident.ResidentActor;
+import io.mycelium.actors.resident.ResidentEvent;
+import io.mycelium.actors.resident.ResidentState;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskState;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+
+/** The event log as one query reads it: in pages, with checked chains, reporting progress. */
+final class History {
+  /** Small, because one event may hold a statement of 192 KiB. */
+  private static final int PAGE = 250;
+
+  private final JournalReader journal;
+  private final LongConsumer progress;
+  private long read;
+
+  /** A type of entity with its own codec and fold. */
+  record Kind<E, S extends Folding<E, S>>(String prefix, EventCodec<E> events, S empty) {
+    static final Kind<FleetEvent, FleetState> FLEET =
+        new Kind<>(prefixOf(FleetSupervisor.KEY), FleetSupervisor.EVENTS, FleetState.EMPTY);
+    static final Kind<NodeEvent, NodeState> NODE =
+        new Kind<>(prefixOf(NodeActor.KEY), NodeActor.EVENTS, NodeState.EMPTY);
+    static final Kind<ComponentEvent, ComponentState> INSTANCE =
+        new Kind<>(prefixOf(ComponentActor.KEY), ComponentActor.EVENTS, ComponentState.EMPTY);
+    static final Kind<TaskEvent, TaskState> TASK =
+        new Kind<>(prefixOf(TaskActor.KEY), TaskActor.EVENTS, new TaskState.Absent());
+
+    static final Kind<ReleaseEvent, ReleaseState> RELEASE =
+        new Kind<>(prefixOf(ReleaseActor.KEY), ReleaseActor.EVENTS, ReleaseState.EMPTY);
+
+    static final Kind<ResidentEvent, ResidentState> RESIDENT =
+        new Kind<>(prefixOf(ResidentActor.KEY), ResidentActor.EVENTS, ResidentState.EMPTY);
+
+    static String prefixOf(EntityTypeKey<?> key) {
+      return key.name() + "|";
+    }
+  }
+
+  /** One event with its place in the feed and the entity's state before it. */
+  record Recorded<E, S>(long index, Envelope envelope, E event, S before) {
+    Instant time() {
+      return envelope.time().wall();
+    }
+  }
+
+  History(JournalReader journal, LongConsumer progress) {
+    this.journal = journal;
+    this.progress = progress;
+  }
+
+  /** Refuses a time before the first event. */
+  void requireBegun(Instant time) {
+    Instant start = start();
+    if (time.isBefore(start)) {
+      throw new AuditException(
+          Outcome.Reason.INVALID,
+          "%s is before the log began; give a time from %s on".formatted(time, start));
+    }
+  }
+
+  private Instant start() {
+    return journal.eventsAfter(0, PAGE).stream()
+        .filter(StoredRow::isSealed)
+        .map(row -> row.envelope().time().wall())
+        .min(Comparator.naturalOrder())
+        .orElseThrow(() -> new AuditException(Outcome.Reason.NOT_FOUND, "the event log is empty"));
+  }
+
+  /** The state of an entity at a time. */
+  <E, S extends Folding<E, S>> S at(Kind<E, S> kind, String id, Instant time) {
+    return replay(kind, id, time, _ -> {});
+  }
+
+  /** The same, showing each event up to that time to a visitor. */
+  <E, S extends Folding<E, S>> S replay(
+      Kind<E, S> kind, String id, Instant time, Consumer<Recorded<E, S>> visitor) {
+    AtomicReference<S> state = new AtomicReference<>(kind.empty());
+    chain(
+        kind.prefix() + id,
+        time,
+        (index, envelope) -> {
+          E event = kind.events().decode(envelope.payload());
+          S before = Objects.requireNonNull(state.get());
+          visitor.accept(new Recorded<>(index, envelope, event, before));
+          state.set(before.after(event));
+        });
+    return Objects.requireNonNull(state.get());
+  }
+
+  /** Visits the envelopes of one entity up to a time, each with its index in the feed. */
+  void chain(String persistenceId, Instant time, BiConsumer<Long, Envelope> visitor) {
+    Audited<String> last = Audited.empty(persistenceId, "");
+    List<StoredRow> page;
+    do {
+      page = counted(journal.events(persistenceId, last.sequenceNr() + 1, Long.MAX_VALUE, PAGE));
+      for (StoredRow row : page) {
+        Envelope next = row.envelope();
+        last.follow(next);
+        if (next.time().wall().isAfter(time)) {
+          return;
+        }
+        visitor.accept(row.ordering(), next);
+        last =
+            new Audited<>(
+                persistenceId, "", next.sequenceNr(), next.digest(), next.writer(), next.time());
+      }
+    } while (page.size() == PAGE);
+  }
+
+  /** Visits the envelopes of all entities with an id prefix, in the order of the feed. */
+  void feed(String prefix, Consumer<Envelope> visitor) {
+    long after = 0;
+    List<StoredRow> page;
+    do {
+      page = counted(journal.eventsAfter(after, prefix, PAGE));
+      for (StoredRow row : page) {
+        visitor.accept(row.envelope());
+        after = row.ordering();
+      }
+    } while (page.size() == PAGE);
+  }
+
+  /** The first ids, without their type, of the entities of a kind that begin with a text. */
+  List<String> ids(Kind<?, ?> kind, String start, int limit) {
+    return journal.persistenceIds(kind.prefix() + start, "", limit).stream()
+        .map(id -> id.substring(kind.prefix().length()))
+        .toList();
+  }
+
+  private List<StoredRow> counted(List<StoredRow> page) {
+    read += page.size();
+    progress.accept(read);
+    return page;
+  }
+}

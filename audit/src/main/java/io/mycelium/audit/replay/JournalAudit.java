@@ -1,0 +1,153 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.actors.event.BrokenChainException;
+import io.mycelium.actors.event.EventFormatException;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/** Answers audit queries by replaying a journal: that of a running fleet, or an exported one. */
+public final class JournalAudit implements FleetAudit {
+  /** The most concurrent replays, which bounds the heap and CPU that they take from a node. */
+  private static final int MAX_RUNNING = 2;
+
+  private final JournalReader journal;
+  private final Supplier<ReleaseLog> known;
+  private final Semaphore running = new Semaphore(MAX_RUNNING);
+
+  /**
+   * An audit of one journal.
+   *
+   * @param journal must hold each of its entities from the first event on
+   * @param known the verified part of the fleet's release log; without a node, {@code
+   *     ReleaseLog.rootedIn(root)}
+   */
+  public JournalAudit(JournalReader journal, Supplier<ReleaseLog> known) {
+    this.journal = journal;
+    this.known = known;
+  }
+
+  @Override
+  public Map<String, Object> answer(AuditQuery query, LongConsumer progress) {
+    if (!running.tryAcquire()) {
+      throw new AuditException(
+          Outcome.Reason.OVERLOADED,
+          "this node is already running %d audit queries; try again, or ask another node"
+              .formatted(MAX_RUNNING));
+    }
+    try {
+      History history = new History(journal, progress);
+      Set<String> notes = new LinkedHashSet<>();
+      Map<String, Object> answer =
+          switch (query) {
+            case AuditQuery.At at -> at(history, at, notes);
+            case AuditQuery.Diff diff -> diff(history, diff, notes);
+            case AuditQuery.WhyTask(TaskId task, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              String id = Lookup.task(history, task.value(), time);
+              yield why(id, time, chain.ofTask(id), chain);
+            }
+            case AuditQuery.WhyNode(String node, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              NodeId id = Lookup.node(history, node, time);
+              yield why(id.value(), time, chain.ofNode(id), chain);
+            }
+            case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              InstanceId id = Lookup.instance(history, node, component, time);
+              yield why(id.toString(), time, chain.ofInstance(id), chain);
+            }
+            case AuditQuery.WhyResident(ResidentName resident, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              yield why(resident.value(), time, chain.ofResident(resident), chain);
+            }
+            case AuditQuery.WhatIf whatIf -> {
+              history.requireBegun(whatIf.time());
+              yield WhatIfReplay.answer(history, whatIf, notes);
+            }
+          };
+      answer.put("notes", List.copyOf(notes));
+      return answer;
+    } catch (JournalUnavailableException e) {
+      throw new AuditException(
+          Outcome.Reason.UNAVAILABLE, "the event log can't be reached: " + e.getMessage(), e);
+    } catch (BrokenChainException | EventFormatException e) {
+      throw new AuditException(
+          Outcome.Reason.CONFLICT,
+          "the event log can't be replayed: %s; check it with 'mycelium audit verify'"
+              .formatted(e.getMessage()),
+          e);
+    } finally {
+      running.release();
+    }
+  }
+
+  private Map<String, Object> at(History history, AuditQuery.At query, Set<String> notes) {
+    PastFleet fleet = fleet(history, query.time(), notes);
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("time", query.time().toString());
+    for (ResourceKind kind : query.kinds()) {
+      answer.put(
+          kind.path(),
+          query.name().isEmpty() ? fleet.list(kind) : List.of(fleet.one(kind, query.name())));
+    }
+    return answer;
+  }
+
+  private Map<String, Object> diff(History history, AuditQuery.Diff query, Set<String> notes) {
+    PastFleet before = fleet(history, query.from(), notes);
+    PastFleet after = fleet(history, query.to(), notes);
+    List<String> tasks = after.taskIdsChangedSince(query.from());
+    List<Resource> changes = new ArrayList<>();
+    for (ResourceKind kind : AuditQuery.KINDS) {
+      changes.addAll(
+          kind == ResourceKind.TASKS
+              ? Changes.between(kind, before.tasks(tasks), after.tasks(tasks))
+              : Changes.between(kind, before.list(kind), after.list(kind)));
+    }
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("from", query.from().toString());
+    answer.put("to", query.to().toString());
+    answer.put("items", changes);
+    return answer;
+  }
+
+  private CauseChain chain(History history, Instant time, Set<String> notes) {
+    history.requireBegun(time);
+    return new CauseChain(history, PastReleases.at(history, known.get(), time), time, notes);
+  }
+
+  private static Map<String, Object> why(
+      String subject, Instant time, String summary, CauseChain chain) {
+    Map<String, Object> answer = new LinkedHashMap<>();
+    answer.put("subject", subject);
+    answer.put("time", time.toString());
+    answer.put("summary", summary);
+    answer.put("items", chain.steps());
+    return answer;
+  }
+
+  private PastFleet fleet(History history, Instant time, Set<String> notes) {
+    history.requireBegun(time);
+    return new PastFleet(history, known.get(), time, notes);
+  }
+}

@@ -1,0 +1,222 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.actors.event.Folding;
+import io.mycelium.actors.fleet.FleetState;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskState;
+import io.mycelium.api.NodeId;
+import io.mycelium.audit.replay.History.Kind;
+import io.mycelium.audit.views.RecordedViews;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** The nodes, instances, tasks and releases at one time. */
+final class PastFleet {
+  /** The most tasks in one answer. */
+  static final int MAX_TASKS = 10_000;
+
+  private static final Set<String> ENDS = Set.of("task.succeeded", "task.failed", "task.cancelled");
+
+  private final History history;
+  private final ReleaseLog known;
+  private final Instant time;
+  private final Set<String> notes;
+
+  /** A view that adds to {@code notes} what it can't show. */
+  PastFleet(History history, ReleaseLog known, Instant time, Set<String> notes) {
+    this.history = history;
+    this.known = known;
+    this.time = time;
+    this.notes = notes;
+  }
+
+  List<Resource> list(ResourceKind kind) {
+    return switch (kind) {
+      case NODES -> nodes();
+      case INSTANCES -> instanceIds().stream().map(this::instance).toList();
+      case TASKS -> tasks(taskIds());
+      case RELEASES -> PastReleases.at(history, known, time).shown();
+      default -> throw new IllegalArgumentException("the log has no past " + kind.path());
+    };
+  }
+
+  /** The one resource that a name or a unique prefix means. */
+  Resource one(ResourceKind kind, String name) {
+    if (kind == ResourceKind.TASKS) {
+      return task(Lookup.task(history, name, time))
+          .orElseThrow(() -> Lookup.missing(kind, name, time));
+    }
+    if (kind == ResourceKind.INSTANCES) {
+      List<String> ids = instanceIds().stream().map(InstanceId::toString).toList();
+      return instance(InstanceId.parse(Lookup.one(kind, ids, name, time)));
+    }
+    List<Resource> all = list(kind);
+    List<String> names = all.stream().map(Resource::name).toList();
+    return all.get(names.indexOf(Lookup.one(kind, names, name, time)));
+  }
+
+  private List<Resource> nodes() {
+    notes.add("A node counts as up until its loss is recorded. Addresses are not recorded.");
+    List<Resource> nodes = new ArrayList<>();
+    members()
+        .forEach(
+            (id, node) ->
+                nodes.add(
+                    shown(Kind.NODE, id.value(), state -> RecordedViews.node(id, node, state))));
+    return nodes;
+  }
+
+  private Map<NodeId, FleetState.Node> members() {
+    return new TreeMap<>(history.at(Kind.FLEET, FleetSupervisor.ID, time).nodes());
+  }
+
+  private List<InstanceId> instanceIds() {
+    return members().keySet().stream()
+        .flatMap(
+            node ->
+                history.at(Kind.NODE, node.value(), time).instances().stream()
+                    .map(component -> new InstanceId(node, component)))
+        .sorted(Comparator.comparing(InstanceId::component).thenComparing(InstanceId::node))
+        .toList();
+  }
+
+  private Resource instance(InstanceId id) {
+    return shown(Kind.INSTANCE, id.toString(), state -> RecordedViews.instance(id, state));
+  }
+
+  /** The view of an entity, with the time of its first event. */
+  private <E, S extends Folding<E, S>> Resource shown(
+      Kind<E, S> kind, String id, Function<S, Resource> view) {
+    Map<String, Object> created = new HashMap<>();
+    S state =
+        history.replay(
+            kind,
+            id,
+            time,
+            each -> created.computeIfAbsent("created", _ -> each.time().toString()));
+    Map<String, Object> facts = new LinkedHashMap<>(view.apply(state).facts());
+    facts.putAll(created);
+    return new Resource(id, facts);
+  }
+
+  /** The tasks in the order of their submission; those that ended first make room. */
+  private List<String> taskIds() {
+    Set<String> listed = new LinkedHashSet<>();
+    SequencedSet<String> ended = new LinkedHashSet<>();
+    AtomicLong submitted = new AtomicLong();
+    history.feed(
+        Kind.TASK.prefix(),
+        envelope -> {
+          if (envelope.time().wall().isAfter(time)) {
+            return;
+          }
+          String id = envelope.persistenceId().substring(Kind.TASK.prefix().length());
+          if (envelope.sequenceNr() == 1) {
+            submitted.incrementAndGet();
+            listed.add(id);
+          } else if (ENDS.contains(envelope.payload().type())) {
+            ended.add(id);
+          } else if (envelope.payload().type().equals("task.retried")) {
+            ended.remove(id);
+            listed.add(id);
+          }
+          while (listed.size() > MAX_TASKS && !ended.isEmpty()) {
+            listed.remove(ended.removeFirst());
+          }
+        });
+    List<String> ids = listed.stream().limit(MAX_TASKS).toList();
+    if (submitted.get() > ids.size()) {
+      notes.add(
+          "%d of %d tasks are listed: open ones, then those that ended last. Ask for others by name."
+              .formatted(ids.size(), submitted.get()));
+    }
+    return ids;
+  }
+
+  /** The tasks with events after an earlier time; those whose last event is oldest make room. */
+  List<String> taskIdsChangedSince(Instant from) {
+    SequencedSet<String> ids = new LinkedHashSet<>();
+    history.feed(
+        Kind.TASK.prefix(),
+        envelope -> {
+          Instant at = envelope.time().wall();
+          if (at.isAfter(from) && !at.isAfter(time)) {
+            ids.addLast(envelope.persistenceId().substring(Kind.TASK.prefix().length()));
+          }
+          if (ids.size() > MAX_TASKS) {
+            ids.removeFirst();
+            notes.add(
+                "Only the %d tasks that changed last are compared; choose closer times for the rest."
+                    .formatted(MAX_TASKS));
+          }
+        });
+    return List.copyOf(ids);
+  }
+
+  /** Those of these tasks that existed. */
+  List<Resource> tasks(List<String> ids) {
+    return ids.stream().flatMap(id -> taskLine(id).stream()).toList();
+  }
+
+  /** A task with the facts of a list, which leave out its input and result. */
+  private Optional<Resource> taskLine(String id) {
+    return task(id)
+        .map(
+            task -> {
+              Map<String, Object> facts = new LinkedHashMap<>(task.facts());
+              List.of("loads", "operation", "input", "time-limit", "result").forEach(facts::remove);
+              return new Resource(task.name(), facts);
+            });
+  }
+
+  private Optional<Resource> task(String id) {
+    class Attempt {
+      String node = "";
+      String lostBecause = "";
+      Instant submitted = Instant.EPOCH;
+    }
+    Attempt last = new Attempt();
+    TaskState state =
+        history.replay(
+            Kind.TASK,
+            id,
+            time,
+            recorded -> {
+              if (recorded.event() instanceof TaskEvent.Submitted) {
+                last.submitted = recorded.time();
+              } else if (recorded.event() instanceof TaskEvent.Placed placed) {
+                last.node = placed.node().value();
+                last.lostBecause = "";
+              } else if (recorded.event() instanceof TaskEvent.AttemptLost lost) {
+                last.node = "";
+                last.lostBecause = lost.reason();
+              } else if (recorded.event() instanceof TaskEvent.Retried) {
+                last.node = "";
+                last.lostBecause = "";
+              }
+            });
+    if (state instanceof TaskState.Open) {
+      notes.add("The progress of a task is not recorded, and shows as 0 until it succeeds.");
+    }
+    return state instanceof TaskState.Known task
+        ? Optional.of(RecordedViews.task(task, last.node, last.lostBecause, last.submitted))
+        : Optional.empty();
+  }
+}

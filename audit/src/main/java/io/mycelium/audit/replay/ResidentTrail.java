@@ -1,0 +1,118 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.actors.resident.ResidentEvent;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.ResidentState;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
+import io.mycelium.audit.replay.History.Recorded;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Picks the events of a resident that explain it or one of its tasks, and puts them in words. */
+final class ResidentTrail implements Consumer<Recorded<ResidentEvent, ResidentState>> {
+  /** The most events that are kept besides the rule; a failing resident has thousands. */
+  private static final int MAX_EVENTS = 300;
+
+  private final ResidentName name;
+  private final @Nullable TaskId task;
+  private final Deque<Recorded<ResidentEvent, ResidentState>> events = new ArrayDeque<>();
+  private @Nullable Recorded<ResidentEvent, ResidentState> rule;
+  private long omitted;
+
+  /** A trail of one task of the resident, or of all if {@code task} is null. */
+  ResidentTrail(ResidentName name, @Nullable TaskId task) {
+    this.name = name;
+    this.task = task;
+  }
+
+  @Override
+  public void accept(Recorded<ResidentEvent, ResidentState> recorded) {
+    if (recorded.event() instanceof ResidentEvent.RuleSet && (task == null || events.isEmpty())) {
+      rule = recorded;
+    }
+    if (task == null || task.equals(taskOf(recorded.event()))) {
+      events.add(recorded);
+    }
+    if (events.size() > MAX_EVENTS) {
+      events.removeFirst();
+      omitted++;
+    }
+  }
+
+  private static @Nullable TaskId taskOf(ResidentEvent event) {
+    return switch (event) {
+      case ResidentEvent.TaskStarted e -> e.task();
+      case ResidentEvent.TaskStopping e -> e.task();
+      case ResidentEvent.TaskEnded e -> e.task();
+      case ResidentEvent.RuleSet _, ResidentEvent.RemovalRequested _, ResidentEvent.Removed _ ->
+          null;
+    };
+  }
+
+  /** Visits the events with their sentences; the rule may come twice. */
+  void forEach(BiConsumer<Recorded<?, ?>, String> visitor) {
+    if (!events.isEmpty()) {
+      Stream.concat(Stream.ofNullable(rule), events.stream())
+          .forEach(recorded -> visitor.accept(recorded, sentence(recorded)));
+    }
+  }
+
+  /** A note on the events that were left out, if any were. */
+  Optional<String> omitted() {
+    return Optional.of(
+            "%d earlier events are left out; --at shows an earlier time.".formatted(omitted))
+        .filter(_ -> omitted > 0);
+  }
+
+  /** The resident's state in a sentence. */
+  String summary(ResidentState state, Instant time) {
+    if (state.rule() == null) {
+      return "At %s, resident %s had been removed.".formatted(time, name);
+    }
+    String nodes =
+        state.runs().entrySet().stream()
+            .filter(run -> run.getValue().stage() != ResidentState.Stage.ENDED)
+            .map(run -> Sentences.node(run.getKey()))
+            .collect(Collectors.joining(", "));
+    return "At %s, resident %s had %s."
+        .formatted(time, name, nodes.isEmpty() ? "no task" : "a task on " + nodes);
+  }
+
+  private String sentence(Recorded<ResidentEvent, ResidentState> recorded) {
+    String who = Sentences.who(recorded.envelope().cause());
+    return switch (recorded.event()) {
+      case ResidentEvent.RuleSet(var set) ->
+          "%s %s resident %s: operation '%s' of %s%s on %s."
+              .formatted(
+                  who,
+                  recorded.before().rule() == null ? "added" : "replaced",
+                  name,
+                  set.work().operation(),
+                  set.component(),
+                  set.range().equals(VersionRange.ANY) ? "" : " " + set.range(),
+                  set.selector());
+      case ResidentEvent.TaskStarted e ->
+          "%s started task %s in version %s on %s: %s."
+              .formatted(who, e.task(), e.version(), Sentences.node(e.node()), e.reason());
+      case ResidentEvent.TaskStopping e ->
+          "%s decided to stop task %s on %s: %s."
+              .formatted(who, e.task(), Sentences.node(e.node()), e.reason());
+      case ResidentEvent.TaskEnded e when e.failures() == 0 ->
+          "Task %s has stopped.".formatted(e.task());
+      case ResidentEvent.TaskEnded e ->
+          "Task %s ended unasked, failure %d on %s: %s."
+              .formatted(e.task(), e.failures(), Sentences.node(e.node()), e.reason());
+      case ResidentEvent.RemovalRequested() ->
+          "%s asked to remove resident %s.".formatted(who, name);
+      case ResidentEvent.Removed() -> "Resident %s was removed.".formatted(name);
+    };
+  }
+}

@@ -1,0 +1,168 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.actors.instance.ComponentEvent;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskState;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import io.mycelium.audit.replay.History.Recorded;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Events in words. */
+final class Sentences {
+  private Sentences() {}
+
+  /** A principal as the subject of a sentence. */
+  static String who(Cause cause) {
+    String principal = cause.principal();
+    if (principal.startsWith("resident:")) {
+      return "Resident " + principal.substring("resident:".length());
+    }
+    return principal.matches("node:[0-9a-f]{64}")
+        ? node(new NodeId(principal.substring("node:".length())))
+        : principal.startsWith("core:") ? "the fleet" : "'" + principal + "'";
+  }
+
+  static String node(NodeId node) {
+    return "node " + node;
+  }
+
+  static String leases(int count) {
+    return count == 1 ? "1 lease" : count + " leases";
+  }
+
+  static String ofTask(String id, Recorded<TaskEvent, TaskState> recorded) {
+    String task = "task " + id;
+    return switch (recorded.event()) {
+      case TaskEvent.Submitted e ->
+          "%s submitted %s: operation '%s' of %s."
+              .formatted(
+                  who(e.cause()), task, e.body().work().operation(), needs(e.body().loads()));
+      case TaskEvent.Placed e ->
+          "Attempt %d of %s was placed on %s (incarnation %d)%s."
+              .formatted(
+                  e.attempt(),
+                  task,
+                  node(e.node()),
+                  e.incarnation(),
+                  e.besides().isEmpty() ? "" : ", where it also needs " + needs(e.besides()));
+      case TaskEvent.Running e ->
+          "Attempt %d began to run with %s.".formatted(e.attempt(), leased(e.leases()));
+      case TaskEvent.Rebound e ->
+          "Attempt %d went on with %s.".formatted(e.attempt(), leased(e.leases()));
+      case TaskEvent.AttemptLost e -> "Attempt %d was lost: %s.".formatted(e.attempt(), e.reason());
+      case TaskEvent.Retried e -> "%s retried %s.".formatted(who(e.cause()), task);
+      case TaskEvent.IsolationRaised e ->
+          "Later attempts get a process of their own: %s.".formatted(e.evidence());
+      case TaskEvent.Held e ->
+          "Attempt %d could continue on its node (on-cut-off), so the next one had to wait."
+              .formatted(e.attempt());
+      case TaskEvent.Preferred e ->
+          "Attempt %d preferred these nodes for the next one: %s."
+              .formatted(e.attempt(), e.nodes().stream().map(each -> node(each)).toList());
+      case TaskEvent.CancelRequested e -> "'%s' asked to cancel %s.".formatted(e.principal(), task);
+      case TaskEvent.Succeeded e -> "Task %s succeeded in attempt %d.".formatted(id, e.attempt());
+      case TaskEvent.Failed e -> "Task %s failed: %s.".formatted(id, e.reason());
+      case TaskEvent.Cancelled e -> "Task %s was cancelled: %s.".formatted(id, e.reason());
+      case TaskEvent.StaleRefused e ->
+          "A late report of attempt %d was refused: %s.".formatted(e.attempt(), e.what());
+    };
+  }
+
+  /** Events that explain nothing, such as refused stale requests, appear by their type. */
+  static String ofInstance(InstanceId id, Version version, Recorded<ComponentEvent, ?> recorded) {
+    String release = id.component() + "@" + version;
+    TaskId task = recorded.envelope().cause().task();
+    String purpose = task == null ? "" : " for task " + task;
+    String action =
+        switch (recorded.event()) {
+          case ComponentEvent.DiscoveryStarted _ -> "looked for sources of " + release + purpose;
+          case ComponentEvent.PreheatStarted _ ->
+              "was asked by %s to preheat %s".formatted(who(recorded.envelope().cause()), release);
+          case ComponentEvent.DownloadStarted e ->
+              "began to download %s (%d bytes)%s".formatted(release, e.totalBytes(), purpose);
+          case ComponentEvent.BundleCached e ->
+              "verified and cached %s, signed by key %s: %s"
+                  .formatted(release, e.evidence().key().shortForm(), sources(e.evidence()));
+          case ComponentEvent.BundleFound _ -> "found %s on its disk".formatted(release);
+          case ComponentEvent.FetchFailed e -> "could not fetch " + release + ": " + e.reason();
+          case ComponentEvent.BundleQuarantined e -> "quarantined " + release + ": " + e.evidence();
+          case ComponentEvent.BundleKept e -> "kept " + release + " on its disk: " + e.why();
+          case ComponentEvent.BundleRemoved e -> "deleted " + release + ": " + e.why();
+          case ComponentEvent.ReleaseYanked _ -> "learned that %s was withdrawn".formatted(release);
+          case ComponentEvent.ReleaseAllowed _ -> "may use %s again".formatted(release);
+          case ComponentEvent.LoadStarted e ->
+              "decided to load %s as generation %d%s".formatted(release, e.generation(), purpose);
+          case ComponentEvent.SlotActivated e ->
+              "loaded %s in %d ms, using %d bytes of memory"
+                  .formatted(release, e.durationMs(), e.memoryBytes());
+          case ComponentEvent.SlotIsolated e ->
+              "isolated %s in the %s tier: %s".formatted(release, e.isolation().text(), e.why());
+          case ComponentEvent.UpdateDeferred e ->
+              "deferred the update of %s to %s until %s"
+                  .formatted(release, e.to(), Instant.ofEpochMilli(e.untilEpochMs()));
+          case ComponentEvent.LoadFailed e -> "could not load " + release + ": " + e.reason();
+          case ComponentEvent.DrainStarted e ->
+              "closed " + release + " to new tasks: " + e.reason();
+          case ComponentEvent.SlotUnloaded _ -> "unloaded " + release;
+          case ComponentEvent.SlotLeaked e -> "could not free " + release + ", held by " + e.path();
+          case ComponentEvent.SlotLost e -> "no longer had " + release + " loaded: " + e.reason();
+          case ComponentEvent.SlotDied e -> "saw the process of " + release + " end: " + e.reason();
+          case ComponentEvent.SlotStalled e -> "saw " + release + " stall: " + e.evidence();
+          case ComponentEvent.SlotEndedNode e -> "was ended by " + release + ": " + e.evidence();
+          case ComponentEvent.LeaseGranted e -> "granted " + lease(e.lease());
+          case ComponentEvent.LeaseReleased e -> "got back " + lease(e.lease());
+          case ComponentEvent.LeaseSuperseded e ->
+              "ended %s in favour of attempt %d".formatted(lease(e.lease()), e.byAttempt());
+          case ComponentEvent.LeaseExpired e ->
+              "ended %s after %d ms without renewal".formatted(lease(e.lease()), e.silentMs());
+          case ComponentEvent.LeaseVoided e -> "lost " + lease(e.lease()) + ": " + e.reason();
+          default -> "recorded %s for %s".formatted(recorded.envelope().payload().type(), release);
+        };
+    return "Node %s %s.".formatted(id.node(), action);
+  }
+
+  private static String lease(Lease lease) {
+    return "the lease of task %s (attempt %d) on %s@%s"
+        .formatted(lease.task(), lease.attempt(), lease.component(), lease.version());
+  }
+
+  private static String leased(List<Lease> leases) {
+    return leases.stream()
+        .map(lease -> lease.component() + "@" + lease.version())
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String needs(List<NetworkTask.Need> needs) {
+    return needs.stream()
+        .map(
+            need ->
+                need.component()
+                    + (need.range().equals(VersionRange.ANY) ? "" : " " + need.range()))
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String sources(AgentReport.BundleEvidence evidence) {
+    String sources =
+        evidence.sources().stream()
+            .filter(source -> source.transferredBytes() > 0)
+            .map(
+                source ->
+                    "%d bytes from %s %s"
+                        .formatted(
+                            source.transferredBytes(),
+                            source.kind().isPeer() ? "node" : "the trusted source",
+                            source.source()))
+            .collect(Collectors.joining(", "));
+    return sources.isEmpty() ? "all of its bytes were on the disk already" : sources;
+  }
+}

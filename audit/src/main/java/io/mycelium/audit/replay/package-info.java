@@ -1,0 +1,12 @@
+/**
+ * Answers questions about the past from the event log alone.
+ *
+ * <p>{@link io.mycelium.audit.replay.JournalAudit} reads through the {@code JournalReader} port, so
+ * it gives the same answers on a node and over an exported file. States come from the entities' own
+ * folds, and each hash chain is checked while it is folded. No class keeps events in memory: lists
+ * that grow with the log have a limit, and the answer's notes say when it was reached.
+ */
+@NullMarked
+package io.mycelium.audit.replay;
+
+import org.jspecify.annotations.NullMarked;

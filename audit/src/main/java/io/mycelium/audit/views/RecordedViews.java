@@ -1,0 +1,95 @@
+package io.mycelium.audit.views;
+
+import io.mycelium.actors.fleet.FleetReply;
+import io.mycelium.actors.fleet.FleetState;
+import io.mycelium.actors.instance.ComponentDescription;
+import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.SourceBytes;
+import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.TaskState;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.fleet.api.Resource;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Shows replayed states as {@code get} shows live ones, without the facts that are not stored. */
+public final class RecordedViews {
+  private RecordedViews() {}
+
+  /** A node; it counts as reachable until its loss is recorded. */
+  public static Resource node(NodeId id, FleetState.Node node, NodeState state) {
+    FleetReply.NodeLine line =
+        new FleetReply.NodeLine(id, node.incarnation(), node.kind(), node.term(), node.standing());
+    return NodeFactsView.of(line, state, null, true, NodeFactsView.Source.LOG);
+  }
+
+  /** An instance. */
+  public static Resource instance(InstanceId id, ComponentState state) {
+    Resource shown =
+        InstanceView.of(
+            new ComponentDescription(
+                id.node(), id.component(), true, 0, state, List.of(), Map.of()));
+    Map<String, Object> facts = new LinkedHashMap<>(shown.facts());
+    List.of("at-home", "waiting", "settings").forEach(facts::remove);
+    return new Resource(shown.name(), facts);
+  }
+
+  /**
+   * A task.
+   *
+   * @param node the node of its current or final attempt; empty while it waits for one
+   * @param lostBecause why its last attempt was lost, if it waits for the next
+   */
+  @SuppressWarnings("NullAway") // It misses the annotation of the nullable result array.
+  public static Resource task(TaskState.Known state, String node, String lostBecause) {
+    TaskState.Ended ended = state instanceof TaskState.Ended end ? end : null;
+    TaskReply.Phase phase =
+        switch (state) {
+          case TaskState.Waiting _ -> TaskReply.Phase.SUBMITTED;
+          case TaskState.Placed _ -> TaskReply.Phase.PLACED;
+          case TaskState.Running running ->
+              running.cancelling() ? TaskReply.Phase.CANCELLING : TaskReply.Phase.RUNNING;
+          case TaskState.Ended end -> TaskReply.Phase.valueOf(end.outcome().name());
+        };
+    return TaskView.of(
+        new TaskReply.Description(
+            state.order().task(),
+            state.order().body(),
+            phase,
+            state.attempt(),
+            null,
+            ended == null ? lostBecause : ended.reason(),
+            phase == TaskReply.Phase.SUCCEEDED ? 1 : 0,
+            List.of(),
+            List.of(),
+            0,
+            ended == null ? null : ended.result()),
+        node);
+  }
+
+  /** The same with its component and the time of its submission. */
+  public static Resource task(
+      TaskState.Known state, String node, String lostBecause, Instant submitted) {
+    String component = state.order().body().loads().getFirst().component().value();
+    return TaskView.submitted(task(state, node, lostBecause), component, submitted);
+  }
+
+  /** The sources that gave bytes to a download, by their ids. */
+  public static Map<String, Object> sources(List<SourceBytes> sources) {
+    Map<String, Object> shown = new LinkedHashMap<>();
+    sources.stream()
+        .filter(source -> source.transferredBytes() > 0)
+        .forEach(source -> shown.put(source.source(), DownloadView.source(source)));
+    return shown;
+  }
+
+  /** The releases of a log; {@code times} says when each statement was appended. */
+  public static List<Resource> releases(ReleaseLog log, Map<Long, Instant> times) {
+    return ReleaseView.releases(log, log, times);
+  }
+}

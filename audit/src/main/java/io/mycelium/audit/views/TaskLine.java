@@ -1,0 +1,80 @@
+package io.mycelium.audit.views;
+
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskEvent;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a list shows of a task, folded from its events.
+ *
+ * @param node the node of its current or final attempt; empty while it waits for one
+ * @param changedMs the time of its last change of state
+ */
+public record TaskLine(
+    Submission submission, String state, long attempt, String node, String reason, long changedMs) {
+  /** The states that are not left without a retry. */
+  static final Set<String> FINAL = Set.of("succeeded", "failed", "cancelled");
+
+  /**
+   * What never changes.
+   *
+   * @param index the index of the submission in the feed
+   */
+  public record Submission(
+      String task, long index, long timeMs, String kind, List<String> components) {}
+
+  public static TaskLine of(TaskEvent.Submitted event, long index, long timeMs) {
+    List<String> components =
+        event.body().loads().stream().map(need -> need.component().value().intern()).toList();
+    Submission submission =
+        new Submission(
+            event.task().value(), index, timeMs, kindOf(event.body()), List.copyOf(components));
+    return new TaskLine(submission, "submitted", 0, "", "", timeMs);
+  }
+
+  public static String kindOf(NetworkTask body) {
+    return switch (body) {
+      case NetworkTask.HostVirtualMachine _ -> "host-virtual-machine";
+      case NetworkTask.ManageStorage _ -> "manage-storage";
+      case NetworkTask.NetworkCoordination _ -> "network-coordination";
+      case NetworkTask.RunComponent _ -> "run-component";
+    };
+  }
+
+  public String task() {
+    return submission.task();
+  }
+
+  public boolean hasEnded() {
+    return FINAL.contains(state);
+  }
+
+  public TaskLine after(TaskEvent event, long timeMs) {
+    return switch (event) {
+      case TaskEvent.Placed placed ->
+          new TaskLine(
+              submission, "placed", placed.attempt(), placed.node().value().intern(), "", timeMs);
+      case TaskEvent.Retried retried ->
+          new TaskLine(submission, "submitted", retried.attempt(), "", "", timeMs);
+      case TaskEvent.AttemptLost lost ->
+          new TaskLine(submission, "submitted", lost.attempt(), "", lost.reason(), timeMs);
+      case TaskEvent.Running _ -> at("running", "", timeMs);
+      case TaskEvent.CancelRequested _ -> at("cancelling", "", timeMs);
+      case TaskEvent.Succeeded _ -> at("succeeded", "", timeMs);
+      case TaskEvent.Failed failed -> at("failed", failed.reason(), timeMs);
+      case TaskEvent.Cancelled cancelled -> at("cancelled", cancelled.reason(), timeMs);
+      case TaskEvent.Submitted _,
+          TaskEvent.Rebound _,
+          TaskEvent.IsolationRaised _,
+          TaskEvent.Held _,
+          TaskEvent.Preferred _,
+          TaskEvent.StaleRefused _ ->
+          this;
+    };
+  }
+
+  private TaskLine at(String next, String because, long timeMs) {
+    return new TaskLine(submission, next, attempt, node, because, timeMs);
+  }
+}

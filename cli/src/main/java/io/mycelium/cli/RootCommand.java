@@ -1,0 +1,224 @@
+package io.mycelium.cli;
+
+import io.mycelium.cli.audit.AuditCommand;
+import io.mycelium.cli.bundle.BundleCommand;
+import io.mycelium.cli.dashboard.DashboardCommand;
+import io.mycelium.cli.fleet.BackupCommand;
+import io.mycelium.cli.fleet.CacheCommand;
+import io.mycelium.cli.fleet.DescribeCommand;
+import io.mycelium.cli.fleet.DoctorCommand;
+import io.mycelium.cli.fleet.DownCommand;
+import io.mycelium.cli.fleet.EventsCommand;
+import io.mycelium.cli.fleet.GetCommand;
+import io.mycelium.cli.fleet.JoinCommand;
+import io.mycelium.cli.fleet.JoinTokenCommand;
+import io.mycelium.cli.fleet.MemoryCommand;
+import io.mycelium.cli.fleet.NodeCommand;
+import io.mycelium.cli.fleet.NodeVerbsCommand;
+import io.mycelium.cli.fleet.RestoreCommand;
+import io.mycelium.cli.fleet.StatusCommand;
+import io.mycelium.cli.fleet.TokenCommand;
+import io.mycelium.cli.fleet.UpCommand;
+import io.mycelium.cli.fleet.WaitCommand;
+import io.mycelium.cli.fleet.WardenProcessCommand;
+import io.mycelium.cli.journal.JournalCommand;
+import io.mycelium.cli.keys.KeysCommand;
+import io.mycelium.cli.keys.NodeRemoveCommand;
+import io.mycelium.cli.keys.PrivateKeys;
+import io.mycelium.cli.login.ContextCommand;
+import io.mycelium.cli.login.LoginCommand;
+import io.mycelium.cli.login.LogoutCommand;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.cli.release.ReleaseCommand;
+import io.mycelium.cli.release.ReleaseWitnessCommand;
+import io.mycelium.cli.release.RolloutCommand;
+import io.mycelium.cli.resident.ResidentVerbsCommand;
+import io.mycelium.cli.secret.SecretCommand;
+import io.mycelium.cli.security.CertificateCommand;
+import io.mycelium.cli.security.PolicyCommand;
+import io.mycelium.cli.task.RunCommand;
+import io.mycelium.cli.task.TaskCommand;
+import io.mycelium.cli.vm.VmCommand;
+import io.mycelium.cli.volume.VolumeCommand;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.operator.Durations;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.WardenException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** The program without a verb: it shows what there is. */
+@Command(
+    name = "mycelium",
+    description = "Runs and manages a fleet of small nodes that load components on demand.",
+    mixinStandardHelpOptions = true,
+    versionProvider = RootCommand.Versions.class)
+public final class RootCommand implements Callable<Integer> {
+  private static final List<Class<?>> VERBS =
+      List.of(
+          UpCommand.class,
+          JoinCommand.class,
+          JoinTokenCommand.class,
+          DownCommand.class,
+          StatusCommand.class,
+          DashboardCommand.class,
+          GetCommand.class,
+          DescribeCommand.class,
+          WaitCommand.class,
+          EventsCommand.class,
+          AuditCommand.class,
+          JournalCommand.class,
+          RunCommand.class,
+          TaskCommand.class,
+          ResidentVerbsCommand.class,
+          SecretCommand.class,
+          PolicyCommand.class,
+          CertificateCommand.class,
+          VmCommand.class,
+          VolumeCommand.class,
+          KeysCommand.class,
+          BundleCommand.class,
+          ReleaseCommand.class,
+          RolloutCommand.class,
+          NodeVerbsCommand.class,
+          CacheCommand.class,
+          MemoryCommand.class,
+          NodeCommand.class,
+          TokenCommand.class,
+          LoginCommand.class,
+          LogoutCommand.class,
+          ContextCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          DoctorCommand.class,
+          AutoComplete.GenerateCompletion.class,
+          WardenProcessCommand.class);
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  /** The command line with its exit codes and its way to show errors. */
+  public static CommandLine commandLine() {
+    return commandLine(PrivateKeys.ofProcess());
+  }
+
+  /** The same with other sources of passphrases. */
+  static CommandLine commandLine(PrivateKeys keys) {
+    return commandLine(keys, VERBS);
+  }
+
+  private static CommandLine commandLine(PrivateKeys keys, List<Class<?>> verbs) {
+    CommandLine line = new CommandLine(new RootCommand(), new Commands(keys));
+    verbs.forEach(line::addSubcommand);
+    line.registerConverter(Path.class, new PathConverter());
+    line.registerConverter(Duration.class, RootCommand::duration);
+    line.setCaseInsensitiveEnumValuesAllowed(true);
+    // A verb reads @FILE itself: what is in the file is no part of the command line.
+    line.setExpandAtFiles(false);
+    LocalCommands.describe(line);
+    line.setExecutionStrategy(LocalCommands::execute);
+    line.setExecutionExceptionHandler(RootCommand::failed);
+    return line;
+  }
+
+  /**
+   * The command line with one verb alone, because reading the options of all takes longer than most
+   * verbs do. Nothing for a word that is no verb, and for the verb that describes the others.
+   */
+  public static Optional<CommandLine> commandLineOf(String verb) {
+    return commandLineOf(PrivateKeys.ofProcess(), verb);
+  }
+
+  /** As much of the command line as these arguments need. */
+  public static CommandLine commandLineFor(String... arguments) {
+    return commandLineFor(PrivateKeys.ofProcess(), arguments);
+  }
+
+  /** The same with other sources of passphrases. */
+  static CommandLine commandLineFor(PrivateKeys keys, String... arguments) {
+    return commandLineOf(keys, arguments.length == 0 ? "" : arguments[0])
+        .orElseGet(() -> commandLine(keys));
+  }
+
+  private static Optional<CommandLine> commandLineOf(PrivateKeys keys, String verb) {
+    return VERBS.stream()
+        .filter(type -> !type.equals(AutoComplete.GenerateCompletion.class))
+        .filter(type -> type.getAnnotation(Command.class).name().equals(verb))
+        .findFirst()
+        .map(type -> commandLine(keys, List.of(type)));
+  }
+
+  private static Duration duration(String text) {
+    try {
+      return Durations.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(e.getMessage());
+    }
+  }
+
+  private static int failed(Exception e, CommandLine line, CommandLine.ParseResult parsed)
+      throws Exception {
+    if (isRefusal(e)) {
+      String message = Durations.inMessage(OperatorWords.of(e));
+      line.getErr().println("mycelium: " + TerminalText.block(message, 2));
+      return ExitCodes.FAILED;
+    }
+    throw e;
+  }
+
+  private static boolean isRefusal(Exception e) {
+    return e instanceof RefusedException
+        || e instanceof WardenException
+        || e instanceof VerificationException;
+  }
+
+  @Override
+  public Integer call() {
+    throw new ParameterException(spec.commandLine(), "missing command");
+  }
+
+  /** The answer to {@code --version}, with the commit that the launcher names. */
+  static final class Versions implements CommandLine.IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {ProgramVersion.described(System.getenv("MYCELIUM_COMMIT"))};
+    }
+  }
+
+  /** Makes the commands, and gives keys to those that use them. */
+  private record Commands(PrivateKeys keys) implements CommandLine.IFactory {
+    @Override
+    public <K> K create(Class<K> type) throws Exception {
+      if (type.equals(KeysCommand.class)) {
+        return type.cast(new KeysCommand(keys));
+      }
+      if (type.equals(NodeRemoveCommand.class)) {
+        return type.cast(new NodeRemoveCommand(keys));
+      }
+      if (type.equals(BundleCommand.class)) {
+        return type.cast(new BundleCommand(keys));
+      }
+      if (type.equals(ReleaseCommand.class)) {
+        return type.cast(new ReleaseCommand(keys));
+      }
+      if (type.equals(ReleaseWitnessCommand.class)) {
+        return type.cast(new ReleaseWitnessCommand(keys));
+      }
+      return CommandLine.defaultFactory().create(type);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.mycelium.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.ResourceKind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Shows the fleet as it was at a time. */
+@Command(
+    name = "at",
+    description = "Shows nodes, instances, tasks and releases as they were at a time.",
+    mixinStandardHelpOptions = true,
+    preprocessor = TimeConverter.Positional.class)
+final class AuditAtCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final AuditSource source = new AuditSource();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(
+      index = "0",
+      paramLabel = "TIME",
+      description = TimeConverter.HELP,
+      converter = TimeConverter.class)
+  private Instant time = Instant.EPOCH;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "KIND",
+      description = "One of: nodes, instances, tasks, releases (default: all).")
+  private String kind = "";
+
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "NAME",
+      description = "Shows the details of the resource with this name or unique prefix.")
+  private String name = "";
+
+  @Override
+  public Integer call() {
+    List<ResourceKind> kinds = source.checked(() -> AuditQuery.kinds(kind));
+    ResourceKind first = kinds.getFirst();
+    String id = name.isEmpty() ? name : source.names().inResource(first, name);
+    JsonNode answer = source.ask(new AuditQuery.At(time, kinds, id));
+    for (JsonNode node : answer.path("nodes")) {
+      String known = source.names().nameOfId().getOrDefault(node.path("name").asText(), "");
+      node.withObjectProperty("facts").put("name", known);
+    }
+    String shown;
+    if (!name.isEmpty()) {
+      shown = output.one(answer.path(first.path()).path(0));
+    } else if (kinds.size() > 1 && output.isForPrograms()) {
+      shown = output.one(answer);
+    } else {
+      shown = kinds.stream().map(each -> list(answer, each)).collect(Collectors.joining("\n\n"));
+    }
+    spec.commandLine().getOut().println(shown);
+    source.printNotes(answer);
+    return ExitCodes.DONE;
+  }
+
+  private String list(JsonNode answer, ResourceKind of) {
+    JsonNode items = answer.path(of.path());
+    List<String> columns = new ArrayList<>(of.columns());
+    if (of == ResourceKind.NODES) {
+
+      columns.remove("address");
+      columns.addFirst("name");
+    }
+    return output.list(items, columns);
+  }
+}

@@ -1,0 +1,103 @@
+package io.mycelium.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
+import io.mycelium.audit.replay.AuditQuery;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.Display;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.ResourceKind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Explains the state of an instance, a task, a resident or a node's role. */
+@Command(
+    name = "why",
+    description =
+        "Shows the chain of causes behind an instance, a task, a resident or a node's role.",
+    customSynopsis = {
+      "mycelium audit why NODE/COMPONENT [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why resident NAME [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why task ID [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why node NODE [--at TIME] [OPTIONS]"
+    },
+    mixinStandardHelpOptions = true)
+final class AuditWhyCommand implements Callable<Integer> {
+
+  private static final int TIME_WIDTH = 26;
+
+  @Mixin private final AuditSource source = new AuditSource();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(
+      arity = "1..2",
+      paramLabel = "SUBJECT",
+      description =
+          "An instance such as node-1/counter, or 'task', 'resident' or 'node' and a name.")
+  private List<String> subject = new ArrayList<>();
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      defaultValue = "now",
+      description = "Explains the state at this time (default: now). " + TimeConverter.HELP,
+      converter = TimeConverter.class)
+  private Instant time = Instant.EPOCH;
+
+  @Override
+  public Integer call() {
+    JsonNode answer = source.ask(source.checked(this::query));
+    source.print(output, answer, () -> text(answer));
+    return ExitCodes.DONE;
+  }
+
+  private String text(JsonNode answer) {
+    StringBuilder text = new StringBuilder();
+    for (JsonNode step : answer.path("items")) {
+      text.append(TerminalText.pad(Names.fact(step, "at"), TIME_WIDTH));
+      text.append(sentence(Names.fact(step, "says"))).append('\n');
+    }
+    return text + "\n" + sentence(answer.path("summary").asText());
+  }
+
+  private String sentence(String text) {
+    String named = output.display().message(Display.withoutFrames(text));
+    return TerminalText.line(named.replaceAll("\\b[Nn]ode (?=node-)", ""));
+  }
+
+  private AuditQuery query() {
+    Optional<ResourceKind> kind =
+        subject.size() == 1
+            ? Optional.of(ResourceKind.INSTANCES)
+            : ResourceKind.named(subject.getFirst());
+    if (kind.equals(Optional.of(ResourceKind.RESIDENTS))) {
+      return new AuditQuery.WhyResident(new ResidentName(subject.getLast()), time);
+    }
+    if (kind.equals(Optional.of(ResourceKind.TASKS))) {
+      return new AuditQuery.WhyTask(new TaskId(subject.getLast()), time);
+    }
+    if (kind.equals(Optional.of(ResourceKind.NODES))) {
+      return new AuditQuery.WhyNode(
+          source.names().inResource(ResourceKind.NODES, subject.getLast()), time);
+    }
+    List<String> parts =
+        List.of(source.names().inResource(ResourceKind.INSTANCES, subject.getLast()).split("/", 2));
+    if (!kind.equals(Optional.of(ResourceKind.INSTANCES)) || parts.size() != 2) {
+      throw new IllegalArgumentException(
+          "'%s' is neither NODE/COMPONENT nor 'task ID', 'resident NAME' or 'node NODE'"
+              .formatted(String.join(" ", subject)));
+    }
+    return new AuditQuery.WhyInstance(parts.getFirst(), new ComponentId(parts.getLast()), time);
+  }
+}

@@ -1,0 +1,78 @@
+package io.mycelium.cli.audit;
+
+import io.mycelium.audit.proof.CheckpointFile;
+import io.mycelium.audit.proof.JournalProof;
+import io.mycelium.audit.proof.NodeKey;
+import io.mycelium.audit.proof.Witnesses;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.identity.Endorsement;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.warden.WardenState;
+import io.mycelium.persistence.EventStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+
+/**
+ * Opens a fleet's event log in this process, with the checkpoints of this machine's nodes. A log
+ * that was changed may keep every node from starting, and must still be verified.
+ */
+public final class LocalLog {
+  private LocalLog() {}
+
+  /** Work on an open log. */
+  @FunctionalInterface
+  public interface Work<T> {
+    /** Does it; {@code events} writes to the log's store. */
+    T on(JournalProof log, EventStore events) throws IOException;
+  }
+
+  /** Whether a command has no node to ask: the fleet is not remote, and none is ready. */
+  static boolean isNeeded(FleetOptions fleet) {
+    return !fleet.isRemote()
+        && WardenState.read(fleet.data()).stream()
+            .flatMap(state -> state.nodes().stream())
+            .noneMatch(node -> node.isRunning() && node.isReady());
+  }
+
+  /** Opens the log of the fleet in a directory for some work. */
+  public static <T> T with(Path data, Work<T> work) throws IOException {
+    FleetDirectory fleet =
+        FleetDirectory.open(data)
+            .orElseThrow(() -> new RefusedException("there is no fleet in " + data));
+    List<String> nodes = fleet.nodeIds().keySet().stream().sorted().toList();
+    if (nodes.isEmpty()) {
+      throw new RefusedException("the fleet in %s has never had a node".formatted(data));
+    }
+    NodeIdentity signer = fleet.identity(nodes.getFirst());
+    Witnesses witnesses =
+        () ->
+            new Witnesses.Collected(
+                nodes.stream()
+                    .map(
+                        node ->
+                            CheckpointFile.shown(
+                                fleet.node(node), NodeKey.of(fleet.identity(node))))
+                    .toList(),
+                nodes.stream().map(fleet::node).toList(),
+                List.of());
+    try (FleetStore store = FleetStore.open(data)) {
+      JournalProof log =
+          new JournalProof(
+              store.reader(),
+              fleet.archives(),
+              Endorsement.trustOf(fleet, signer),
+              NodeKey.of(signer),
+              witnesses,
+              InstantSource.system());
+      return work.on(log, store.events());
+    } catch (AuditException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.mycelium.cli.bundle;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.cli.keys.PrivateKeys;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.statement.PublishedPins;
+import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.BundleWriter;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.bundle.Retention;
+import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** The verbs of bundle files. Nothing of a bundle is shown that its publisher has not signed. */
+@Command(
+    name = "bundle",
+    description = "Creates, signs and verifies bundle files.",
+    mixinStandardHelpOptions = true)
+public final class BundleCommand implements Runnable {
+  private final PrivateKeys keys;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  public BundleCommand(PrivateKeys keys) {
+    this.keys = keys;
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(), "missing command: create, sign, inspect or verify");
+  }
+
+  @Command(
+      name = "create",
+      description =
+          "Creates a signed bundle from a prepared folder, such as a module's" + " target/bundle.",
+      mixinStandardHelpOptions = true)
+  int create(
+      @Parameters(paramLabel = "DIR") Path folder,
+      @Option(names = "--key", paramLabel = "KEY", required = true) Path key,
+      @Option(
+              names = {"-o", "--output"},
+              paramLabel = "FILE",
+              description =
+                  "The bundle file to write (default: COMPONENT-VERSION.bundle next to"
+                      + " the folder).")
+          @Nullable Path output,
+      @Option(
+              names = "--for",
+              paramLabel = "GROUP",
+              description =
+                  "The public key of a node group. Encrypts the content so that only the"
+                      + " named groups can read it.")
+          @Nullable List<Path> groups,
+      @Option(
+              names = "--retention",
+              paramLabel = "DURATION",
+              converter = RetentionConverter.class,
+              description = "Overrides the declared retention time, for example 30s or 2h.")
+          @Nullable Duration retention) {
+    try {
+      PreparedBundle prepared = PreparedBundle.read(folder);
+      if (retention != null) {
+        prepared = prepared.withRetention(retention);
+      }
+      SigningKey publisher = keys.read(key);
+      Path beside = folder.toAbsolutePath().normalize().resolveSibling(prepared.fileName());
+      Path target = output == null ? beside : output;
+      if (groups == null) {
+        var _ = prepared.sign(publisher, target);
+      } else {
+        ConfidentialBundle.sign(prepared, groups, publisher, target)
+            .ifPresent(warning -> spec.commandLine().getErr().println("warning: " + warning));
+      }
+      try (BundleReader bundle = BundleReader.open(target)) {
+        VerifiedManifest signed =
+            new SignedBy(key, publisher.publicKeys()).verified(target, bundle);
+        show(target, bundle, signed, new OutputOptions());
+      }
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be bundled: %s".formatted(folder, RefusedException.reason(e)), e);
+    }
+    return ExitCodes.DONE;
+  }
+
+  @Command(
+      name = "sign",
+      description =
+          "Verifies a bundle's content and adds a signature, for names that require several"
+              + " publishers.",
+      mixinStandardHelpOptions = true)
+  int sign(
+      @Parameters(paramLabel = "FILE") Path file,
+      @Option(names = "--key", paramLabel = "KEY", required = true) Path key,
+      @Mixin OutputOptions output) {
+    SigningKey publisher = keys.read(key);
+    try {
+      BundleWriter.sign(file, publisher);
+      try (BundleReader bundle = BundleReader.open(file)) {
+        show(
+            file, bundle, new SignedBy(key, publisher.publicKeys()).verified(file, bundle), output);
+      }
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be signed: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+    return ExitCodes.DONE;
+  }
+
+  @Command(
+      name = "inspect",
+      description = "Shows the manifest of a bundle signed by the given publisher.",
+      mixinStandardHelpOptions = true)
+  int inspect(
+      @Parameters(paramLabel = "FILE") Path file,
+      @Option(names = "--key", paramLabel = "PUB", required = true) Path key,
+      @Mixin OutputOptions output) {
+    SignedBy publisher = SignedBy.read(key);
+    try (BundleReader bundle = BundleReader.open(file)) {
+      show(file, bundle, publisher.verified(file, bundle), output);
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+    return ExitCodes.DONE;
+  }
+
+  @Command(
+      name = "verify",
+      description = "Verifies a bundle's signatures and content against a publisher's key.",
+      mixinStandardHelpOptions = true)
+  int verify(
+      @Parameters(paramLabel = "FILE") Path file,
+      @Option(names = "--key", paramLabel = "PUB", required = true) Path key,
+      @Mixin OutputOptions output) {
+    SignedBy publisher = SignedBy.read(key);
+    try (BundleReader bundle = BundleReader.open(file)) {
+      VerifiedManifest manifest = publisher.verified(file, bundle);
+      bundle.verifyContent(manifest);
+      show(file, bundle, manifest, output);
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+    return ExitCodes.DONE;
+  }
+
+  private void show(Path file, BundleReader bundle, VerifiedManifest manifest, OutputOptions output)
+      throws IOException {
+    JsonNode shown =
+        BundleFacts.of(file, manifest.manifest(), PublishedPins.report(bundle, manifest));
+    BundleAttestations.show((ObjectNode) shown.path("facts"), bundle, manifest);
+    spec.commandLine().getOut().println(output.one(shown));
+  }
+
+  /** Reads a retention as authors write it. */
+  static final class RetentionConverter implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String value) {
+      try {
+        return Retention.parse(value);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+}

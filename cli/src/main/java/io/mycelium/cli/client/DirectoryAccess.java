@@ -1,0 +1,53 @@
+package io.mycelium.cli.client;
+
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.warden.WardenState;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** The tokens with which a command on a machine of the fleet uses the API. */
+public final class DirectoryAccess {
+  private DirectoryAccess() {}
+
+  /** A client of the directory's ready nodes, with the machine's own token. */
+  public static ApiClient asMachine(Path data) {
+    Optional<WardenState> state = WardenState.read(data);
+    List<URI> ready =
+        state.stream()
+            .flatMap(known -> known.nodes().stream())
+            .filter(node -> node.isRunning() && node.isReady())
+            .map(node -> URI.create(node.http()))
+            .toList();
+    if (ready.isEmpty()) {
+      throw new RefusedException("no node is ready in " + data);
+    }
+    return ApiClient.ofAny(ready, state.orElseThrow().machineToken());
+  }
+
+  /**
+   * The founder's token. A machine that has joined has none; a login to its fleet supplies one.
+   *
+   * @param orOfMachine whether the machine's own token will do
+   */
+  static String token(FleetDirectory here, boolean orOfMachine) {
+    try {
+      return here.client().token();
+    } catch (WardenException e) {
+      return Contexts.ofUser().all().stream()
+          .filter(each -> each.root().equals(here.rootPublicKey()))
+          .map(Context::token)
+          .findFirst()
+          .or(
+              () ->
+                  WardenState.read(here.root())
+                      .filter(_ -> orOfMachine)
+                      .map(WardenState::machineToken))
+          .orElseThrow(() -> e);
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.mycelium.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.output.Table;
+import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+
+/** Names as people type them. */
+public final class Names {
+  private static final int MAX_SHOWN = 2;
+
+  private Names() {}
+
+  /** The path of all of a kind. */
+  public static String path(ResourceKind kind) {
+    return "/v1/" + kind.path();
+  }
+
+  /** The path of one, whose name may be cut where that leaves no doubt. */
+  public static String path(ApiClient client, ResourceKind kind, String name) {
+    List<String> names =
+        StreamSupport.stream(client.get(path(kind)).path("items").spliterator(), false)
+            .map(item -> item.path("name").asText())
+            .toList();
+    return path(kind) + "/" + part(whole(names, name));
+  }
+
+  /**
+   * The one name that was meant: by its beginning, as a table shows it, or for an instance by its
+   * component where only one node has it. What is none stays as it is.
+   *
+   * @throws RefusedException if it could be several
+   */
+  static String whole(List<String> names, String typed) {
+    if (typed.isEmpty() || names.contains(typed)) {
+      return typed;
+    }
+    List<String> meant =
+        names.stream()
+            .filter(
+                name ->
+                    name.startsWith(typed)
+                        || Table.shortened(name).startsWith(typed)
+                        || name.substring(name.indexOf('/') + 1).equals(typed))
+            .toList();
+    if (meant.size() > 1) {
+      throw new RefusedException(
+          "'%s' matches %d names, such as %s; give a longer prefix"
+              .formatted(
+                  typed,
+                  meant.size(),
+                  meant.stream()
+                      .limit(MAX_SHOWN)
+                      .map(Table::shortened)
+                      .collect(Collectors.joining(" and "))));
+    }
+    return meant.isEmpty() ? typed : meant.getFirst();
+  }
+
+  /** Encodes a name in a path; refuses an empty one, which would make it another path. */
+  public static String part(String name) {
+    if (name.isBlank()) {
+      throw new RefusedException("a name is required, but '%s' was given".formatted(name));
+    }
+    return Protocol.encode(name);
+  }
+
+  /** A fact of a resource as text. */
+  public static String fact(JsonNode resource, String key) {
+    return resource.path("facts").path(key).asText();
+  }
+
+  /** The items of a list, with the facts as text. */
+  public static List<Resource> resources(JsonNode list) {
+    return list.path("items")
+        .valueStream()
+        .map(
+            item -> {
+              Map<String, Object> facts = new LinkedHashMap<>();
+              item.path("facts").forEachEntry((key, value) -> facts.put(key, value.asText()));
+              return new Resource(item.path("name").asText(), facts);
+            })
+        .toList();
+  }
+}

@@ -1,0 +1,121 @@
+package io.mycelium.cli.dev;
+
+import io.mycelium.cli.Verbs;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The edit, build and publish loop of a component author. */
+@Command(
+    name = "dev",
+    description =
+        "Builds a component and publishes it to a local fleet, again after each change. Starts"
+            + " the fleet if it does not run, and delegates the component's name to a"
+            + " development key.",
+    mixinStandardHelpOptions = true)
+public final class DevCommand implements Callable<Integer> {
+  private final Supplier<CommandLine> program;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions options = new FleetOptions();
+
+  @Parameters(
+      paramLabel = "DIR",
+      arity = "0..1",
+      description = "The component's Maven module (default: the current folder).")
+  private Path module = Path.of("");
+
+  @Option(
+      names = "--once",
+      description = "Builds and publishes once, and leaves the fleet running.")
+  private boolean once;
+
+  @Option(
+      names = "--replace",
+      description =
+          "Also takes over a component that other keys have published in this fleet: its new"
+              + " tasks will run your builds.")
+  private boolean replace;
+
+  @Option(
+      names = "--maven",
+      paramLabel = "ARG",
+      description = "An argument for Maven, such as --maven=-Pfast; may be repeated.")
+  private List<String> mavenArguments = new ArrayList<>();
+
+  /** Runs the other commands through this program. */
+  public DevCommand(Supplier<CommandLine> program) {
+    this.program = program;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Path folder = module.toAbsolutePath().normalize();
+    if (!Files.isRegularFile(folder.resolve("pom.xml"))) {
+      throw new RefusedException(
+          "%s has no pom.xml: name the folder of a component's Maven module".formatted(folder));
+    }
+    MavenBuild build = new MavenBuild(folder, mavenArguments, this::say);
+    DevFleet fleet = new DevFleet(options, new Verbs(program, options.data()), this::say);
+    Runtime.getRuntime().addShutdownHook(new Thread(build::cancel));
+    if (once) {
+      publish(build.run(), fleet);
+      return ExitCodes.DONE;
+    }
+    Runtime.getRuntime().addShutdownHook(new Thread(fleet::stopIfStarted));
+    while (true) {
+      watchOnce(build, fleet, SourceFiles.read(folder));
+    }
+  }
+
+  private void watchOnce(MavenBuild build, DevFleet fleet, SourceFiles built)
+      throws InterruptedException {
+    try {
+      PreparedBundle bundle = build.run();
+      if (built.changed()) {
+        say("the sources changed during the build");
+        return;
+      }
+      publish(bundle, fleet);
+    } catch (RefusedException | VerificationException e) {
+      say(OperatorWords.of(e));
+    }
+    say("watching %s; press Ctrl-C to stop".formatted(built.module()));
+    built.awaitChange();
+  }
+
+  private void publish(PreparedBundle bundle, DevFleet fleet) throws InterruptedException {
+    try {
+      fleet.publish(bundle, replace);
+    } catch (IOException e) {
+      throw new RefusedException("the build can't be published: " + RefusedException.reason(e), e);
+    }
+  }
+
+  private void say(String line) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(line);
+    out.flush();
+  }
+}

@@ -1,0 +1,213 @@
+package io.mycelium.cli.dev;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.cli.Verbs;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.keys.Statements;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.source.FleetSource;
+import io.mycelium.machine.warden.WardenClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The local fleet that development builds are published to. */
+final class DevFleet {
+  private static final long POLL_MS = 100;
+  private static final int MAX_POLLS = 300;
+
+  private final FleetOptions fleet;
+  private final Verbs verbs;
+  private final Consumer<String> lines;
+  private final Path keyFile;
+  private final Path publicKeyFile;
+  private volatile boolean started;
+
+  DevFleet(FleetOptions fleet, Verbs verbs, Consumer<String> lines) {
+    this.fleet = fleet;
+    this.verbs = verbs;
+    this.lines = lines;
+    this.keyFile = fleet.data().resolve("development.key");
+    this.publicKeyFile = fleet.data().resolve("development.pub");
+  }
+
+  /**
+   * Makes a build the version that new tasks get.
+   *
+   * @param replace whether a component of other publishers may be taken over
+   */
+  void publish(PreparedBundle build, boolean replace) throws IOException, InterruptedException {
+    startUnlessRunning();
+    ComponentId component = build.declaration().component();
+    ReleaseLog log = Statements.log(fleet);
+    List<Release> earlier = log.releases(component);
+    SigningKey key = key();
+    if (!log.trust().allows(key.id(), component)) {
+      delegate(log, component, key.id(), replace);
+    }
+    Version version =
+        DevVersion.next(
+            build.declaration().version(),
+            earlier.stream().map(release -> release.verified().manifest().version()).toList());
+    Path file = Files.createTempFile("mycelium-dev", ".bundle");
+    try {
+      new PreparedBundle(build.declaration().withVersion(version), build.files()).sign(key, file);
+      run("release", "publish", file.toString(), "--key", keyFile.toString());
+    } finally {
+      Files.deleteIfExists(file);
+    }
+    for (var node : fleet.clientsOfEachNode().entrySet()) {
+      awaitKnown(node.getKey(), node.getValue(), component, version);
+    }
+    withdraw(earlier, key.id());
+    lines.accept("published %s %s".formatted(component, version));
+    reportHold(component, version);
+  }
+
+  /** Stops the fleet if this command started it. */
+  void stopIfStarted() {
+    if (started) {
+      lines.accept("stopping the fleet in " + fleet.data());
+      var _ = verbs.execute(List.of("down"));
+    }
+  }
+
+  private void startUnlessRunning() {
+    if (WardenClient.find(fleet.data()).isPresent()) {
+      return;
+    }
+    lines.accept("starting the fleet in " + fleet.data());
+    started = true;
+    if (FleetDirectory.open(fleet.data()).isPresent()) {
+      run("up", "--detach");
+    } else {
+      run("up", "--detach", "--nodes", "1");
+    }
+  }
+
+  private SigningKey key() throws IOException {
+    if (Files.notExists(keyFile)) {
+      KeyFiles.writePrivate(keyFile, SigningKey.generate(new SecureRandom()));
+      Files.deleteIfExists(publicKeyFile);
+    }
+    SigningKey key = KeyFiles.readPrivate(keyFile);
+    if (Files.notExists(publicKeyFile)) {
+      KeyFiles.writePublic(publicKeyFile, key.publicKeys());
+    }
+    return key;
+  }
+
+  private void delegate(ReleaseLog log, ComponentId component, KeyId key, boolean replace) {
+    if (log.trust().revokedAt(key).isPresent()) {
+      throw new RefusedException(
+          "the development key was revoked: delete %s to get a new one".formatted(keyFile));
+    }
+    if (log.trust().thresholdFor(component) > 1) {
+      throw new RefusedException(
+          "releases of '%s' need %d signers in this fleet: develop in another with --data DIR"
+              .formatted(component, log.trust().thresholdFor(component)));
+    }
+    if (!replace && log.releases(component).stream().anyMatch(Release::isUsable)) {
+      throw new RefusedException(
+          ("'%s' has releases of another publisher in %s, and development builds would replace"
+                  + " them: use a separate fleet with --data DIR, or pass --replace")
+              .formatted(component, fleet.data()));
+    }
+    run("release", "delegate", component.value(), publicKeyFile.toString());
+    lines.accept(
+        "delegated the name '%s' to the development key %s, which has no passphrase"
+            .formatted(component, keyFile));
+    lines.accept(
+        "to end that trust: mycelium keys revoke %s --reason TEXT --data %s"
+            .formatted(publicKeyFile, fleet.data()));
+  }
+
+  private static void awaitKnown(
+      String name, ApiClient node, ComponentId component, Version version)
+      throws InterruptedException {
+    for (int poll = 0; poll < MAX_POLLS; poll++) {
+      for (JsonNode item : node.get("/v1/components").path("items")) {
+        JsonNode facts = item.path("facts");
+        if (facts.path("component").asText().equals(component.value())
+            && facts.path("latest").asText().equals(version.toString())) {
+          return;
+        }
+      }
+      var _ = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
+    }
+    throw new RefusedException(
+        "%s %s is published, but %s does not use it after %d s: see 'mycelium describe component %s'"
+            .formatted(component, version, name, MAX_POLLS * POLL_MS / 1000, component));
+  }
+
+  /** Yanks the earlier development builds, and deletes their bundles from the fleet's source. */
+  private void withdraw(List<Release> earlier, KeyId key) throws IOException {
+    List<Manifest> builds =
+        earlier.stream()
+            .filter(release -> release.isUsable() && release.verified().signers().contains(key))
+            .map(release -> release.verified().manifest())
+            .toList();
+    for (Manifest build : builds) {
+      run(
+          "release",
+          "yank",
+          build.component().value(),
+          build.version().toString(),
+          "--reason",
+          "replaced by a newer development build",
+          "--key",
+          keyFile.toString());
+    }
+    // Releases with equal content share one file.
+    ReleaseLog log = Statements.log(fleet);
+    List<Digest> needed =
+        log.components().stream()
+            .flatMap(component -> log.releases(component).stream())
+            .filter(Release::isUsable)
+            .map(release -> release.verified().manifest().root())
+            .toList();
+    FleetSource source = new FleetSource(FleetDirectory.open(fleet.data()).orElseThrow().source());
+    for (Manifest build : builds) {
+      if (!needed.contains(build.root())) {
+        source.delete(build.root());
+      }
+    }
+  }
+
+  /** A pin or an update policy may keep new tasks on another version. */
+  private void reportHold(ComponentId component, Version version) {
+    for (JsonNode item : fleet.client().get("/v1/updates").path("items")) {
+      JsonNode facts = item.path("facts");
+      if (facts.path("component").asText().equals(component.value())
+          && !(facts.path("decision").asText().equals("automatic")
+              && facts.path("to").asText().equals(version.toString()))) {
+        lines.accept("new tasks may not get it: %s".formatted(facts.path("reason").asText()));
+        return;
+      }
+    }
+  }
+
+  private void run(String... verb) {
+    Verbs.Ended ended = verbs.execute(List.of(verb));
+    if (ended.code() != 0) {
+      throw new RefusedException(ended.toString());
+    }
+  }
+}

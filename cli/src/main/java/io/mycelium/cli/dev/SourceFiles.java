@@ -1,0 +1,84 @@
+package io.mycelium.cli.dev;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * The inputs of a module's build at one moment. They are polled, which also works on network and
+ * container mounts that send no change events.
+ *
+ * @param stamps the size and modification time of each file
+ */
+record SourceFiles(Path module, Map<Path, String> stamps) {
+  private static final long POLL_MS = 300;
+
+  /** Swap, lock and backup files of editors. */
+  private static final Pattern OF_EDITORS = Pattern.compile("\\..*\\.sw.|\\.#.*|#.*#|.*~");
+
+  static SourceFiles read(Path module) {
+    Map<Path, String> stamps = new HashMap<>();
+    Path tests = module.resolve("src/test");
+    var visitor =
+        new SimpleFileVisitor<Path>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+            return folder.equals(tests) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            if (!OF_EDITORS.matcher(file.getFileName().toString()).matches()) {
+              stamps.put(file, attributes.size() + " " + attributes.lastModifiedTime());
+            }
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException absentOrUnreadable) {
+            return FileVisitResult.CONTINUE;
+          }
+        };
+    try {
+      for (String input : List.of("pom.xml", "src", ".mvn")) {
+        Files.walkFileTree(
+            module.resolve(input),
+            Set.of(FileVisitOption.FOLLOW_LINKS),
+            Integer.MAX_VALUE,
+            visitor);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new SourceFiles(module, Map.copyOf(stamps));
+  }
+
+  boolean changed() {
+    return !equals(read(module));
+  }
+
+  /** Returns once the files have changed and then stayed the same for one poll. */
+  void awaitChange() throws InterruptedException {
+    SourceFiles before = this;
+    while (true) {
+      var _ = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
+      SourceFiles now = read(module);
+      if (now.equals(before) && !now.equals(this)) {
+        return;
+      }
+      before = now;
+    }
+  }
+}

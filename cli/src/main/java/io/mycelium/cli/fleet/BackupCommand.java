@@ -1,0 +1,139 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.DirectoryAccess;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.cli.client.SecondsConverter;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.backup.ComponentBackup;
+import io.mycelium.machine.backup.FleetBackup;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.warden.WardenClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Backs a fleet up, whether it is up or down. */
+@Command(
+    name = "backup",
+    description =
+        "Saves the fleet's journal, keys, bundles and the files that components offer to one file."
+            + " Keep it as secret as the fleet directory.",
+    mixinStandardHelpOptions = true)
+public final class BackupCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The file to create; an existing file is never overwritten.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description =
+          "How long the components may take to provide their files (default: ${DEFAULT-VALUE}).",
+      converter = SecondsConverter.class,
+      defaultValue = "60")
+  private Duration limit = Duration.ZERO;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    fleet.needNoLogin();
+    Path target = file.toAbsolutePath().normalize();
+    FleetDirectory directory =
+        FleetDirectory.open(fleet.data())
+            .orElseThrow(() -> new WardenException("there is no fleet in " + fleet.data()));
+    List<String> leftOut = new ArrayList<>();
+    String done;
+    // INVARIANT: the components before the journal, which must know what their files refer to.
+    try (ComponentBackup components = new ComponentBackup(directory)) {
+      leftOut.addAll(components.collect(new BackupTasks(fleet, directory, limit, spec)));
+      boolean shared = Machine.of(fleet.data()).isPresent();
+      List<String> missing = new ArrayList<>();
+      if (shared && Files.notExists(target)) {
+        var _ = fetchBundles(directory, missing);
+      }
+      done = write(target);
+      // A release may have been published between the fetch and the copy of the journal.
+      if (shared && missing.isEmpty() && fetchBundles(directory, missing) > 0) {
+        missing.add("the bundles that were published during the backup: repeat it");
+      }
+      leftOut.addAll(missing);
+      if (!components.areIn(target)) {
+        leftOut.add(
+            "the components' files, since the warden is of an older version: restart it with 'mycelium down' and 'up', and repeat the backup");
+      }
+    } catch (IOException e) {
+      throw new WardenException(
+          "the fleet in %s can't be backed up to %s: %s".formatted(fleet.data(), target, e), e);
+    }
+    if (Machine.of(fleet.data()).isPresent()) {
+      leftOut.add(
+          "the keys and the components' files of other machines: run 'mycelium backup' on each");
+    }
+    leftOut.add(
+        "the data of volumes: save a snapshot of each with 'mycelium volume export SNAPSHOT FILE'");
+    JsonNode made =
+        Json.MAPPER.valueToTree(
+            new Resource(target.toString(), Map.of("holds", done, "left-out", leftOut)));
+    String text =
+        "backed up %s\nleft out: %s".formatted(done, String.join("\nleft out: ", leftOut));
+    spec.commandLine().getOut().println(output.done(made, text));
+    return ExitCodes.DONE;
+  }
+
+  /** Gets the bundles that were published through other machines; returns how many. */
+  private int fetchBundles(FleetDirectory directory, List<String> missing) {
+    try {
+      return Ticker.during(
+          status ->
+              FleetReleases.complete(
+                  directory, DirectoryAccess.asMachine(fleet.data()), status, missing::add),
+          new ProgressLines(spec.commandLine().getErr(), "backup: "));
+    } catch (RefusedException e) {
+      missing.add(
+          "bundles that were published through other machines since this one's last backup, because %s: repeat the backup while its node runs"
+              .formatted(e.getMessage()));
+      return 0;
+    }
+  }
+
+  private String write(Path target) {
+    PrintWriter err = spec.commandLine().getErr();
+    Consumer<String> progress = new ProgressLines(err, "backup: ");
+    Optional<WardenClient> warden = WardenClient.find(fleet.data());
+    return warden.isPresent()
+        ? warden.get().order("backup", target.toString(), progress)
+        : Ticker.during(status -> FleetBackup.ofStopped(fleet.data(), target, status), progress);
+  }
+}

@@ -1,0 +1,102 @@
+package io.mycelium.cli.fleet;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.Display;
+import io.mycelium.cli.task.TaskWaiting;
+import io.mycelium.fleet.api.TaskJson;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.backup.ComponentBackup;
+import io.mycelium.machine.backup.ComponentBackup.Instance;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.warden.WardenState;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * Runs the components' backup operations as tasks, all at once.
+ *
+ * @param limit how long they may take together
+ */
+record BackupTasks(FleetOptions options, FleetDirectory fleet, Duration limit, CommandSpec spec)
+    implements ComponentBackup.Nodes {
+  @Override
+  public boolean isRunning(String node) {
+    return WardenState.read(fleet.root()).stream()
+        .flatMap(state -> state.nodes().stream())
+        .anyMatch(each -> each.name().equals(node) && each.isRunning());
+  }
+
+  @Override
+  public Map<Instance, String> runOperation(List<Instance> instances) throws InterruptedException {
+    long start = System.nanoTime();
+    Map<Instance, String> failures = new HashMap<>();
+    Map<Instance, TaskId> tasks = new LinkedHashMap<>();
+    for (Instance instance : instances) {
+      try {
+        tasks.put(instance, submit(instance));
+      } catch (RefusedException | WardenException e) {
+        failures.put(instance, "its operation can't be submitted (%s)".formatted(e.getMessage()));
+      }
+    }
+    for (Map.Entry<Instance, TaskId> task : tasks.entrySet()) {
+      try {
+        await(task.getValue(), limit.minusNanos(System.nanoTime() - start));
+      } catch (RefusedException e) {
+        failures.put(task.getKey(), String.valueOf(e.getMessage()));
+      }
+    }
+    return failures;
+  }
+
+  private TaskId submit(Instance instance) {
+    TaskSubmission task =
+        new TaskSubmission(
+            new TaskId("backup-" + UUID.randomUUID()),
+            "run-component",
+            instance.component(),
+            "*",
+            ComponentBackup.OPERATION,
+            "{}".getBytes(UTF_8),
+            Map.of("node", fleet.identity(instance.node()).nodeId()));
+    var _ = options.client().postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
+    return task.id();
+  }
+
+  private void await(TaskId task, Duration left) throws InterruptedException {
+    JsonNode ended;
+    try {
+      ended =
+          new TaskWaiting(left.isNegative() ? Duration.ZERO : left, spec)
+              .await(options.client(), task, new PrintWriter(Writer.nullWriter()));
+    } catch (RefusedException e) {
+      // It must not write into the folder during a later backup.
+      var _ =
+          options
+              .client()
+              .post("/v1/tasks/%s/cancel".formatted(task), "application/json", new byte[0]);
+      throw e;
+    }
+    if (!Names.fact(ended, "state").equals("succeeded")) {
+      throw new RefusedException(
+          "task %s %s: %s"
+              .formatted(
+                  task,
+                  Names.fact(ended, "state"),
+                  Display.withoutFrames(Names.fact(ended, "reason"))));
+    }
+  }
+}

@@ -1,0 +1,355 @@
+package io.mycelium.cli.fleet;
+
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.statement.LoneKeys;
+import io.mycelium.cli.statement.ReleaseAdvice;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.identity.WriteProbe;
+import io.mycelium.machine.journal.CassandraHealth;
+import io.mycelium.machine.warden.OrphanNodes;
+import io.mycelium.machine.warden.WardenClient;
+import io.mycelium.machine.warden.WardenState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** Checks this machine and the fleet on it, and says what to do. */
+@Command(
+    name = "doctor",
+    description = "Checks this machine and its fleet, and suggests fixes.",
+    mixinStandardHelpOptions = true)
+public final class DoctorCommand implements Callable<Integer> {
+  private static final List<String> COLUMNS = List.of("state", "check", "says");
+  private static final int JAVA = 25;
+  private static final long MIN_FREE_BYTES = 512L * 1024 * 1024;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  private record Check(String what, Finding finding, String says) {
+    Check(String what, boolean good, String says) {
+      this(what, good ? Finding.OK : Finding.BAD, says);
+    }
+
+    Resource resource() {
+      return new Resource(what, Map.of("state", finding.text, "check", what, "says", says));
+    }
+  }
+
+  /** A hint says what may be meant so, and is no failure. */
+  private enum Finding {
+    OK("ok"),
+    HINT("hint"),
+    BAD("BAD");
+
+    private final String text;
+
+    Finding(String text) {
+      this.text = text;
+    }
+  }
+
+  @Override
+  public Integer call() {
+    fleet.needNoLogin();
+    List<Check> checks = new ArrayList<>();
+    checks.add(java());
+    checks.add(disk());
+    checks.add(directory());
+    checks.add(settings());
+    CassandraHealth.of(fleet.data()).map(DoctorCommand::journal).ifPresent(checks::add);
+    checks.add(root());
+    checks.add(keys());
+    checks.add(certificates());
+    checks.add(nodes());
+    checks.add(readiness());
+    checks.add(releases());
+    checks.add(checkpoints());
+    checks.add(kubernetes());
+    List<Resource> items = checks.stream().map(Check::resource).toList();
+    spec.commandLine().getOut().println(output.list(Json.MAPPER.valueToTree(items), COLUMNS));
+    return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
+        ? ExitCodes.FAILED
+        : ExitCodes.DONE;
+  }
+
+  private static Check journal(CassandraHealth health) {
+    Finding finding = health.durable() ? Finding.OK : health.usable() ? Finding.HINT : Finding.BAD;
+    return new Check("journal", finding, health.text());
+  }
+
+  private static Check java() {
+    int feature = Runtime.version().feature();
+    return new Check(
+        "java", feature == JAVA, "runs on %s, needs %d".formatted(Runtime.version(), JAVA));
+  }
+
+  private Check disk() {
+    Path there = fleet.data();
+    while (there != null && !Files.exists(there)) {
+      there = there.getParent();
+    }
+    try {
+      long free = there == null ? 0 : Files.getFileStore(there).getUsableSpace();
+      return new Check(
+          "disk",
+          free >= MIN_FREE_BYTES,
+          "%s%d MiB free, needs %d"
+              .formatted(free >> 20 == 0 ? "no space: " : "", free >> 20, MIN_FREE_BYTES >> 20));
+    } catch (IOException e) {
+      return new Check("disk", false, RefusedException.reason(e));
+    }
+  }
+
+  private Check directory() {
+    try {
+      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
+      if (found.isEmpty()) {
+        return new Check("fleet", true, "none in %s yet".formatted(fleet.data()));
+      }
+      FleetDirectory here = found.get();
+      String says = "%s, %d nodes".formatted(here.fleet(), here.nodeIds().size());
+      return Stream.concat(Stream.of(here.root()), here.nodeNames().stream().map(here::node))
+          .flatMap(folder -> WriteProbe.of(folder).stream())
+          .findFirst()
+          .map(problem -> new Check("fleet", false, problem.text()))
+          .orElse(new Check("fleet", true, says));
+    } catch (WardenException e) {
+      return new Check("fleet", false, OperatorWords.of(e));
+    }
+  }
+
+  private Check settings() {
+    Optional<String> problem = SettingsCheck.problem(fleet.data());
+    return new Check("settings", problem.isEmpty(), problem.orElse("no wrong name or value"));
+  }
+
+  /** Whether each node still has the root key that it was admitted under. */
+  private Check root() {
+    try {
+      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
+      if (found.isEmpty()) {
+        return new Check("root", true, "none yet");
+      }
+      FleetDirectory directory = found.get();
+      directory.nodeIds().keySet().forEach(directory::rootPublicKeyFor);
+      return new Check("root", true, directory.rootPublicKey().id().shortForm());
+    } catch (WardenException e) {
+      return new Check("root", false, OperatorWords.of(e));
+    }
+  }
+
+  /** Where one key is enough to make the nodes run something. */
+  private Check keys() {
+    try {
+      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
+      if (found.isEmpty()) {
+        return new Check("keys", true, "none yet");
+      }
+      FleetDirectory directory = found.get();
+      List<String> alone =
+          LoneKeys.in(
+              FleetReleases.log(fleet.client(), directory.rootPublicKey()), directory.rootKey());
+      return alone.isEmpty()
+          ? new Check("keys", true, "no single key can make nodes run code")
+          : new Check("keys", Finding.HINT, String.join("; ", alone));
+    } catch (RefusedException e) {
+      // What is the matter with the nodes has a check of its own.
+      return new Check("keys", true, "not known: " + OperatorWords.of(e));
+    } catch (WardenException | VerificationException e) {
+      return new Check("keys", false, OperatorWords.of(e));
+    }
+  }
+
+  /** Until when the nodes of this machine can show who they are. */
+  private Check certificates() {
+    try {
+      Optional<FleetDirectory> found = FleetDirectory.open(fleet.data());
+      List<NodeIdentity> nodes =
+          found.stream()
+              .flatMap(directory -> directory.nodeIds().keySet().stream().map(directory::identity))
+              .sorted(Comparator.comparing(NodeIdentity::end))
+              .toList();
+      if (nodes.isEmpty()) {
+        return new Check("certificates", true, "none yet");
+      }
+      NodeIdentity first = nodes.getFirst();
+      boolean due = first.isDue(InstantSource.system().instant());
+      return new Check(
+          "certificates",
+          !due,
+          "the first node certificate expires at %s, the authority's at %s%s"
+              .formatted(
+                  first.end(),
+                  first.authority().getNotAfter().toInstant(),
+                  due ? renewalAdvice() : ""));
+    } catch (WardenException e) {
+      return new Check("certificates", false, OperatorWords.of(e));
+    }
+  }
+
+  private String renewalAdvice() {
+    return Machine.of(fleet.data()).isPresent()
+        ? "; the node renews it while it runs and reaches a machine with the authority's key"
+        : "; a restart renews node certificates: 'mycelium down', 'mycelium up'";
+  }
+
+  /** What the running nodes say of themselves; they are not ready without their journal. */
+  private Check readiness() {
+    Set<String> reasons = new LinkedHashSet<>();
+    for (WardenState.NodeState node : started()) {
+      try {
+        var _ = fleet.clientOf(node).get("/health/ready");
+      } catch (RefusedException e) {
+        reasons.add(OperatorWords.of(e));
+      }
+    }
+    return new Check(
+        "readiness",
+        reasons.isEmpty(),
+        reasons.isEmpty() ? "no running node refuses requests" : String.join("; ", reasons));
+  }
+
+  private List<WardenState.NodeState> started() {
+    return WardenState.read(fleet.data()).stream()
+        .flatMap(state -> state.nodes().stream())
+        .filter(node -> node.isRunning() && node.isReady())
+        .toList();
+  }
+
+  /** Why what is new in the release log is not used, on any node of this machine. */
+  private Check releases() {
+    // Most often all nodes say the same.
+    Map<String, List<String>> waiting = new LinkedHashMap<>();
+    for (WardenState.NodeState node : started()) {
+      try {
+        String why =
+            fleet.clientOf(node).get("/v1/witnesses").path("facts").path("waits-for").asText();
+        if (!why.isEmpty()) {
+          waiting.computeIfAbsent(withAdvice(why), text -> new ArrayList<>()).add(node.name());
+        }
+      } catch (RefusedException e) {
+        waiting.computeIfAbsent(OperatorWords.of(e), text -> new ArrayList<>()).add(node.name());
+      }
+    }
+    return new Check(
+        "releases",
+        waiting.isEmpty(),
+        waiting.isEmpty()
+            ? "no release is waiting"
+            : waiting.entrySet().stream()
+                .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
+                .collect(Collectors.joining("; ")));
+  }
+
+  /** Whether a node has found that the event log does not extend what it signed. */
+  private Check checkpoints() {
+    try {
+      List<String> alarms =
+          fleet
+              .client()
+              .get("/v1/audit/checkpoints")
+              .path("items")
+              .valueStream()
+              .map(node -> node.at("/facts/alarm").asText())
+              .filter(alarm -> !alarm.isEmpty())
+              .toList();
+      return alarms.isEmpty()
+          ? new Check("checkpoints", true, "no node has raised an alarm")
+          : new Check("checkpoints", false, alarms.getFirst() + " -> 'mycelium audit verify'");
+    } catch (RefusedException | WardenException e) {
+      // What is the matter with the nodes has a check of its own.
+      return new Check("checkpoints", true, "not known: " + OperatorWords.of(e));
+    }
+  }
+
+  private Check kubernetes() {
+    KubernetesReport report = new KubernetesReport();
+    for (WardenState.NodeState node : started()) {
+      try {
+        report.add(node.name(), fleet.clientOf(node).get("/v1/nodes/" + node.node()).path("facts"));
+      } catch (RefusedException e) {
+        report.add(node.name(), "not known: " + OperatorWords.of(e));
+      }
+    }
+    Finding finding = report.isFailing() ? Finding.BAD : report.isOff() ? Finding.HINT : Finding.OK;
+    return new Check("kubernetes", finding, report.text());
+  }
+
+  private static String withAdvice(String why) {
+    return ReleaseAdvice.in(why).map(advice -> why + " -> " + advice).orElse(why);
+  }
+
+  /** Why a node takes no requests, and what to do. */
+  public static String standing(WardenState.NodeState node) {
+    String why =
+        "%s is %s%s"
+            .formatted(
+                node.name(),
+                node.phase(),
+                node.problem().isEmpty() ? "" : ": " + withAdvice(node.problem()));
+    return node.isHeld()
+        ? "%s; 'mycelium node-process release %s' lets it run".formatted(why, node.name())
+        : why;
+  }
+
+  private Check nodes() {
+    Optional<WardenClient> warden = WardenClient.find(fleet.data());
+    List<WardenState.NodeState> orphans = OrphanNodes.of(fleet.data()).nodes();
+    if (!orphans.isEmpty()) {
+      return new Check(
+          "nodes",
+          false,
+          ("the warden has died; %d nodes run without it and refuse anything that needs the"
+                      + " journal; 'mycelium")
+                  .formatted(orphans.size())
+              + " up' starts a new warden");
+    }
+    if (warden.isEmpty()) {
+      return new Check("nodes", true, "the fleet is down; start it with 'mycelium up'");
+    }
+    List<String> notReady =
+        warden.get().state().nodes().stream()
+            .filter(node -> !node.isReady())
+            .map(DoctorCommand::standing)
+            .toList();
+    int all = warden.get().state().nodes().size();
+    String says =
+        notReady.isEmpty()
+            ? "all %d nodes are ready (the limit is %d)".formatted(all, FleetDirectory.MAX_NODES)
+            : String.join(", ", notReady);
+    return new Check("nodes", notReady.isEmpty(), says);
+  }
+}

@@ -1,0 +1,97 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.client.ApiClient;
+import java.io.PrintWriter;
+import java.time.ZoneId;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Shows what happened, oldest first. */
+@Command(
+    name = "events",
+    description = "Prints the event log, oldest first.",
+    mixinStandardHelpOptions = true)
+public final class EventsCommand implements Callable<Integer> {
+  private static final int PAGE = 500;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+
+  @Option(names = "--follow", description = "Keeps printing new events until interrupted.")
+  private boolean follow;
+
+  @Option(names = "--after", paramLabel = "INDEX", description = "Only events after this index.")
+  private long after;
+
+  @Option(
+      names = "--id",
+      paramLabel = "PREFIX",
+      description = "Only events whose entity id has this prefix.")
+  private String id = "";
+
+  @Option(
+      names = "--on",
+      paramLabel = "NODE",
+      description = "Only events of this node and its instances, and events that name it.")
+  private @Nullable String on;
+
+  @Option(names = "--wide", description = "Prints all fields of each event, without cutting lines.")
+  private boolean wide;
+
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Override
+  public Integer call() {
+    ApiClient client = fleet.client();
+    if (on == null && !output.isForPrograms()) {
+      fleet.nodeHint("see only its events").ifPresent(spec.commandLine().getErr()::println);
+    }
+    String filter =
+        "limit=%d&id=%s&node=%s"
+            .formatted(PAGE, Protocol.encode(id), on == null ? "" : fleet.nodeId(on));
+    if (follow) {
+      client.follow("/v1/events?%s&after=%d".formatted(filter, after), this::print);
+      return ExitCodes.DONE;
+    }
+    long from = after;
+    while (true) {
+      JsonNode page = client.get("/v1/events?%s&after=%d".formatted(filter, from));
+      long next = page.path("next").asLong();
+      for (JsonNode event : page.path("items")) {
+        if (!print(event)) {
+          return ExitCodes.DONE;
+        }
+      }
+      if (next <= from) {
+        return ExitCodes.DONE;
+      }
+      from = next;
+    }
+  }
+
+  private boolean print(JsonNode event) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(output.each(event, this::line));
+    return !out.checkError();
+  }
+
+  private String line(JsonNode event) {
+    return wide
+        ? EventLine.wide(event)
+        : EventLine.fitted(event, output.display(), TerminalText.columns(), ZoneId.systemDefault());
+  }
+}

@@ -1,0 +1,123 @@
+package io.mycelium.cli.fleet;
+
+import io.mycelium.fleet.operator.Durations;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.warden.KeptPort;
+import io.mycelium.machine.warden.WardenState;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the operator how a fleet comes up: each node once, and what keeps one from running. */
+final class FleetReport {
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private final Set<String> shown = new HashSet<>();
+  private boolean complete;
+  private @Nullable String refusal;
+
+  FleetReport(PrintWriter out, PrintWriter err) {
+    this.out = out;
+    this.err = err;
+  }
+
+  /** Shows what is new. */
+  synchronized void show(WardenState state) {
+    Path root = Path.of(state.root());
+    boolean advertised = Machine.of(root).isPresent();
+    if (!advertised) {
+      warnOfFew(state.nodes().size());
+    }
+    for (WardenState.NodeState node : state.nodes()) {
+      if (node.isReady() && shown.add(node.name() + " " + node.pid())) {
+        out.println(
+            "READY %s %s process %d %s"
+                .formatted(node.name(), node.node(), node.pid(), node.http()));
+        warnOfOtherPort(new KeptPort(root, node.name()), node.http());
+        if (advertised) {
+          showUrl(root, node.name());
+        }
+      }
+      String problem =
+          "%s can't run: %s".formatted(node.name(), Durations.inMessage(node.problem()));
+      if (!node.problem().isEmpty() && shown.add(problem)) {
+        // One that is held down keeps nobody waiting.
+        if (!complete && refusal == null && !node.isHeld()) {
+          refusal = problem;
+        } else {
+          err.println(problem);
+        }
+      }
+    }
+    complete |= isComplete(state);
+    out.flush();
+    err.flush();
+  }
+
+  /** Whether all nodes are ready that are not held down. */
+  static boolean isComplete(WardenState state) {
+    return state.nodes().stream().allMatch(node -> node.isReady() || node.isHeld());
+  }
+
+  /** Refuses a machine whose nodes are all kept stopped for a problem. */
+  static void requireOneRunning(WardenState state) {
+    if (state.nodes().stream().allMatch(node -> node.isHeld() && !node.problem().isEmpty())) {
+      throw new RefusedException(
+          "no node runs; the warden (process %d) keeps them stopped for the reason above, until 'mycelium down'"
+              .formatted(state.pid()));
+    }
+  }
+
+  /** What kept a node from running before all of them had run once. */
+  synchronized Optional<String> refusal() {
+    return Optional.ofNullable(refusal);
+  }
+
+  private void showUrl(Path root, String name) {
+    FleetMember.readCopy(FleetDirectory.open(root).orElseThrow().node(name)).stream()
+        .filter(member -> member.name().equals(name))
+        .forEach(
+            member ->
+                err.println("%s is at %s%s".formatted(name, member.api(), joinHint(root, member))));
+  }
+
+  /** Only the founder has a token for the first command. */
+  private static String joinHint(Path root, FleetMember member) {
+    return Files.notExists(root.resolve("client.json"))
+        ? ""
+        : "; to add a machine, run 'mycelium join-token create >token', copy that file, and run there 'mycelium join %s --token-file token'"
+            .formatted(member.api());
+  }
+
+  private void warnOfOtherPort(KeptPort kept, String address) {
+    int port = kept.read();
+    if (port != 0 && !address.endsWith(":" + port)) {
+      err.println(
+          "%s: its port %d is in use, so its API is at %s for now; delete %s to let it keep another"
+              .formatted(kept.node(), port, address, kept.file()));
+    }
+  }
+
+  private void warnOfFew(int nodes) {
+    if (nodes == 1 && shown.add("few")) {
+      err.println(
+          "one node: tolerates no failure; the fleet is down while the node is down,"
+              + " and tasks can't move");
+    } else if (nodes == 2 && shown.add("few")) {
+      err.println(
+          "two nodes: tolerates a crash that the warden observes; if the nodes only lose"
+              + " contact, the one with the lower address continues and the other stops");
+    } else if (shown.add("few")) {
+      err.println(
+          "%d nodes: tolerates the crash or unreachability of fewer than half of them"
+              .formatted(nodes));
+    }
+  }
+}

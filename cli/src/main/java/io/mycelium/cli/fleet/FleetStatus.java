@@ -1,0 +1,200 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.Table;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.api.Report;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.ProgramVersion;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Sums up what is known of a fleet, and lists what is wrong with it. */
+final class FleetStatus {
+  private static final long MIB = 1 << 20;
+  private static final long GIB = 1 << 30;
+
+  private final Map<String, Object> facts = new LinkedHashMap<>();
+  private final Map<String, Map<String, Object>> nodes =
+      new TreeMap<>(
+          Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+  private final List<String> problems = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+
+  void fact(String key, String value) {
+    facts.put(key, value);
+  }
+
+  void problem(String problem) {
+    problems.add(problem);
+  }
+
+  void note(String note) {
+    notes.add(note);
+  }
+
+  /** A node as the warden knows it; {@code problem} is empty if it takes requests. */
+  void localNode(String name, String state, String address, String problem) {
+    nodes.put(name, new LinkedHashMap<>(Map.of("name", name, "state", state, "address", address)));
+    if (!problem.isEmpty()) {
+      problem(problem);
+    }
+  }
+
+  boolean isUp(String name) {
+    return "up".equals(nodes.getOrDefault(name, Map.of()).get("state"));
+  }
+
+  /** A node that the fleet lists as up has said that it is not ready. */
+  void notReady(String name, String why) {
+    nodes.computeIfAbsent(name, _ -> new LinkedHashMap<>()).put("state", "not-ready");
+    problem(name + ": " + why);
+  }
+
+  /** The nodes as the fleet lists them; a local state other than up stands. */
+  void nodes(JsonNode items) {
+    for (JsonNode item : items) {
+      JsonNode known = item.path("facts");
+      String state = known.path("state").asText();
+      // A lost node without a name was replaced.
+      if (state.equals("lost") && !known.has("name")) {
+        continue;
+      }
+      String name = known.path("name").asText(Table.shortened(item.path("name").asText()));
+      Map<String, Object> row =
+          nodes.computeIfAbsent(name, _ -> new LinkedHashMap<>(Map.of("name", name)));
+      if (row.getOrDefault("state", "up").equals("up")) {
+        row.put("state", state);
+        if (!state.equals("up") && !state.equals("drained")) {
+          problem("%s is %s".formatted(name, state));
+        }
+      }
+      for (String key :
+          List.of("address", "instances", "created", "memory-free-bytes", "disk-free-bytes")) {
+        if (known.has(key)) {
+          row.putIfAbsent(key, known.path(key));
+        }
+      }
+      // Other machines reach this address, and not the one on loopback.
+      if (known.path("address").asText().startsWith("https:")) {
+        row.put("address", known.path("address"));
+      }
+      row.put("disk-free", size(known.path("disk-free-bytes")));
+    }
+    if (items.findValuesAsText("known-from").contains("gossip")) {
+      problem("the fleet supervisor does not answer; the nodes are listed from gossip");
+    }
+  }
+
+  void instances(JsonNode items) {
+    fact("instances", counts(items, "slot"));
+    for (JsonNode item : items) {
+      String bundle = Names.fact(item, "bundle");
+      boolean leaked = item.path("facts").path("leaked").asInt() > 0;
+      if (leaked || bundle.equals("failed") || bundle.equals("quarantined")) {
+        problem(
+            "%s: see 'mycelium describe instance %s'"
+                .formatted(
+                    leaked ? "a slot has leaked" : "a bundle is " + bundle,
+                    item.path("name").asText()));
+      }
+    }
+  }
+
+  void tasks(JsonNode items) {
+    fact("tasks", counts(items, "state"));
+  }
+
+  void releaseLog(JsonNode witnesses) {
+    fact("release-log", Names.fact(witnesses, "used") + " statements in use");
+    if (!Names.fact(witnesses, "waits-for").isEmpty()) {
+      problem("the release log waits: " + Names.fact(witnesses, "waits-for"));
+    }
+  }
+
+  /** Notes the nodes that are known to be older than this program. */
+  void versions(List<Resource> listed) {
+    // A node without a version may be a current one whose entity has not answered.
+    List<Resource> known = listed.stream().filter(is -> !is.text("version").isEmpty()).toList();
+    VersionGate.older(ProgramVersion.CURRENT, known, NodeNames.NONE)
+        .map(
+            older -> "this program has version %s, but %s".formatted(ProgramVersion.CURRENT, older))
+        .ifPresent(this::note);
+  }
+
+  /** Notes the bundled components that are updates; {@code options} end the suggested command. */
+  void newerBundled(List<Declaration> newer, String options) {
+    fact(
+        "newer-bundled",
+        newer.stream()
+            .map(each -> each.component() + "@" + each.version())
+            .collect(Collectors.joining(", ")));
+    note(
+        "this installation has newer bundled components; publish them with 'mycelium release install-bundled %s%s', which needs the current root key (--key)"
+            .formatted(
+                newer.stream()
+                    .map(each -> each.component().value())
+                    .collect(Collectors.joining(" ")),
+                options));
+  }
+
+  /** What an operator may want to do, though the fleet is healthy without it. */
+  List<String> notes() {
+    return List.copyOf(notes);
+  }
+
+  List<String> problems() {
+    return List.copyOf(problems);
+  }
+
+  /** The summary as facts, the nodes as items, the problems and the notes. */
+  ObjectNode json() {
+    long up =
+        nodes.values().stream()
+            .filter(row -> Set.of("up", "drained").contains(row.getOrDefault("state", "")))
+            .count();
+    Map<String, Object> all = new LinkedHashMap<>();
+    all.put("health", up == 0 ? "down" : problems.isEmpty() ? "healthy" : "degraded");
+    all.put("nodes", "%d of %d up".formatted(up, nodes.size()));
+    all.putAll(facts);
+    List<Resource> items =
+        nodes.entrySet().stream().map(row -> new Resource(row.getKey(), row.getValue())).toList();
+    ObjectNode json = Json.MAPPER.valueToTree(new Report(all, items));
+    problems.forEach(json.putArray("problems")::add);
+    notes.forEach(json.putArray("notes")::add);
+    return json;
+  }
+
+  private static String counts(JsonNode items, String key) {
+    Map<String, Integer> counts = new TreeMap<>();
+    for (JsonNode item : items) {
+      String state = Names.fact(item, key);
+      counts.merge(state.isEmpty() ? "unloaded" : state, 1, Integer::sum);
+    }
+    return counts.isEmpty()
+        ? "none"
+        : counts.entrySet().stream()
+            .map(count -> count.getValue() + " " + count.getKey())
+            .collect(Collectors.joining(", "));
+  }
+
+  private static String size(JsonNode bytes) {
+    if (!bytes.isNumber()) {
+      return "";
+    }
+    return bytes.asLong() >= 10 * GIB
+        ? bytes.asLong() / GIB + " GiB"
+        : bytes.asLong() / MIB + " MiB";
+  }
+}

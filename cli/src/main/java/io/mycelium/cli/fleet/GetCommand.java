@@ -1,0 +1,119 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.LocalNames;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.UndecidedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Lists all of a kind. */
+@Command(
+    name = "get",
+    description = "Lists all resources of a kind.",
+    mixinStandardHelpOptions = true)
+public final class GetCommand implements Callable<Integer> {
+  private static final int WATCH_SECONDS = 1;
+  private static final Set<ResourceKind> WITH_AGE =
+      Set.of(ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS, ResourceKind.RELEASES);
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Mixin private final KindParameter what = new KindParameter();
+  @Mixin private final ListOptions filters = new ListOptions();
+
+  @Option(
+      names = "--watch",
+      description = "Prints the list again whenever it changes, until interrupted.")
+  private boolean watch;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    // A node knows of its own downloads only.
+    Map<String, ApiClient> clients =
+        what.kind() == ResourceKind.SWARMS ? fleet.clientsOfEachNode() : Map.of("", fleet.client());
+    ArrayNode items = items(clients);
+    spec.commandLine().getOut().println(output.list(items, columns()));
+    String shown = comparable(items);
+    CountDownLatch never = new CountDownLatch(1);
+    while (watch && !never.await(WATCH_SECONDS, TimeUnit.SECONDS)) {
+      items = items(clients);
+      String now = comparable(items);
+      if (!now.equals(shown)) {
+        spec.commandLine().getOut().println("\n" + output.list(items, columns()));
+        shown = now;
+      }
+    }
+    return ExitCodes.DONE;
+  }
+
+  // A growing age is no change.
+  private String comparable(ArrayNode items) {
+    return output.list(items, columns().stream().filter(name -> !name.equals("age")).toList());
+  }
+
+  private ArrayNode items(Map<String, ApiClient> clients) {
+    ArrayNode items = Json.MAPPER.createArrayNode();
+    clients.forEach(
+        (node, client) -> {
+          for (JsonNode item : list(node, client, clients.size() > 1)) {
+            if (what.kind() == ResourceKind.SWARMS
+                && item.path("facts") instanceof ObjectNode facts) {
+              facts.put("node", node);
+            }
+            items.add(item);
+          }
+        });
+    if (what.kind() == ResourceKind.NODES && fleet.context().isEmpty()) {
+      LocalNames.of(fleet.data()).addTo(items);
+    }
+    return items;
+  }
+
+  private JsonNode list(String node, ApiClient client, boolean oneOfSeveral) {
+    try {
+      return filters.items(client, what.kind(), spec.commandLine().getErr()::println);
+    } catch (UndecidedException e) {
+      if (!oneOfSeveral) {
+        throw e;
+      }
+      spec.commandLine().getErr().println("%s is left out: %s".formatted(node, e.getMessage()));
+      return Json.MAPPER.createArrayNode();
+    }
+  }
+
+  private List<String> columns() {
+    List<String> columns = new ArrayList<>(what.kind().columns());
+    if (what.kind() == ResourceKind.NODES) {
+      columns.addFirst("name");
+    } else if (what.kind() == ResourceKind.SWARMS) {
+      columns.add(1, "node");
+    }
+    if (WITH_AGE.contains(what.kind())) {
+      columns.add(columns.contains("reason") ? columns.indexOf("reason") : columns.size(), "age");
+    }
+    return columns;
+  }
+}

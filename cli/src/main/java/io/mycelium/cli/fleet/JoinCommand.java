@@ -1,0 +1,155 @@
+package io.mycelium.cli.fleet;
+
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.distribution.TextFile;
+import io.mycelium.fleet.client.AuthorityPin;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.join.JoinClient;
+import io.mycelium.machine.join.JoinToken;
+import io.mycelium.machine.warden.HttpPorts;
+import io.mycelium.machine.warden.WardenProgram;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Adds this machine to a fleet, and runs its node. */
+@Command(
+    name = "join",
+    description =
+        "Joins this machine to a fleet and runs its node. In a directory that has joined before, it only starts the node.",
+    mixinStandardHelpOptions = true)
+public final class JoinCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Parameters(paramLabel = "URL", description = "Any node of the fleet, https://HOST:7480.")
+  private String url = "";
+
+  @Option(
+      names = "--token",
+      paramLabel = "TOKEN",
+      description =
+          "From 'mycelium join-token create'. Other users see it in the process list; --token-file and "
+              + JoinToken.VARIABLE
+              + " avoid that.")
+  private @Nullable String token;
+
+  @Option(names = "--token-file", paramLabel = "FILE", description = "A file with the token.")
+  private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The node's name (default: the next free node-N).")
+  private String name = "";
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "This machine's directory (default: ${DEFAULT-VALUE}).",
+      defaultValue = "${env:MYCELIUM_DATA:-${sys:user.home}/.mycelium/fleet}")
+  private Path data = Path.of("");
+
+  @Mixin private final MachineOptions address = new MachineOptions();
+
+  @Option(
+      names = "--detach",
+      description = "Runs the node in the background and returns when it is ready.")
+  private boolean detach;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Path root = data.toAbsolutePath().normalize();
+    URI server = JoinClient.url(url);
+    String wanted = name.toLowerCase(Locale.ROOT);
+    Optional<FleetDirectory> member =
+        Files.isDirectory(root) ? FleetDirectory.open(root) : Optional.empty();
+    if (member.isPresent()) {
+      prepareRestart(member.get(), wanted);
+    } else {
+      JoinToken given =
+          token()
+              .orElseThrow(
+                  () ->
+                      new RefusedException(
+                          "a join token is needed: get one with 'mycelium join-token create', and pass it with --token-file, %s or --token"
+                              .formatted(JoinToken.VARIABLE)));
+      String joined =
+          new JoinClient(root, given, wanted, InstantSource.system())
+              .join(server, address.advertise, address.bind);
+      spec.commandLine().getErr().println("admitted as %s; starting the node".formatted(joined));
+      spec.commandLine().getErr().flush();
+    }
+    // The machine is a member now, so its warden keeps trying.
+    WardenStart.run(
+        new WardenProgram.Settings(root, 0, HttpPorts.CHOSEN_BY_SYSTEM),
+        detach,
+        true,
+        spec.commandLine());
+    return ExitCodes.DONE;
+  }
+
+  private void prepareRestart(FleetDirectory fleet, String wanted) {
+    Path root = fleet.root();
+    Optional<Machine> before = Machine.of(root);
+    if (before.isEmpty() || hasTokenOfAnother(fleet)) {
+      throw new RefusedException(
+          "%s belongs to another fleet (%s); choose another directory with --data"
+              .formatted(root, fleet.fleet()));
+    }
+    if (!wanted.isEmpty() && !fleet.nodeNames().contains(wanted)) {
+      throw new RefusedException(
+          "%s has joined as %s and can't be renamed; leave --name out, or choose another directory with --data"
+              .formatted(root, String.join(", ", fleet.nodeNames())));
+    }
+    WardenStart.requireStopped(root);
+    Machine machine = before.get().with(address.advertise, address.bind, null);
+    MachineStart.requireCassandra(root, null);
+    MachineStart.requireFree(machine, root);
+    var _ = MachineStart.keepsJournal(root, null);
+    machine.write(root);
+  }
+
+  private boolean hasTokenOfAnother(FleetDirectory fleet) {
+    try {
+      String own = AuthorityPin.digestOf(IdentityFiles.loadAuthorityCertificate(fleet.authority()));
+      return token().filter(given -> !given.authority().equals(own)).isPresent();
+    } catch (IOException | RefusedException | WardenException e) {
+      // A member needs no token, so its file may be gone.
+      return false;
+    }
+  }
+
+  private Optional<JoinToken> token() {
+    if (token != null && tokenFile != null) {
+      throw new ParameterException(spec.commandLine(), "give --token or --token-file, not both");
+    }
+    try {
+      String text =
+          tokenFile != null
+              ? TextFile.read(tokenFile)
+              : token != null ? token : System.getenv(JoinToken.VARIABLE);
+      return Optional.ofNullable(text).filter(given -> !given.isBlank()).map(JoinToken::parse);
+    } catch (IOException e) {
+      throw new RefusedException("the token file can't be read: " + RefusedException.reason(e), e);
+    }
+  }
+}

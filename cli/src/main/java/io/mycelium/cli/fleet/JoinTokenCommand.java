@@ -1,0 +1,108 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.machine.join.JoinMessages;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The tokens with which machines join. */
+@Command(
+    name = "join-token",
+    description = "Creates, lists and revokes the tokens with which machines join.",
+    mixinStandardHelpOptions = true)
+public final class JoinTokenCommand implements Runnable {
+  private static final String JSON = "application/json";
+  private static final List<String> COLUMNS =
+      List.of("id", "expires", "uses", "used", "zone", "authority", "creator");
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "missing command: create, list or revoke");
+  }
+
+  /** What a new token allows. */
+  static final class Limits {
+    @Option(
+        names = "--ttl",
+        paramLabel = "DURATION",
+        defaultValue = "24h",
+        description = "How long it is valid (default: ${DEFAULT-VALUE}).")
+    private Duration ttl = Duration.ZERO;
+
+    @Option(
+        names = "--uses",
+        paramLabel = "N",
+        defaultValue = "1",
+        description = "How many machines it admits (default: ${DEFAULT-VALUE}).")
+    private int uses;
+
+    @Option(names = "--zone", paramLabel = "ZONE", description = "The zone of those machines.")
+    private String zone = "";
+
+    @Option(
+        names = "--authority",
+        description =
+            "Gives them the key of the certificate authority, so that they can admit machines and renew certificates.")
+    private boolean authority;
+  }
+
+  @Command(
+      name = "create",
+      description = "Prints a new join token. It is shown only once.",
+      mixinStandardHelpOptions = true)
+  int create(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Mixin Limits limits) {
+    var order =
+        new JoinMessages.TokenOrder(
+            limits.ttl.toSeconds(), limits.uses, limits.zone, limits.authority);
+    JsonNode token =
+        fleet
+            .client()
+            .post(JoinMessages.TOKENS, JSON, Json.write(order).getBytes(StandardCharsets.UTF_8));
+    return print(output.done(token, Names.fact(token, "token")));
+  }
+
+  @Command(
+      name = "list",
+      description = "Lists the join tokens, without their secrets.",
+      mixinStandardHelpOptions = true)
+  int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
+    return print(output.list(fleet.client().get(JoinMessages.TOKENS).path("items"), COLUMNS));
+  }
+
+  @Command(
+      name = "revoke",
+      description = "Deletes a join token. The machines that it has admitted stay.",
+      mixinStandardHelpOptions = true)
+  int revoke(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "ID", description = "As 'join-token list' shows it.") String id) {
+    JsonNode token =
+        fleet
+            .client()
+            .post("%s/%s/revoke".formatted(JoinMessages.TOKENS, Names.part(id)), JSON, new byte[0]);
+    return print(output.done(token, "revoked join token " + id));
+  }
+
+  private int print(String text) {
+    spec.commandLine().getOut().println(text);
+    return ExitCodes.DONE;
+  }
+}

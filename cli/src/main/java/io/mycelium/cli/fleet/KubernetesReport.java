@@ -1,0 +1,68 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.machine.settings.KubernetesSettings;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** What the nodes of a machine say about the capability {@code kubernetes}. */
+final class KubernetesReport {
+  private final Map<String, List<String>> nodesByText = new LinkedHashMap<>();
+  private boolean failing;
+  private boolean off;
+
+  /** Adds a node by the facts of its description. */
+  void add(String node, JsonNode facts) {
+    String remedy = remedy(facts, KubernetesSettings.CAPABILITY);
+    if (remedy.equals(KubernetesSettings.TURNED_OFF)) {
+      off = true;
+      add(node, (remedy + "; " + remedy(facts, "k3s")).replaceFirst("; $", ""));
+    } else if (!remedy.isEmpty()) {
+      failing = true;
+      add(node, remedy);
+    } else {
+      boolean has =
+          facts
+              .path("capabilities")
+              .valueStream()
+              .anyMatch(name -> name.asText().equals(KubernetesSettings.CAPABILITY));
+      add(node, has ? "ready" : "not reported");
+    }
+  }
+
+  /** Adds a node with a text that is no finding. */
+  void add(String node, String text) {
+    nodesByText.computeIfAbsent(text, _ -> new ArrayList<>()).add(node);
+  }
+
+  private static String remedy(JsonNode facts, String capability) {
+    return facts
+        .path("missing-capabilities")
+        .valueStream()
+        .filter(missing -> missing.path("capability").asText().equals(capability))
+        .map(missing -> missing.path("remedy").asText())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Whether a node lacks Kubernetes although it is turned on. */
+  boolean isFailing() {
+    return failing;
+  }
+
+  /** Whether it is turned off on a node. */
+  boolean isOff() {
+    return off;
+  }
+
+  String text() {
+    return nodesByText.isEmpty()
+        ? "not known while no node runs"
+        : nodesByText.entrySet().stream()
+            .map(each -> String.join(", ", each.getValue()) + ": " + each.getKey())
+            .collect(Collectors.joining("; "));
+  }
+}

@@ -1,0 +1,93 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.mycelium.cli.audit.TimeConverter;
+import io.mycelium.cli.client.Names;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.client.ApiClient;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The filters and pages of {@code get}. */
+final class ListOptions {
+  @Option(names = "--state", description = "Only those in this state.")
+  private @Nullable String state;
+
+  @Option(names = "--component", description = "Only those of this component.")
+  private @Nullable String component;
+
+  @Option(names = "--on", paramLabel = "NODE", description = "Only those on this node.")
+  private @Nullable String node;
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description = "Only those submitted or published from this time on. " + TimeConverter.HELP)
+  private @Nullable Instant since;
+
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description = "Only those submitted or published before this time.")
+  private @Nullable Instant until;
+
+  @Option(names = "--newest-first", description = "Reverses the order.")
+  private boolean newestFirst;
+
+  @Option(names = "--limit", paramLabel = "N", description = "Shows one page of at most N.")
+  private @Nullable Long limit;
+
+  @Option(names = "--cursor", description = "Continues after the page that printed this cursor.")
+  private @Nullable String cursor;
+
+  /** The items: one page with {@code --limit}, else all pages. A hint goes to {@code hints}. */
+  ArrayNode items(ApiClient client, ResourceKind kind, Consumer<String> hints) {
+    ArrayNode items = Json.MAPPER.createArrayNode();
+    String next = cursor;
+    do {
+      JsonNode page = client.get(Names.path(kind) + query(next));
+      page.path("items").forEach(items::add);
+      next = page.path("next").textValue();
+    } while (next != null && limit == null);
+    if (next != null) {
+      hints.accept("there are more; continue with --cursor " + next);
+    } else if (kind == ResourceKind.TASKS
+        && query(cursor).isEmpty()
+        && items.size() >= ListQuery.MAX_LIMIT) {
+      hints.accept("older finished tasks are left out; list them with --newest-first or a filter");
+    }
+    return items;
+  }
+
+  private String query(@Nullable String after) {
+    List<String> parts = new ArrayList<>();
+    add(parts, "state", state);
+    add(parts, "component", component);
+    add(parts, "node", node);
+    add(parts, "since", since);
+    add(parts, "until", until);
+    add(parts, "order", newestFirst ? "newest" : null);
+    add(parts, "cursor", after);
+    if (parts.isEmpty() && limit == null) {
+      return "";
+    }
+    add(parts, "limit", limit == null ? ListQuery.MAX_LIMIT : limit);
+    return "?" + String.join("&", parts);
+  }
+
+  private static void add(List<String> parts, String name, @Nullable Object value) {
+    if (value != null) {
+      parts.add(name + "=" + Protocol.encode(value.toString()));
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package io.mycelium.cli.fleet;
+
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** How other machines reach this one. */
+final class MachineOptions {
+  @Option(
+      names = "--advertise",
+      paramLabel = "HOST",
+      description =
+          "The DNS name or IP address by which other machines reach this one (default: as before; otherwise, for 'join', the local address of the route to the fleet).")
+  @Nullable String advertise;
+
+  @Option(
+      names = "--bind",
+      paramLabel = "ADDRESS",
+      description =
+          "The IP address to listen on, 0.0.0.0 or :: for all (default: as before, or the advertised address).")
+  @Nullable String bind;
+}

@@ -1,0 +1,100 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.keys.NodeRemoveCommand;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.task.NodeData;
+import io.mycelium.cli.vm.MachineDrain;
+import java.util.Objects;
+import java.util.TreeSet;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Which nodes of the fleet take tasks. Processes of this machine are another verb's matter. */
+@Command(
+    name = "node",
+    description = "Drains, resumes, promotes, demotes or removes a node.",
+    subcommands = {
+      NodeRemoveCommand.class,
+      RoleCommands.Promote.class,
+      RoleCommands.Demote.class,
+      RoleCommands.ShowReadiness.class
+    },
+    mixinStandardHelpOptions = true)
+public final class NodeVerbsCommand implements Runnable {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(),
+        "missing command: " + String.join(", ", new TreeSet<>(spec.subcommands().keySet())));
+  }
+
+  @Command(
+      name = "drain",
+      description =
+          "Stops placing new tasks on a node; running tasks continue unless they are moved.",
+      mixinStandardHelpOptions = true)
+  int drain(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
+      @Mixin DrainOptions running)
+      throws InterruptedException {
+    var machines = new MachineDrain(fleet.client(), output.display(), spec.commandLine().getErr());
+    NodeData data = dataOn(fleet, node, "drain");
+    running.prepare(fleet.nodeId(node), machines, data);
+    int code = tell(fleet, output, node, "drain");
+    spec.commandLine().getOut().flush();
+    running.empty(
+        fleet.client(),
+        fleet.nodeId(node),
+        machines,
+        data,
+        line -> spec.commandLine().getErr().printf("%s%n", line).flush());
+    return code;
+  }
+
+  @Command(
+      name = "resume",
+      description = "Resumes placing tasks on a node.",
+      mixinStandardHelpOptions = true)
+  int resume(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node)
+      throws InterruptedException {
+    int code = tell(fleet, output, node, "resume");
+    spec.commandLine().getOut().flush();
+    dataOn(fleet, node, "resume").tell(NodeData.Step.RESUME);
+    return code;
+  }
+
+  /** Only the verb's own specification knows the names of nodes. */
+  private NodeData dataOn(FleetOptions fleet, String node, String verb) {
+    CommandLine command = Objects.requireNonNull(spec.subcommands().get(verb));
+    return new NodeData(fleet.client(), fleet.nodeId(node), command.getCommandSpec());
+  }
+
+  private int tell(FleetOptions fleet, OutputOptions output, String node, String verb) {
+    String id = fleet.nodeId(node);
+    JsonNode answer =
+        fleet
+            .client()
+            .post(
+                "/v1/nodes/%s/%s".formatted(Names.part(id), verb), "application/json", new byte[0]);
+    spec.commandLine().getOut().println(output.one(answer));
+    return ExitCodes.DONE;
+  }
+}

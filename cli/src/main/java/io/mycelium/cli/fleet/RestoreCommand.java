@@ -1,0 +1,153 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.journal.StoppedNodes;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.backup.FleetRestore;
+import io.mycelium.machine.backup.JournalRestore;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.JournalMigration;
+import io.mycelium.persistence.cassandra.CassandraSettings;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Makes a fleet directory of a backup. */
+@Command(
+    name = "restore",
+    description = "Restores a backup into a new fleet directory; start the fleet with 'up'.",
+    mixinStandardHelpOptions = true)
+public final class RestoreCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(paramLabel = "FILE", description = "A file written by 'backup'.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--journal",
+      paramLabel = "ADDRESS",
+      description =
+          "A keyspace, cassandra://HOST:PORT/KEYSPACE. An empty one gets the backup's event log; one that has the fleet's log keeps it (default: an embedded journal).")
+  private @Nullable String journal;
+
+  @Option(
+      names = "--journal-only",
+      description =
+          "After Cassandra's data was lost: restores only the event log, and keeps this machine's directory.")
+  private boolean journalOnly;
+
+  @Override
+  public Integer call() {
+    PrintWriter err = spec.commandLine().getErr();
+    String done = Ticker.during(this::restore, new ProgressLines(err, "restore: "));
+    JsonNode made =
+        Json.MAPPER.valueToTree(new Resource(fleet.data().toString(), Map.of("holds", done)));
+    spec.commandLine().getOut().println(output.done(made, "restored " + done));
+    return ExitCodes.DONE;
+  }
+
+  private String restore(Consumer<String> status) {
+    Path data = fleet.data();
+    if (journalOnly) {
+      return restoreJournal(data, status);
+    }
+    if (journal != null) {
+      // A malformed address or a missing driver is refused before the long part.
+      var _ = CassandraSetup.settings(data, journal);
+    }
+    String restored = FleetRestore.into(file.toAbsolutePath().normalize(), data, status);
+    if (journal == null) {
+      return restored;
+    }
+    CassandraSettings keyspace;
+    try {
+      // The restored settings can name files that no backup holds.
+      keyspace = CassandraSetup.settings(data, journal);
+    } catch (WardenException e) {
+      throw new WardenException(
+          ("the fleet is restored with an embedded journal, because %s; correct that, and finish"
+                  + " with 'mycelium journal migrate --to %s --data %s', or for a keyspace that has the fleet's journal with 'mycelium journal accept-restore --journal %s --data %s'")
+              .formatted(e.getMessage(), journal, data, journal, data),
+          e);
+    }
+    try {
+      FleetDirectory here = FleetDirectory.open(data).orElseThrow();
+      if (CassandraSetup.holdsJournalOf(here, keyspace)) {
+        JournalRestore.attach(here, keyspace);
+        return "%s; it uses the fleet's journal at %s, which is unchanged"
+            .formatted(restored, keyspace);
+      }
+      var _ = JournalMigration.run(data, keyspace, status);
+      return "%s, with its journal at %s".formatted(restored, journal);
+    } catch (IOException e) {
+      throw notRestored(data, e);
+    } catch (WardenException e) {
+      discard(data, e);
+      throw e;
+    }
+  }
+
+  private String restoreJournal(Path data, Consumer<String> status) {
+    if (journal == null || CassandraSetup.current(data).isEmpty()) {
+      throw new RefusedException(
+          "--journal-only needs --journal ADDRESS, and the directory of a fleet on Cassandra in --data; leave it out to restore a whole machine");
+    }
+    CassandraSettings keyspace = CassandraSetup.settings(data, journal);
+    return StoppedNodes.during(
+        data,
+        () -> {
+          try {
+            return JournalRestore.into(
+                FleetDirectory.open(data).orElseThrow(),
+                file.toAbsolutePath().normalize(),
+                keyspace,
+                status);
+          } catch (IOException e) {
+            throw notRestored(data, e);
+          }
+        });
+  }
+
+  private WardenException notRestored(Path data, IOException cause) {
+    return new WardenException(
+        "%s can't be restored to %s: %s".formatted(file, data, OperatorWords.reason(cause)), cause);
+  }
+
+  /** A refused restore leaves nothing, so that it can be repeated; its copy then resumes. */
+  private static void discard(Path data, WardenException refusal) {
+    try {
+      if (CassandraSetup.current(data).isEmpty()) {
+        FileTree.delete(data);
+      }
+    } catch (IOException e) {
+      refusal.addSuppressed(e);
+    }
+  }
+}

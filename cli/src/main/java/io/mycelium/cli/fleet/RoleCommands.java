@@ -1,0 +1,185 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.RoleClient;
+import io.mycelium.cli.client.SecondsConverter;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.UndecidedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The subcommands of {@code node} that concern the role of sclerotium. */
+final class RoleCommands {
+  private static final String NODE = "An id, or a name like node-2.";
+
+  private RoleCommands() {}
+
+  /** What a promotion and a demotion have in common. */
+  abstract static class Change implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Mixin final FleetOptions fleet = new FleetOptions();
+    @Mixin private final OutputOptions output = new OutputOptions();
+
+    @Parameters(paramLabel = "NODE", description = NODE)
+    private String node = "";
+
+    @Option(
+        names = "--timeout",
+        paramLabel = "SECONDS",
+        description = "How long to wait for the outcome (default: ${DEFAULT-VALUE}).",
+        converter = SecondsConverter.class,
+        defaultValue = "120")
+    private Duration limit = Duration.ZERO;
+
+    abstract JsonNode start(RoleClient roles, String id);
+
+    abstract boolean isDone(JsonNode item);
+
+    @Override
+    public Integer call() throws InterruptedException {
+      String id = fleet.nodeId(node);
+      RoleClient client = new RoleClient(fleet.client());
+      JsonNode before = client.roles();
+      if (!Names.fact(started(client, id), "change").isEmpty()) {
+        note("waiting for the new sclerotium to load the components of the role");
+      }
+      JsonNode after = client.awaitChange(id, limit);
+      JsonNode item = RoleClient.item(after, id);
+      if (!isDone(item)) {
+        String failure = Names.fact(item, "last-failure");
+        throw new RefusedException(
+            "the change was reverted%s; see 'mycelium audit why node %s'"
+                .formatted(failure.isEmpty() ? "" : ": " + failure, node));
+      }
+      String changes = output.display().message(changes(before, after, item));
+      spec.commandLine().getOut().println(output.done(item, changes));
+      if (!RoleClient.witnessMajorityRuns(after)) {
+        note(
+            "most witnesses of the release log are not running, so they can't follow; start"
+                + " them, or run 'mycelium keys appoint-witnesses'");
+      }
+      return ExitCodes.DONE;
+    }
+
+    private JsonNode started(RoleClient client, String id) {
+      try {
+        return start(client, id);
+      } catch (UndecidedException e) {
+        throw e;
+      } catch (RefusedException e) {
+        String named = output.display().message(String.valueOf(e.getMessage()));
+        throw new RefusedException(named.replace("node node-", "node-"), e);
+      }
+    }
+
+    private static String changes(JsonNode before, JsonNode after, JsonNode asked) {
+      List<String> lines = new ArrayList<>();
+      for (JsonNode item : after.path("items")) {
+        String id = item.path("name").asText();
+        String kind = Names.fact(item, "kind");
+        if (!kind.equals(Names.fact(RoleClient.item(before, id), "kind"))) {
+          lines.add("%s is a %s under term %s".formatted(id, kind, Names.fact(item, "term")));
+        }
+      }
+      return lines.isEmpty()
+          ? "%s is a %s already; nothing changed"
+              .formatted(asked.path("name").asText(), Names.fact(asked, "kind"))
+          : String.join("; ", lines);
+    }
+
+    private void note(String text) {
+      spec.commandLine().getErr().println(text);
+      spec.commandLine().getErr().flush();
+    }
+  }
+
+  /** {@code node promote}. */
+  @Command(
+      name = "promote",
+      description = "Makes a ready node a sclerotium, in place of another if the fleet has enough.",
+      mixinStandardHelpOptions = true)
+  static final class Promote extends Change {
+    @Option(
+        names = "--replace",
+        paramLabel = "NODE",
+        description = "The sclerotium that gives up the role (default: the fleet chooses).")
+    private String replace = "";
+
+    @Option(names = "--dedicated", description = "The node takes the role back after each loss.")
+    private boolean dedicated;
+
+    @Override
+    JsonNode start(RoleClient roles, String id) {
+      return roles.promote(id, replace.isEmpty() ? "" : fleet.nodeId(replace), dedicated);
+    }
+
+    @Override
+    boolean isDone(JsonNode item) {
+      return RoleClient.isSclerotium(item);
+    }
+  }
+
+  /** {@code node demote}. */
+  @Command(
+      name = "demote",
+      description = "Makes a sclerotium a rhizomorph; a ready node takes over, if there is one.",
+      mixinStandardHelpOptions = true)
+  static final class Demote extends Change {
+    @Override
+    JsonNode start(RoleClient roles, String id) {
+      return roles.demote(id);
+    }
+
+    @Override
+    boolean isDone(JsonNode item) {
+      return !RoleClient.isSclerotium(item);
+    }
+  }
+
+  /** {@code node readiness}. */
+  @Command(
+      name = "readiness",
+      description = "Shows whether a node, or each node, is ready for promotion, or why not.",
+      mixinStandardHelpOptions = true)
+  static final class ShowReadiness implements Callable<Integer> {
+    private static final List<String> COLUMNS =
+        List.of("node", "kind", "term", "witness", "ready", "change", "reason");
+
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Mixin private final FleetOptions fleet = new FleetOptions();
+    @Mixin private final OutputOptions output = new OutputOptions();
+
+    @Parameters(paramLabel = "NODE", arity = "0..1", description = NODE)
+    private @Nullable String node;
+
+    @Override
+    public Integer call() {
+      RoleClient client = new RoleClient(fleet.client());
+      String text =
+          node == null
+              ? output.report(client.roles(), COLUMNS)
+              : output.one(client.readiness(fleet.nodeId(node)));
+      spec.commandLine().getOut().println(text);
+      return ExitCodes.DONE;
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.mycelium.cli.fleet;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.mycelium.actors.agent.memory.MemorySettings;
+import io.mycelium.actors.instance.ComponentSettings;
+import io.mycelium.actors.task.QueueLimits;
+import io.mycelium.fleet.operator.Durations;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.settings.MemberSettings;
+import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.machine.settings.NodeSettings;
+import io.mycelium.machine.settings.OperatorFile;
+import io.mycelium.machine.settings.TlsListener;
+import io.mycelium.persistence.JournalSettings;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/** Reads the settings as the next start of each node would. */
+final class SettingsCheck {
+  private SettingsCheck() {}
+
+  /** The first wrong name or value in the settings of a fleet directory. */
+  static Optional<String> problem(Path root) {
+    Path file = root.resolve(FleetDirectory.OPERATOR_FILE);
+    try {
+      Config common = OperatorFile.read(file);
+      List<Config> nodes =
+          FleetDirectory.open(root).stream()
+              .flatMap(
+                  fleet -> fleet.nodeIds().keySet().stream().map(name -> ofNode(fleet, name, file)))
+              .toList();
+      for (Config config : nodes.isEmpty() ? List.of(common) : nodes) {
+        var _ = NodeSettings.from(config);
+        var _ = MemorySettings.from(config);
+        var _ = ComponentSettings.from(config);
+        var _ = QueueLimits.from(config);
+        var _ = TlsListener.from(config, SSLContext.getDefault());
+      }
+      nodes.forEach(config -> JournalSettings.from(config.getConfig("mycelium.journal")));
+      CassandraSetup.current(root)
+          .ifPresent(last -> CassandraSetup.settings(root, last.address().toString()));
+      return Optional.empty();
+    } catch (ConfigException
+        | IllegalArgumentException
+        | IllegalStateException
+        | WardenException
+        | NoSuchAlgorithmException e) {
+      return Optional.of(Durations.inMessage(OperatorWords.of(e)));
+    }
+  }
+
+  private static Config ofNode(FleetDirectory fleet, String name, Path file) {
+    return new MemberSettings(
+            name,
+            fleet.identity(name),
+            NodeAddress.of(fleet, name),
+            FleetStore.connectionFile(fleet),
+            file)
+        .config();
+  }
+}

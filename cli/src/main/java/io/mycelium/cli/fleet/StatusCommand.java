@@ -1,0 +1,233 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.BundledComponents;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.Durations;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.warden.WardenState;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * Shows the health of a fleet on one screen. It asks in parallel, so a frozen node delays little.
+ */
+@Command(
+    name = "status",
+    description = "Shows the fleet's health on one screen; exits with 1 unless it is healthy.",
+    mixinStandardHelpOptions = true)
+public final class StatusCommand implements Callable<Integer> {
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(6);
+  private static final int MAX_PROBLEMS_SHOWN = 6;
+  private static final List<String> COLUMNS =
+      List.of("name", "state", "instances", "disk-free", "age", "address");
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  private final FleetStatus status = new FleetStatus();
+
+  @Override
+  public Integer call() {
+    fleet.needNoLogin();
+    List<WardenState.NodeState> local = fleet.isRemote() ? List.of() : localNodes();
+    Map<String, CompletableFuture<JsonNode>> readiness = new HashMap<>();
+    local.stream()
+        .filter(node -> node.isReady() && node.isRunning())
+        .forEach(node -> readiness.put(node.name(), ask(fleet.clientOf(node), "/health/ready")));
+    Map<String, CompletableFuture<JsonNode>> answers = new LinkedHashMap<>();
+    Optional<CompletableFuture<JsonNode>> components = Optional.empty();
+    if (fleet.isRemote() || !readiness.isEmpty()) {
+      components = Optional.of(ask(fleet.client(), "/v1/components"));
+      for (String path : List.of("nodes", "instances", "tasks", "witnesses")) {
+        answers.put(path, ask(fleet.client(), "/v1/" + path));
+      }
+    }
+    fleet.context().ifPresent(context -> status.fact("context", context.name()));
+    if (fleet.isRemote()) {
+      failure(ask(fleet.client(), "/health/ready")).ifPresent(status::problem);
+    }
+    local.forEach(node -> localNode(node, readiness.get(node.name())));
+    answers.forEach(this::take);
+    components.filter(asked -> failure(asked).isEmpty()).ifPresent(asked -> bundled(asked.join()));
+    print();
+    return status.problems().isEmpty() ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+
+  private List<WardenState.NodeState> localNodes() {
+    status.fact("directory", fleet.data().toString());
+    fleet.directory().flatMap(FleetOptions::caDigest).ifPresent(ca -> status.fact("ca-digest", ca));
+    Optional<WardenState> state =
+        WardenState.read(fleet.data())
+            .filter(
+                known ->
+                    known.isRunning()
+                        || known.nodes().stream().anyMatch(WardenState.NodeState::isRunning));
+    if (state.isEmpty()) {
+      status.problem(
+          "no fleet runs; start one with 'mycelium up --data %s'".formatted(fleet.data()));
+    } else if (state.get().isRunning()) {
+      status.fact("warden", "running as process " + state.get().pid());
+    } else {
+      status.fact("warden", "dead");
+      status.problem(
+          "the warden has died; start a new one with 'mycelium up --data %s'"
+              .formatted(fleet.data()));
+    }
+    return state.map(WardenState::nodes).orElse(List.of());
+  }
+
+  private void localNode(WardenState.NodeState node, @Nullable CompletableFuture<JsonNode> ready) {
+    if (ready != null) {
+      Optional<String> failure = failure(ready).map(why -> node.name() + ": " + why);
+      status.localNode(
+          node.name(), failure.isEmpty() ? "up" : "not-ready", node.http(), failure.orElse(""));
+    } else if (node.isReady()) {
+      status.localNode(node.name(), "dead", "", node.name() + " has died");
+    } else {
+      status.localNode(node.name(), node.phase(), "", DoctorCommand.standing(node));
+    }
+  }
+
+  private void take(String path, CompletableFuture<JsonNode> question) {
+    Optional<String> failure = failure(question);
+    if (failure.isPresent()) {
+      status.problem("the %s can't be listed: %s".formatted(path, failure.get()));
+      return;
+    }
+    JsonNode answer = question.join();
+    switch (path) {
+      case "nodes" -> {
+        status.nodes(answer.path("items"));
+        status.versions(Names.resources(answer));
+        askThoseWithoutCapacity(answer.path("items"));
+      }
+      case "instances" -> status.instances(answer.path("items"));
+      case "tasks" -> status.tasks(answer.path("items"));
+      default -> status.releaseLog(answer);
+    }
+  }
+
+  /** A card says only that its node offers nothing; the node itself says why. */
+  private void askThoseWithoutCapacity(JsonNode nodes) {
+    for (JsonNode node : nodes) {
+      String name = Names.fact(node, "name");
+      if (status.isUp(name) && node.at("/facts/memory-total-bytes").asLong(1) == 0) {
+        failure(ask(() -> readinessOf(node.path("name").asText())))
+            .ifPresent(why -> status.notReady(name, why));
+      }
+    }
+  }
+
+  private JsonNode readinessOf(String node) {
+    ApiClient client = fleet.clientOfNode(node);
+    if (fleet.isRemote() && !client.isPinnedTls()) {
+      // Through a proxy, any node may answer.
+      throw new RefusedException("it takes no tasks; run 'mycelium doctor' on its machine");
+    }
+    return client.get("/health/ready");
+  }
+
+  private void bundled(JsonNode components) {
+    Path home = Path.of(System.getenv().getOrDefault("MYCELIUM_HOME", "."));
+    try {
+      List<Declaration> newer =
+          BundledComponents.in(home).stream()
+              .map(PreparedBundle::declaration)
+              .filter(each -> BundledComponents.isUpdate(each, components.path("items")))
+              .toList();
+      if (!newer.isEmpty()) {
+        String key = fleet.rootKeyHere().isPresent() ? "" : " --key ROOT_KEY";
+        status.newerBundled(newer, fleet.asOptions() + key);
+      }
+    } catch (IOException | UncheckedIOException | VerificationException | WardenException e) {
+      status.note(
+          "the bundled components in %s can't be compared with the fleet's: %s"
+              .formatted(home, e.getMessage()));
+    }
+  }
+
+  private static CompletableFuture<JsonNode> ask(ApiClient client, String path) {
+    return ask(() -> client.get(path));
+  }
+
+  private static CompletableFuture<JsonNode> ask(Supplier<JsonNode> question) {
+    return CompletableFuture.supplyAsync(question, Thread::startVirtualThread)
+        .orTimeout(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private static Optional<String> failure(CompletableFuture<JsonNode> question) {
+    try {
+      var _ = question.join();
+      return Optional.empty();
+    } catch (CompletionException e) {
+      return Optional.of(
+          e.getCause() instanceof RefusedException refusal
+              ? OperatorWords.of(refusal)
+              : e.getCause() instanceof TimeoutException
+                  ? "no answer within " + Durations.text(ANSWER_LIMIT)
+                  : String.valueOf(e.getCause()));
+    }
+  }
+
+  private void print() {
+    PrintWriter out = spec.commandLine().getOut();
+    JsonNode json = status.json();
+    out.println(output.one(json));
+    if (output.isForPrograms()) {
+      return;
+    }
+    if (!json.path("items").isEmpty()) {
+      out.println("\n" + output.list(json.path("items"), COLUMNS));
+    }
+    if (!status.notes().isEmpty()) {
+      out.println("\nNotes:");
+    }
+    status.notes().forEach(note -> out.println("  " + TerminalText.line(note)));
+    List<String> problems = status.problems();
+    if (!problems.isEmpty()) {
+      out.println("\nProblems:");
+    }
+    problems.stream()
+        .limit(MAX_PROBLEMS_SHOWN)
+        .forEach(
+            problem -> out.println("  " + TerminalText.line(output.display().message(problem))));
+    if (problems.size() > MAX_PROBLEMS_SHOWN) {
+      out.println(
+          "  and %d more; -o json lists all".formatted(problems.size() - MAX_PROBLEMS_SHOWN));
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.DirectoryAccess;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.identity.FleetTokens;
+import io.mycelium.machine.identity.Machine;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs of the API's tokens: their names are the "who" of the log. */
+@Command(
+    name = "token",
+    description = "Creates, lists and revokes API tokens.",
+    mixinStandardHelpOptions = true)
+public final class TokenCommand implements Runnable {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "missing command: create, list or revoke");
+  }
+
+  @Command(
+      name = "create",
+      description = "Creates a token and prints it, once; use it as MYCELIUM_TOKEN.",
+      mixinStandardHelpOptions = true)
+  int create(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(
+              paramLabel = "NAME",
+              description = "The token's name, which the event log records as the principal.")
+          String name,
+      @Option(
+              names = "--role",
+              required = true,
+              paramLabel = "ROLE",
+              description = "One of: ${COMPLETION-CANDIDATES}; each includes those before it.")
+          Role role) {
+    String token =
+        file(fleet)
+            .map(file -> file.create(name, role, new SecureRandom()))
+            .orElseGet(() -> Names.fact(post(fleet, name, "create?role=" + role), "token"));
+    Optional<String> unshared = whyNotShared(fleet);
+    if (file(fleet)
+        .filter(
+            file ->
+                file.all().stream().noneMatch(each -> each.sha256().equals(ApiToken.hash(token))))
+        .isPresent()) {
+      throw new RefusedException(
+          "another machine has created a token '%s' first; revoke it or choose another name"
+              .formatted(name));
+    }
+    int code = done(output, new Resource(name, Map.of("token", token)), token);
+    if (unshared.isPresent()) {
+      throw new UndecidedException(
+          "the token is valid on this machine only, since %s; the others accept it once a node runs here again"
+              .formatted(unshared.get()));
+    }
+    return code;
+  }
+
+  @Command(
+      name = "list",
+      description = "Lists the names and roles of the tokens.",
+      mixinStandardHelpOptions = true)
+  int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
+    JsonNode items =
+        file(fleet)
+            .map(file -> file.all().stream().map(each -> each.principal().shown()))
+            .<JsonNode>map(tokens -> Json.MAPPER.valueToTree(tokens.toList()))
+            .orElseGet(() -> fleet.client().get("/v1/tokens").path("items"));
+    spec.commandLine().getOut().println(output.list(items, List.of("name", "role")));
+    return ExitCodes.DONE;
+  }
+
+  @Command(
+      name = "revoke",
+      description = "Revokes a token on all machines within seconds, and ends its open requests.",
+      mixinStandardHelpOptions = true)
+  int revoke(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME") String name) {
+    file(fleet).ifPresentOrElse(file -> file.revoke(name), () -> post(fleet, name, "revoke"));
+    Optional<String> unshared = whyNotShared(fleet);
+    if (unshared.isPresent()) {
+      throw new UndecidedException(
+          "'%s' is revoked on this machine only, since %s; it works on the others until a node runs here again, so repeat the command on a machine whose node runs"
+              .formatted(name, unshared.get()));
+    }
+    return done(output, new Resource(name, Map.of("revoked", true)), "revoked " + name);
+  }
+
+  private int done(OutputOptions output, Resource resource, String sentence) {
+    spec.commandLine().getOut().println(output.done(Json.MAPPER.valueToTree(resource), sentence));
+    return ExitCodes.DONE;
+  }
+
+  /** The machine's copy, which needs no token and no running node; empty for a remote fleet. */
+  private static Optional<FleetTokens> file(FleetOptions fleet) {
+    if (!fleet.isRemote() && fleet.directory().isEmpty()) {
+      throw fleet.noFleet();
+    }
+    return fleet.sharedDirectory().filter(_ -> !fleet.isForeignUrl()).map(FleetDirectory::tokens);
+  }
+
+  private static JsonNode post(FleetOptions fleet, String name, String verb) {
+    String path = "/v1/tokens/%s/%s".formatted(Names.part(name), verb);
+    return fleet.client().post(path, "application/json", new byte[0]);
+  }
+
+  /** Has a node merge this machine's changed copy; returns why other machines can't know of it. */
+  private static Optional<String> whyNotShared(FleetOptions fleet) {
+    if (file(fleet).isEmpty() || !mayHaveOtherMachines(fleet)) {
+      return Optional.empty();
+    }
+    try {
+      var _ = DirectoryAccess.asMachine(fleet.data()).get("/v1/tokens");
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of("no node here has passed it on (%s)".formatted(OperatorWords.of(e)));
+    }
+  }
+
+  /** A restored machine does not know the others before its first start. */
+  private static boolean mayHaveOtherMachines(FleetOptions fleet) {
+    FleetDirectory here = fleet.directory().orElseThrow();
+    return fleet.hasOtherMachines()
+        || (Machine.of(here.root()).isPresent()
+            && here.nodeNames().stream()
+                .allMatch(node -> FleetMember.readCopy(here.node(node)).isEmpty()));
+  }
+}

@@ -1,0 +1,188 @@
+package io.mycelium.cli.fleet;
+
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.PublicKeys;
+import io.mycelium.cli.journal.AcceptRestoreCommand;
+import io.mycelium.cli.journal.StoppedNodes;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.join.Roster;
+import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.warden.HttpPorts;
+import io.mycelium.machine.warden.WardenProgram;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Starts a fleet on this machine. */
+@Command(
+    name = "up",
+    description =
+        "Starts a fleet on this machine, creating it on first use. Adopts nodes that are"
+            + " still running after their warden died.",
+    mixinStandardHelpOptions = true)
+public final class UpCommand implements Callable<Integer> {
+  private static final int FIRST_NODES = 3;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description =
+          "The number of nodes (default: as before, or 3 for a new fleet; 1 with --advertise).")
+  private @Nullable Integer nodes;
+
+  @Option(
+      names = "--http-port",
+      paramLabel = "BASE",
+      description =
+          "The port of the first node's API; node-2 uses the next one (default: the ports"
+              + " of the last start, or free ones).",
+      defaultValue = "0")
+  private int httpPort;
+
+  @Option(
+      names = "--root",
+      paramLabel = "PUB",
+      description =
+          "Creates the fleet under this public root key, whose private key stays elsewhere:"
+              + " for an air-gapped part of a fleet.")
+  private @Nullable Path root;
+
+  @Option(
+      names = "--journal",
+      paramLabel = "ADDRESS",
+      description =
+          "Keeps the event log in an existing Cassandra keyspace, cassandra://HOST:PORT/KEYSPACE"
+              + " (default: as before, or embedded for a new fleet).")
+  private @Nullable String journal;
+
+  @Mixin private final MachineOptions address = new MachineOptions();
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description =
+          "The name of the node of a machine with an advertised address (default: as before, or node-1).")
+  private @Nullable String name;
+
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description = "The zone of a machine with an advertised address (default: as before).")
+  private @Nullable String zone;
+
+  @Option(
+      names = "--detach",
+      description = "Runs the fleet in the background and returns when all nodes are ready.")
+  private boolean detach;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Path data = fleet.data();
+    FleetDirectory.requireUsable(data);
+    Optional<Machine> before = Machine.of(data);
+    Optional<Machine> machine = machine(before);
+    WardenProgram.Settings settings =
+        new WardenProgram.Settings(data, count(data, machine.isPresent()), new HttpPorts(httpPort));
+    Optional<String> named = name(data);
+    WardenStart.requireStopped(data);
+    if (machine.isPresent()) {
+      MachineStart.requireCassandra(data, journal);
+      MachineStart.requireFree(machine.get(), data);
+    }
+    if (journal != null && MachineStart.movesToRestored(data, journal)) {
+      var _ = StoppedNodes.during(data, () -> AcceptRestoreCommand.accept(data, journal));
+      spec.commandLine()
+          .getErr()
+          .println("this machine accepts the restored journal at " + journal);
+    }
+    if (before.isPresent() && MachineStart.keepsJournal(data, journal)) {
+      foundUnderRoot(data);
+    } else {
+      CassandraSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
+    }
+    machine.ifPresent(each -> each.write(data));
+    named.ifPresent(
+        each ->
+            FleetDirectory.open(data)
+                .orElseThrow()
+                .admit(each, InstantSource.system(), new SecureRandom()));
+    WardenStart.run(settings, detach, before.isPresent(), spec.commandLine());
+    return ExitCodes.DONE;
+  }
+
+  /** The advertised address of this start, if the machine has one. */
+  private Optional<Machine> machine(Optional<Machine> before) {
+    if (before.isEmpty() && address.advertise == null) {
+      if (name != null) {
+        throw new RefusedException(
+            "--name needs --advertise HOST; the nodes of a fleet on loopback are node-1, node-2, ...");
+      }
+      if (address.bind != null || zone != null) {
+        throw new RefusedException(
+            "--bind and --zone need --advertise HOST; for a fleet on loopback, set mycelium.zone in mycelium.conf");
+      }
+      return Optional.empty();
+    }
+    return Optional.of(
+        before.orElse(new Machine("", "", "", "")).with(address.advertise, address.bind, zone));
+  }
+
+  private Optional<String> name(Path data) {
+    if (name == null) {
+      return Optional.empty();
+    }
+    String wanted = name.toLowerCase(Locale.ROOT);
+    Roster.requireName(wanted);
+    List<String> names = FleetDirectory.open(data).map(FleetDirectory::nodeNames).orElse(List.of());
+    if (!names.isEmpty() && !names.contains(wanted)) {
+      throw new RefusedException(
+          "%s has %s, which can't be renamed to %s; leave --name out, or choose another directory with --data"
+              .formatted(data, String.join(", ", names), wanted));
+    }
+    return Optional.of(wanted);
+  }
+
+  private void foundUnderRoot(Path data) {
+    if (root != null) {
+      FleetDirectory.requireFoundedUnder(
+          PublicKeys.read(root), data, InstantSource.system(), new SecureRandom());
+    }
+  }
+
+  private int count(Path data, boolean advertised) {
+    int existing = FleetDirectory.open(data).map(known -> known.nodeNames().size()).orElse(0);
+    if (nodes == null) {
+      return existing > 0 ? 0 : advertised ? 1 : FIRST_NODES;
+    }
+    if (advertised && nodes > Math.max(1, existing)) {
+      throw new RefusedException(
+          "--nodes is %d, but a machine with an advertised address gets no further nodes; add machines with 'mycelium join'"
+              .formatted(nodes));
+    }
+    if (nodes < 1) {
+      throw new RefusedException(
+          "the number of nodes is %d, it must be 1 to %d on one machine"
+              .formatted(nodes, FleetDirectory.MAX_NODES));
+    }
+    return nodes;
+  }
+}

@@ -1,0 +1,101 @@
+package io.mycelium.cli.fleet;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.SecondsConverter;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Waits until a fact has a value. */
+@Command(
+    name = "wait",
+    description = "Waits until a field of a resource has the given value.",
+    mixinStandardHelpOptions = true)
+public final class WaitCommand implements Callable<Integer> {
+  private static final long POLL_MS = 200;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Mixin private final KindParameter what = new KindParameter();
+
+  @Parameters(index = "1", paramLabel = "NAME", description = "The resource's full name.")
+  private String name = "";
+
+  @Option(
+      names = "--for",
+      required = true,
+      paramLabel = "FACT=VALUE",
+      description = "For example state=succeeded.")
+  private String condition = "";
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "The timeout in seconds (default: ${DEFAULT-VALUE}).",
+      converter = SecondsConverter.class,
+      defaultValue = "60")
+  private Duration limit = Duration.ZERO;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    int equals = condition.indexOf('=');
+    if (equals < 1) {
+      throw new ParameterException(
+          spec.commandLine(), "--for '%s' is not FACT=VALUE".formatted(condition));
+    }
+    String fact = condition.substring(0, equals);
+    String wanted = condition.substring(equals + 1);
+    ApiClient client = fleet.client();
+    long end = System.nanoTime() + limit.toNanos();
+    String whole = fleet.resourceName(what.kind(), name);
+    CountDownLatch never = new CountDownLatch(1);
+    String seen = "nothing";
+    String shown = "";
+    do {
+      JsonNode items = client.get(Names.path(what.kind())).path("items");
+      for (JsonNode item : items) {
+        if (item.path("name").asText().equals(whole)) {
+          seen = Names.fact(item, fact);
+          if (seen.equalsIgnoreCase(wanted) || output.display().message(seen).equals(wanted)) {
+            spec.commandLine().getOut().println(output.done(item, has(fact, seen)));
+            return ExitCodes.DONE;
+          }
+        }
+      }
+      if (!shown.equals(seen)) {
+        spec.commandLine().getErr().println("wait: " + has(fact, seen));
+        spec.commandLine().getErr().flush();
+        shown = seen;
+      }
+    } while (!never.await(POLL_MS, TimeUnit.MILLISECONDS) && System.nanoTime() < end);
+    throw new RefusedException(
+        "%s and not %s after %d s".formatted(has(fact, seen), wanted, limit.toSeconds()));
+  }
+
+  private String has(String fact, String value) {
+    return TerminalText.line(
+        "%s '%s' has %s=%s"
+            .formatted(what.kind().path(), name, fact, output.display().message(value)));
+  }
+}

@@ -1,0 +1,99 @@
+package io.mycelium.cli.journal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.backup.JournalRestore;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.warden.WardenClient;
+import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.h2.server.JournalFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Lets a machine run on a journal that was restored from a backup. */
+@Command(
+    name = "accept-restore",
+    description =
+        "Lets this machine's stopped nodes run on a journal that was restored from a backup, though they have seen a later one.",
+    mixinStandardHelpOptions = true)
+public final class AcceptRestoreCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Option(
+      names = "--journal",
+      paramLabel = "ADDRESS",
+      description = "The keyspace with the restored journal (default: that of the last start).")
+  private @Nullable String journal;
+
+  @Override
+  public Integer call() {
+    Path data = fleet.data();
+    String done = StoppedNodes.during(data, () -> accept(data, journal));
+    JsonNode made = Json.MAPPER.valueToTree(new Resource(data.toString(), Map.of("result", done)));
+    spec.commandLine().getOut().println(output.done(made, done));
+    return ExitCodes.DONE;
+  }
+
+  /**
+   * Accepts the journal in a keyspace, while no node runs; returns that in words.
+   *
+   * @param address null for that of the last start
+   */
+  public static String accept(Path data, @Nullable String address) {
+    FleetDirectory here =
+        FleetDirectory.open(data)
+            .orElseThrow(() -> new RefusedException("there is no fleet in " + data));
+    Optional<CassandraSettings> current = CassandraSetup.current(data);
+    CassandraSettings keyspace =
+        CassandraSetup.settings(
+            data,
+            Optional.ofNullable(address)
+                .or(() -> current.map(last -> last.address().toString()))
+                .orElseThrow(
+                    () ->
+                        new RefusedException(
+                            "the fleet in %s has an embedded journal; name its keyspace with --journal"
+                                .formatted(data))));
+    if (!CassandraSetup.holdsJournalOf(here, keyspace)) {
+      throw new RefusedException(
+          "%s does not hold this fleet's journal; correct the address, or first run 'mycelium restore FILE --journal %s --journal-only' on one machine"
+              .formatted(keyspace, keyspace));
+    }
+    if (current.isEmpty() && WardenClient.find(data).isPresent()) {
+      throw new RefusedException(
+          "the warden serves the embedded journal; run 'mycelium down' first");
+    }
+    try {
+      JournalRestore.accept(here, keyspace);
+      if (JournalFiles.exist(here.journal())) {
+        var _ = JournalFiles.retire(here.journal());
+      }
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be changed: %s; correct that, and repeat the command"
+              .formatted(data, RefusedException.reason(e)),
+          e);
+    }
+    return "this machine accepts the restored journal at " + keyspace;
+  }
+}

@@ -1,0 +1,256 @@
+package io.mycelium.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.LocalNames;
+import io.mycelium.cli.client.PublicKeys;
+import io.mycelium.cli.client.SecondsConverter;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.statement.StatementWords;
+import io.mycelium.distribution.release.StatementDraft;
+import io.mycelium.distribution.trust.GroupKey;
+import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.warden.WardenState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** The verbs of keys. */
+@Command(
+    name = "keys",
+    description =
+        "Generates, shows, rotates and revokes keys, and collects signatures for" + " statements.",
+    mixinStandardHelpOptions = true)
+public final class KeysCommand extends KeyStatementsCommand implements Runnable {
+  private static final String SECRET = ".key";
+  private static final String PUBLIC = ".pub";
+  private static final long POLL_MS = 200;
+
+  public KeysCommand(PrivateKeys keys) {
+    super(keys);
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(),
+        "missing command: generate, show, nodes, renew, sign, submit, rotate, revoke or"
+            + " revoke-node, appoint-witnesses");
+  }
+
+  @Command(
+      name = "generate",
+      description =
+          "Generates a publisher key: NAME.key, readable only by its owner, and NAME.pub."
+              + " NAME.key is encrypted if the environment variable MYCELIUM_PASSPHRASE is set.",
+      mixinStandardHelpOptions = true)
+  int generate(
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME") Path name,
+      @Option(
+              names = "--encrypt",
+              description = "Prompts for a passphrase if MYCELIUM_PASSPHRASE is not set.")
+          boolean encrypt,
+      @Option(
+              names = "--token",
+              description =
+                  "Protects NAME.key with the PKCS #11 token configured in MYCELIUM_PKCS11;"
+                      + " MYCELIUM_PASSPHRASE is its PIN.")
+          boolean token,
+      @Option(
+              names = "--group",
+              description =
+                  "Generates a node group key instead: NAME.pub is for 'bundle create"
+                      + " --for', NAME.key for the 'groups' folder of each node that may read the"
+                      + " bundles. It has no passphrase, because nodes start unattended.")
+          boolean group) {
+    Path secret = ending(name, SECRET);
+    Path open = ending(name, PUBLIC);
+    if (Files.exists(secret) || Files.exists(open)) {
+      throw new RefusedException("%s or %s exists already".formatted(secret, open));
+    }
+    if (group) {
+      if (encrypt || token || keys.hasPassphrase()) {
+        throw new RefusedException(
+            "nodes read the key of a group without a passphrase or token: leave out --encrypt and --token, and unset %s; the file is readable by its owner alone"
+                .formatted(KeyFiles.PASSPHRASE_VARIABLE));
+      }
+      return group(output, secret, open);
+    }
+    SigningKey key = SigningKey.generate(new SecureRandom());
+    try {
+      if (token) {
+        keys.writeForToken(secret, key);
+      } else {
+        keys.write(secret, key, encrypt);
+      }
+      KeyFiles.writePublic(open, key.publicKeys());
+    } catch (IOException e) {
+      throw new RefusedException("the key can't be written: " + RefusedException.reason(e), e);
+    }
+    return made(output, "key " + key.id(), key.id(), secret);
+  }
+
+  @Command(
+      name = "show",
+      description =
+          "Shows the key in a key file, or the statement and signers in a file written"
+              + " by --draft.",
+      mixinStandardHelpOptions = true)
+  int show(@Mixin OutputOptions output, @Parameters(paramLabel = "FILE") Path file) {
+    try {
+      if (!KeyFiles.isKey(file)) {
+        StatementDraft draft = Statements.read(file);
+        return print(
+            output.done(
+                SigningOptions.resource(draft, file), String.join("\n", StatementWords.of(draft))));
+      }
+      boolean secret = KeyFiles.isPrivate(file);
+      Optional<KeyId> group = KeyFiles.groupId(file);
+      KeyId id = group.orElseGet(() -> secret ? keys.read(file).id() : PublicKeys.read(file).id());
+      JsonNode shown =
+          Json.MAPPER.valueToTree(
+              new Resource(
+                  id.hex(), Map.of("key", id.hex(), "secret", secret, "group", group.isPresent())));
+      String what =
+          (secret ? "secret" : "public") + (group.isPresent() ? " key of group " : " key ");
+      return print(output.done(shown, what + id));
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+  }
+
+  @Command(
+      name = "nodes",
+      description =
+          "Lists this machine's nodes with their keys and certificate expiry dates. A start"
+              + " renews certificates that expire soon.",
+      mixinStandardHelpOptions = true)
+  int nodes(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
+    FleetDirectory directory =
+        FleetDirectory.open(fleet.data())
+            .orElseThrow(() -> new RefusedException("there is no fleet in " + fleet.data()));
+    List<Resource> nodes =
+        new TreeMap<>(directory.nodeIds())
+            .entrySet().stream()
+                .map(
+                    node ->
+                        new Resource(
+                            node.getKey(),
+                            Map.of(
+                                "node",
+                                node.getKey(),
+                                "key",
+                                node.getValue(),
+                                "until",
+                                directory.identity(node.getKey()).end().toString())))
+                .toList();
+    return print(output.list(Json.MAPPER.valueToTree(nodes), List.of("node", "key", "until")));
+  }
+
+  @Command(
+      name = "renew",
+      description =
+          "Gives a node on this machine a new key: the node stops, and a new node with the"
+              + " same name replaces it. The data of its components moves to the folder"
+              + " 'retired'; the other nodes keep running.",
+      mixinStandardHelpOptions = true)
+  int renew(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = "For example node-2.") String name,
+      @Option(
+              names = "--timeout",
+              paramLabel = "SECONDS",
+              description = "The timeout in seconds (default: ${DEFAULT-VALUE}).",
+              converter = SecondsConverter.class,
+              defaultValue = "120")
+          Duration limit)
+      throws InterruptedException {
+    String old = LocalNames.inTheFleet(fleet.data(), ResourceKind.NODES, name);
+    fleet.warden().order("replace", name);
+    long end = System.nanoTime() + limit.toNanos();
+    CountDownLatch never = new CountDownLatch(1);
+    while (System.nanoTime() < end && !never.await(POLL_MS, TimeUnit.MILLISECONDS)) {
+      WardenState.NodeState now = state(fleet, name);
+      if (now.isReady() && !now.node().equals(old)) {
+        WitnessAppointments.handOver(fleet, keys, old, now.node(), limit)
+            .ifPresent(spec.commandLine().getErr()::println);
+        Path retired = FleetDirectory.retired(fleet.data(), name);
+        if (Files.exists(retired)) {
+          spec.commandLine()
+              .getErr()
+              .printf(
+                  "note: the data of replaced nodes is in the numbered folders of %s, the latest last; 'mycelium volume recover --from-file' takes a volume from there%n",
+                  retired)
+              .flush();
+        }
+        JsonNode renewed =
+            Json.MAPPER.valueToTree(
+                new Resource(name, Map.of("node", name, "key", now.node(), "old-key", old)));
+        return print(output.done(renewed, "%s has key %s".formatted(name, now.node())));
+      }
+      if (now.isHeld()) {
+        throw new RefusedException("%s can't run: %s".formatted(name, now.problem()));
+      }
+    }
+    throw new UndecidedException(
+        ("%s was not replaced within %d s: see its log; 'mycelium node-process kill %s'"
+                + " stops it at once")
+            .formatted(name, limit.toSeconds(), name));
+  }
+
+  private static WardenState.NodeState state(FleetOptions fleet, String name) {
+    return WardenState.read(fleet.data()).stream()
+        .flatMap(state -> state.nodes().stream())
+        .filter(node -> node.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new UndecidedException("the warden and its nodes are shutting down"));
+  }
+
+  private int group(OutputOptions output, Path secret, Path open) {
+    GroupKey key = GroupKey.generate(new SecureRandom());
+    try {
+      KeyFiles.writeGroup(secret, open, key);
+    } catch (IOException e) {
+      throw new RefusedException("the key can't be written: " + RefusedException.reason(e), e);
+    }
+    KeyId id = key.publicKey().id();
+    return made(output, "group " + id, id, secret);
+  }
+
+  private int made(OutputOptions output, String sentence, KeyId id, Path secret) {
+    String name = secret.toString().substring(0, secret.toString().length() - SECRET.length());
+    JsonNode made =
+        Json.MAPPER.valueToTree(
+            new Resource(
+                id.hex(), Map.of("secret-file", name + SECRET, "public-file", name + PUBLIC)));
+    return print(output.done(made, sentence));
+  }
+
+  private static Path ending(Path name, String ending) {
+    return name.resolveSibling(name.getFileName() + ending);
+  }
+}

@@ -1,0 +1,156 @@
+package io.mycelium.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.audit.views.StatementMeaning;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.statement.StatementWords;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.StatementDraft;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.UndecidedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Who signs a statement: one key, here and now, or several people one after the other. */
+public final class SigningOptions {
+  @Option(names = "--key", paramLabel = "KEY", description = "The private key to sign with.")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--draft",
+      paramLabel = "FILE",
+      description =
+          "Writes an unsigned draft to FILE for 'keys sign' instead of submitting; for"
+              + " statements that need several signers.")
+  private @Nullable Path draft;
+
+  /** Whether the statement is only written to a file. */
+  boolean isDraft() {
+    return draft != null;
+  }
+
+  /**
+   * Sends a statement, or writes it to be signed.
+   *
+   * @param usual the key that signs if none is named; null if one must be
+   * @return what to show
+   */
+  public String tell(
+      FleetOptions fleet,
+      OutputOptions output,
+      ReleaseStatement statement,
+      PrivateKeys keys,
+      @Nullable Path usual) {
+    if (draft != null) {
+      return drafted(output, Statements.draft(Statements.log(fleet), statement, draft), draft);
+    }
+    Path signing = key == null ? usual : key;
+    if (signing == null) {
+      throw new RefusedException(
+          "no signing key: name one with --key, or write a draft for several signers with --draft");
+    }
+    if (key == null && Files.notExists(signing)) {
+      String absent =
+          ("%s does not exist: name a key with --key, or write a draft with --draft FILE and"
+                  + " run 'mycelium keys sign' where the key is")
+              .formatted(signing);
+      throw advised(fleet, statement, new RefusedException(absent));
+    }
+    SigningKey signer = keys.read(signing);
+    try {
+      return done(output, statement, Statements.say(fleet, statement, signer));
+    } catch (UndecidedException e) {
+      throw e;
+    } catch (RefusedException e) {
+      throw advised(fleet, statement, e);
+    }
+  }
+
+  /** The release log's answer to a statement: what now holds for people, its facts for programs. */
+  static String done(OutputOptions output, ReleaseStatement statement, JsonNode answer) {
+    return done(output, output.display().named(StatementMeaning.of(statement)), answer);
+  }
+
+  /** The same after any sentence. */
+  public static String done(OutputOptions output, String sentence, JsonNode answer) {
+    String entry =
+        answer.at("/facts/fresh").asBoolean(true)
+            ? "This is entry %s of the release log."
+            : "The release log had this already, as entry %s.";
+    return output.done(
+        answer,
+        sentence
+            + "\n"
+            + entry.formatted(answer.at("/facts/index").asText())
+            + (answer.at("/facts/known").asBoolean(true)
+                ? ""
+                : "\nThe node that answered does not follow it yet: "
+                    + answer.at("/facts/waits-for").asText()));
+  }
+
+  /** The refusal of one signature, in words that help where that one could not be enough. */
+  private RefusedException advised(
+      FleetOptions fleet, ReleaseStatement statement, RefusedException refused) {
+    try {
+      return advice(StatementDraft.of(statement, Statements.log(fleet)), key == null)
+          .map(advice -> new RefusedException(advice, refused))
+          .orElse(refused);
+    } catch (RefusedException | VerificationException e) {
+      // Who has to sign is not known without the fleet, or nobody may; the first refusal counts.
+      return refused;
+    }
+  }
+
+  /**
+   * What to do where one key has signed in vain.
+   *
+   * @param asked says who has to sign
+   * @param byFounder whether it was the key that the fleet was founded with
+   */
+  private static Optional<String> advice(StatementDraft asked, boolean byFounder) {
+    if (asked.groups().stream().allMatch(group -> group.threshold() > 1)) {
+      return Optional.of(
+          "this statement needs several signers: write a draft with --draft FILE. %s"
+              .formatted(String.join("; ", StatementWords.missing(asked))));
+    }
+    return byFounder
+            && asked.groups().stream().noneMatch(each -> each.key(asked.fleet()).isPresent())
+        ? Optional.of(
+            "root.key is not authorized to sign this: name an authorized key with --key. %s"
+                .formatted(String.join("; ", StatementWords.missing(asked))))
+        : Optional.empty();
+  }
+
+  private static String drafted(OutputOptions output, StatementDraft draft, Path file) {
+    List<String> lines = new ArrayList<>(StatementWords.of(draft));
+    lines.add(
+        "Nothing has been submitted yet. Each signer runs: mycelium keys sign %s --key KEY"
+            .formatted(file));
+    return output.done(resource(draft, file), String.join("\n", lines));
+  }
+
+  /** A draft for programs. */
+  static JsonNode resource(StatementDraft draft, Path file) {
+    return Json.MAPPER.valueToTree(
+        new Resource(
+            file.toString(),
+            Map.of(
+                "says",
+                StatementWords.of(draft),
+                "signers",
+                draft.signers().stream().map(Object::toString).toList(),
+                "complete",
+                draft.isComplete())));
+  }
+}

@@ -1,0 +1,5 @@
+/** The commands that store, choose and delete contexts. */
+@NullMarked
+package io.mycelium.cli.login;
+
+import org.jspecify.annotations.NullMarked;

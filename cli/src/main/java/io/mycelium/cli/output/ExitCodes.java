@@ -1,0 +1,12 @@
+package io.mycelium.cli.output;
+
+/** The exit codes of commands; wrong usage is 2, which picocli returns by itself. */
+public final class ExitCodes {
+  /** The command succeeded. */
+  public static final int DONE = 0;
+
+  /** The command was refused or failed. */
+  public static final int FAILED = 1;
+
+  private ExitCodes() {}
+}

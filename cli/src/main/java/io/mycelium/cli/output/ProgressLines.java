@@ -1,0 +1,32 @@
+package io.mycelium.cli.output;
+
+import java.io.Console;
+import java.io.PrintWriter;
+import java.util.function.Consumer;
+
+/** Prints the progress of long work. Without a terminal, a line is printed only when it changes. */
+public final class ProgressLines implements Consumer<String> {
+  private final PrintWriter err;
+  private final String prefix;
+  private String last = "";
+
+  /** Lines that each begin with the prefix. */
+  public ProgressLines(PrintWriter err, String prefix) {
+    this.err = err;
+    this.prefix = prefix;
+  }
+
+  @Override
+  public synchronized void accept(String text) {
+    if (!text.equals(last) || (!text.isEmpty() && isTerminal())) {
+      last = text;
+      err.println(prefix + text);
+      err.flush();
+    }
+  }
+
+  private static boolean isTerminal() {
+    Console console = System.console();
+    return console != null && console.isTerminal();
+  }
+}

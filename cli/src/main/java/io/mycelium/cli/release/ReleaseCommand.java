@@ -1,0 +1,277 @@
+package io.mycelium.cli.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import io.mycelium.cli.bundle.SignedBy;
+import io.mycelium.cli.client.BundleTransfer;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.PublicKeys;
+import io.mycelium.cli.keys.PrivateKeys;
+import io.mycelium.cli.keys.SigningOptions;
+import io.mycelium.cli.keys.Statements;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.statement.PublishedPins;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.trust.NamePattern;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.machine.source.FleetSource;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs of the release log. Statements are signed here; the API only carries them. */
+@Command(
+    name = "release",
+    description =
+        "Publishes, yanks and revokes releases, delegates names to publishers, and controls"
+            + " which versions are used.",
+    subcommands = {
+      ReleaseProofCommand.class,
+      ReleaseWitnessCommand.class,
+      InstallBundledCommand.class
+    },
+    mixinStandardHelpOptions = true)
+public final class ReleaseCommand extends ReleaseRulesCommand implements Runnable {
+  private final PrivateKeys keys;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  public ReleaseCommand(PrivateKeys keys) {
+    this.keys = keys;
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(),
+        "missing command: publish, yank, revoke, delegate, bound, policy, pin, unpin,"
+            + " check, preheat, mirror, export, import, proof, witness or install-bundled");
+  }
+
+  @Command(
+      name = "delegate",
+      description =
+          "Allows a publisher to sign components whose names match a pattern. Signed by"
+              + " the fleet's root.",
+      mixinStandardHelpOptions = true)
+  int delegate(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Mixin SigningOptions by,
+      @Parameters(paramLabel = "PATTERN") String pattern,
+      @Parameters(paramLabel = "PUB") Path publisher,
+      @Option(
+              names = "--threshold",
+              paramLabel = "N",
+              description =
+                  "How many publishers must sign each release of these names (default:"
+                      + " ${DEFAULT-VALUE}). It can never be lowered.",
+              defaultValue = "1")
+          int threshold) {
+    return say(
+        fleet,
+        output,
+        by,
+        fleet.rootKeyFile(),
+        () ->
+            new ReleaseStatement.Delegate(
+                new NamePattern(pattern), PublicKeys.read(publisher), threshold));
+  }
+
+  @Command(
+      name = "bound",
+      description =
+          "Limits the versions of the matching components that may run, whatever is"
+              + " published. Signed by the directors.",
+      mixinStandardHelpOptions = true)
+  int bound(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Mixin SigningOptions by,
+      @Parameters(paramLabel = "PATTERN") String pattern,
+      @Parameters(
+              paramLabel = "RANGE",
+              description = "A version range such as [1.2.0,2.0.0); * removes the bound.")
+          String range) {
+    return say(
+        fleet,
+        output,
+        by,
+        fleet.rootKeyFile(),
+        () ->
+            new ReleaseStatement.Bound(
+                // Not what nodes say of it: a number that is too high would come true one day.
+                new NamePattern(pattern),
+                VersionRange.parse(range),
+                Statements.log(fleet).head().lastIndex()));
+  }
+
+  @Command(
+      name = "publish",
+      description = "Publishes a bundle and copies or uploads it to the fleet.",
+      mixinStandardHelpOptions = true)
+  int publish(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "FILE") Path file,
+      @Option(names = "--key", paramLabel = "KEY", required = true) Path key) {
+    SigningKey publisher = keys.read(key);
+    PrintWriter err = spec.commandLine().getErr();
+    JsonNode answer =
+        Ticker.during(
+            status ->
+                publish(
+                    fleet,
+                    file,
+                    key,
+                    publisher,
+                    status,
+                    warning -> err.println("warning: " + warning)),
+            new ProgressLines(err, "publish: "));
+    int machines = answer.at("/facts/machines").asInt(1);
+    String stored = machines == 1 ? "one machine has it" : machines + " machines have it";
+    return print(
+        SigningOptions.done(output, "%s is published, and %s.".formatted(file, stored), answer));
+  }
+
+  PrivateKeys keys() {
+    return keys;
+  }
+
+  JsonNode publish(
+      FleetOptions fleet,
+      Path file,
+      Path key,
+      SigningKey publisher,
+      Consumer<String> status,
+      Consumer<String> warnings) {
+    status.accept("checking " + file);
+    try (BundleReader bundle = BundleReader.open(file)) {
+      VerifiedManifest manifest = new SignedBy(key, publisher.publicKeys()).verified(file, bundle);
+      bundle.verifyContent(manifest);
+      PublishedPins.check(file, bundle, manifest).ifPresent(warnings);
+      SignedStatement signed =
+          SignedStatement.sign(
+              ReleaseStatement.Publish.of(manifest), Statements.fleetOf(fleet), publisher);
+      if (fleet.sharedDirectory().isEmpty()) {
+        return new BundleTransfer(fleet.client(), status)
+            .publish(file, manifest.manifest(), signed);
+      }
+      JsonNode answer = publish(fleet, file, manifest.manifest().root(), signed, status);
+      return fleet.hasOtherMachines()
+          ? new BundleTransfer(fleet.client(), status).withSecondCopy(manifest.manifest(), answer)
+          : answer;
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be published: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+  }
+
+  @Command(
+      name = "yank",
+      description =
+          "Withdraws a release from new tasks. Running tasks have 'drain-deadline' (10"
+              + " minutes) to finish, then they are placed again.",
+      mixinStandardHelpOptions = true)
+  int yank(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Mixin SigningOptions by,
+      @Parameters(paramLabel = "COMPONENT") String component,
+      @Parameters(paramLabel = "VERSION") String version,
+      @Option(names = "--reason", required = true) String reason) {
+    return say(
+        fleet,
+        output,
+        by,
+        null,
+        () ->
+            new ReleaseStatement.Yank(new ComponentId(component), Version.parse(version), reason));
+  }
+
+  @Command(
+      name = "revoke",
+      description = "Revokes a dangerous release: it is stopped at once on every node.",
+      mixinStandardHelpOptions = true)
+  int revoke(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Mixin SigningOptions by,
+      @Parameters(paramLabel = "COMPONENT") String component,
+      @Parameters(paramLabel = "VERSION") String version,
+      @Option(names = "--reason", required = true) String reason) {
+    return say(
+        fleet,
+        output,
+        by,
+        null,
+        () ->
+            new ReleaseStatement.Revoke(
+                new ComponentId(component), Version.parse(version), reason));
+  }
+
+  private int say(
+      FleetOptions fleet,
+      OutputOptions output,
+      SigningOptions by,
+      @Nullable Path usual,
+      Supplier<ReleaseStatement> statement) {
+    try {
+      return print(by.tell(fleet, output, statement.get(), keys, usual));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static JsonNode publish(
+      FleetOptions fleet, Path file, Digest root, SignedStatement signed, Consumer<String> status)
+      throws IOException {
+    FleetSource source = new FleetSource(fleet.directory().orElseThrow().source());
+    status.accept("copying it to the fleet's source");
+    // The bytes are there before anybody can ask for them, and go when nobody ever will.
+    FleetSource.Place place = source.put(file, root);
+    status.accept("waiting for the release log");
+    try {
+      JsonNode answer = Statements.send(fleet, signed);
+      // Another, refused publication of the same content may have taken it away meanwhile.
+      source.put(file, root);
+      return answer;
+    } catch (UndecidedException e) {
+      throw new UndecidedException(
+          "%s; the release may or may not be published, so %s is kept: publish it again"
+              .formatted(e.getMessage(), place.file()),
+          e);
+    } catch (RefusedException e) {
+      place.giveBack();
+      throw e;
+    }
+  }
+
+  private int print(String text) {
+    spec.commandLine().getOut().println(text);
+    return ExitCodes.DONE;
+  }
+}

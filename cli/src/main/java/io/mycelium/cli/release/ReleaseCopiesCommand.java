@@ -1,0 +1,295 @@
+package io.mycelium.cli.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.statement.MavenTarget;
+import io.mycelium.cli.task.TaskWaiting;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.source.BundleTarget;
+import io.mycelium.distribution.source.DirectorySource;
+import io.mycelium.distribution.source.DirectoryTarget;
+import io.mycelium.distribution.source.MavenCoordinates;
+import io.mycelium.distribution.source.SourceSettings;
+import io.mycelium.distribution.source.Sources;
+import io.mycelium.distribution.source.StatementFile;
+import io.mycelium.distribution.source.access.Addresses;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.Ticker;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs of {@code release} that copy releases as they are; they need no key. */
+public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
+  private static final String WHICH = "Only the bundles of these components.";
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec copiesSpec;
+
+  @Command(
+      name = "mirror",
+      description = "Copies the bundles of the releases to a trusted source.",
+      mixinStandardHelpOptions = true)
+  public int mirror(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Mixin SourceOptions source,
+      @Option(
+              names = "--to",
+              paramLabel = "ADDRESS",
+              required = true,
+              description = "For example oci://registry.example/fleet/bundles.")
+          String to,
+      @Parameters(paramLabel = "COMPONENT", arity = "0..*", description = WHICH)
+          @Nullable Set<String> components) {
+    List<String> leftOut = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
+    URI address = address(to);
+    try (BundleTarget target = target(source.of(address))) {
+      int done =
+          with(
+              fleet,
+              output,
+              releases -> {
+                List<Release> chosen =
+                    FleetReleases.usable(releases.log(), chosen(components)).stream()
+                        .filter(release -> isFoundIn(address, release, leftOut::add))
+                        .filter(release -> releases.has(release, missing::add))
+                        .toList();
+                int added = releases.copyTo(target, chosen);
+                return Map.of(
+                    "to", Addresses.shown(address), "bundles", chosen.size(), "new-bundles", added);
+              });
+      leftOut.forEach(copiesSpec.commandLine().getErr()::println);
+      return exitCode(missing, done);
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Command(
+      name = "export",
+      description = "Writes the release log and the bundles to a folder for offline transfer.",
+      mixinStandardHelpOptions = true)
+  public int export(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "FOLDER") Path folder,
+      @Parameters(paramLabel = "COMPONENT", arity = "0..*", description = WHICH)
+          @Nullable Set<String> components) {
+    List<String> missing = new ArrayList<>();
+    int done =
+        with(
+            fleet,
+            output,
+            releases -> {
+              ReleaseLog log = releases.log();
+              List<Release> chosen =
+                  FleetReleases.usable(log, chosen(components)).stream()
+                      .filter(release -> releases.has(release, missing::add))
+                      .toList();
+              try (DirectoryTarget target = new DirectoryTarget(folder)) {
+                Files.createDirectories(folder);
+                releases.copyTo(target, chosen);
+                StatementFile.write(log, folder.resolve(StatementFile.NAME));
+              } catch (IOException e) {
+                throw new RefusedException("%s can't be written: %s".formatted(folder, e), e);
+              }
+              return Map.of(
+                  "to",
+                  folder.toString(),
+                  "statements",
+                  log.head().lastIndex(),
+                  "bundles",
+                  chosen.size());
+            });
+    return exitCode(missing, done);
+  }
+
+  @Command(
+      name = "import",
+      description = "Imports a folder that 'export' wrote in another part of the same fleet.",
+      mixinStandardHelpOptions = true)
+  public int importFrom(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "FOLDER") Path folder) {
+    List<String> refused = new ArrayList<>();
+    int done =
+        with(
+            fleet,
+            output,
+            releases -> {
+              ReleaseLog log = read(folder, fleet.root());
+              List<Release> brought =
+                  FleetReleases.usable(log, Set.of()).stream()
+                      .filter(release -> FleetReleases.isIn(folder, release))
+                      .toList();
+              // The bytes are there before anybody can ask for them.
+              releases.copyFrom(new DirectorySource(folder), brought);
+              int added =
+                  releases.append(
+                      log,
+                      (index, why) ->
+                          refused.add("statement %d is refused: %s".formatted(index, why)));
+              releases.upload(folder, brought, refused::add);
+              return Map.of(
+                  "from",
+                  folder.toString(),
+                  "new-statements",
+                  added,
+                  "refused-statements",
+                  refused.size(),
+                  "bundles",
+                  brought.size());
+            });
+    return exitCode(refused, done);
+  }
+
+  /** The exit code of a verb that has gone on after failures, which are said now. */
+  private int exitCode(List<String> failures, int done) {
+    failures.forEach(copiesSpec.commandLine().getErr()::println);
+    return failures.isEmpty() ? done : ExitCodes.FAILED;
+  }
+
+  @Command(
+      name = "preheat",
+      description =
+          "Downloads a release's bundle to nodes in each zone before a task needs it,"
+              + " without loading it.",
+      mixinStandardHelpOptions = true)
+  public int preheat(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "COMPONENT") String component,
+      @Parameters(paramLabel = "VERSION") String version,
+      @Option(
+              names = "--zones",
+              paramLabel = "ZONE",
+              split = ",",
+              description = "In these zones only, separated by commas.")
+          @Nullable List<String> zones,
+      @Option(
+              names = "--copies",
+              paramLabel = "N",
+              defaultValue = "1",
+              description = "The number of nodes in each zone (default: ${DEFAULT-VALUE}).")
+          int copies,
+      @Mixin TaskWaiting waiting)
+      throws InterruptedException {
+    ApiClient client = fleet.client();
+    byte[] order =
+        Json.write(
+                Map.of(
+                    "version",
+                    version,
+                    "zones",
+                    zones == null ? List.of() : zones,
+                    "copies",
+                    copies))
+            .getBytes(StandardCharsets.UTF_8);
+    JsonNode ordered =
+        client.post(
+            "/v1/components/%s/preheat".formatted(Names.part(component)),
+            "application/json",
+            order);
+    PrintWriter err = copiesSpec.commandLine().getErr();
+    ordered.path("facts").path("shortages").forEach(shortage -> err.println(shortage.asText()));
+    Preheat preheat = new Preheat(client, ordered);
+    if (waiting.isWanted()) {
+      preheat.await(waiting.limit(), new ProgressLines(err, ""));
+    }
+    copiesSpec.commandLine().getOut().println(output.list(preheat.items(), Preheat.COLUMNS));
+    return !waiting.isWanted() || preheat.isDone() ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+
+  /** Parsed here, because picocli would print a malformed address with its password. */
+  private URI address(String text) {
+    try {
+      return Addresses.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(copiesSpec.commandLine(), "--to: " + e.getMessage(), e);
+    }
+  }
+
+  private static BundleTarget target(SourceSettings source) {
+    return MavenCoordinates.isMaven(source.address())
+        ? new MavenTarget(source)
+        : Sources.target(source);
+  }
+
+  /** Whether nodes will find a release there; if not, says why. */
+  private static boolean isFoundIn(URI address, Release release, Consumer<String> why) {
+    Manifest manifest = release.verified().manifest();
+    if (!MavenCoordinates.isMaven(address) || !MavenTarget.renames(manifest.version())) {
+      return true;
+    }
+    why.accept(
+        ("%s is skipped: Maven renames snapshots, so nodes could not find it; publish it"
+                + " under another version")
+            .formatted(ContentLayout.of(manifest).name()));
+    return false;
+  }
+
+  private static ReleaseLog read(Path folder, PublicKeySet root) {
+    Path file = folder.resolve(StatementFile.NAME);
+    try {
+      return StatementFile.read(file, root.id());
+    } catch (VerificationException e) {
+      throw new RefusedException(
+          ("%s is not from this fleet: %s; publish another fleet's releases again here, with"
+                  + " a key authorized by 'release delegate'")
+              .formatted(file, e.getMessage()),
+          e);
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+  }
+
+  private static Set<String> chosen(@Nullable Set<String> components) {
+    return components == null ? Set.of() : components;
+  }
+
+  private int with(
+      FleetOptions fleet, OutputOptions output, Function<FleetReleases, Map<String, Object>> work) {
+    PrintWriter err = copiesSpec.commandLine().getErr();
+    Map<String, Object> done =
+        Ticker.during(
+            status -> work.apply(new FleetReleases(fleet, status)), new ProgressLines(err, ""));
+    JsonNode answer = Json.MAPPER.valueToTree(new Resource("copies", done));
+    copiesSpec.commandLine().getOut().println(output.one(answer));
+    return ExitCodes.DONE;
+  }
+}

@@ -1,0 +1,143 @@
+package io.mycelium.cli.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.cli.client.PublicKeys;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.statement.ProofFile;
+import io.mycelium.distribution.TextFile;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseProof;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Shows that a release is in the release log, to people who do not have the log. */
+@Command(
+    name = "proof",
+    description =
+        "Proves that a release is in the release log, and shows its witnesses. With -o"
+            + " json, prints a proof that anyone can check offline with --verify.",
+    mixinStandardHelpOptions = true)
+final class ReleaseProofCommand implements Callable<Integer> {
+  /** A proof with a release of the largest size and as many delegations as one may have. */
+  private static final long MAX_BYTES = 64L << 20;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(paramLabel = "COMPONENT", index = "0", arity = "0..1")
+  private @Nullable String component;
+
+  @Parameters(paramLabel = "VERSION", index = "1", arity = "0..1")
+  private @Nullable String version;
+
+  @Option(
+      names = "--verify",
+      paramLabel = "FILE",
+      description = "Verifies a proof file offline instead.")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--root",
+      paramLabel = "PUB",
+      description =
+          "The fleet's first root key, root.pub (default: the one in the fleet directory).")
+  private @Nullable Path root;
+
+  @Option(
+      names = "--witness",
+      paramLabel = "WHO",
+      description =
+          "With --verify: a witness that you trust and that must have signed the log"
+              + " containing the release. A node id, or the public key of an external witness;"
+              + " may be repeated, and all must have signed.")
+  private @Nullable List<String> witnesses;
+
+  @Override
+  public Integer call() {
+    PublicKeySet first = FleetReleases.firstKey(fleet, root);
+    JsonNode proof = file == null ? made(first) : read(file);
+    Resource checked = ProofFile.check(proof, first.id(), trusted());
+    // Whoever wants the file gets the file; people get what it is worth.
+    boolean isFile = file == null && output.isForPrograms();
+    spec.commandLine()
+        .getOut()
+        .println(output.one(isFile ? proof : Json.MAPPER.valueToTree(checked)));
+    return ExitCodes.DONE;
+  }
+
+  private Set<String> trusted() {
+    if (witnesses == null) {
+      if (file != null) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "name a node or an external witness that you trust with --witness: without one,"
+                + " any publisher could forge a release log");
+      }
+      return Set.of();
+    }
+    try {
+      return witnesses.stream()
+          .map(witness -> PublicKeys.id(witness).hex())
+          .collect(Collectors.toSet());
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private JsonNode made(PublicKeySet first) {
+    if (component == null || version == null) {
+      throw new ParameterException(
+          spec.commandLine(), "missing release: give COMPONENT and VERSION, or --verify FILE");
+    }
+    ApiClient client = fleet.client();
+    ReleaseLog log = FleetReleases.log(client, first);
+    try {
+      ReleaseProof proof = ReleaseProof.of(log, new ComponentId(component), Version.parse(version));
+      JsonNode witnesses = client.get("/v1/witnesses").path("items");
+      return ProofFile.of(component + "@" + version, proof, log, witnesses);
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static JsonNode read(Path file) {
+    try {
+      long size = Files.size(file);
+      if (size > MAX_BYTES) {
+        throw new RefusedException(
+            "%s has %d bytes; a proof has at most %d".formatted(file, size, MAX_BYTES));
+      }
+      return Json.MAPPER.readTree(TextFile.read(file));
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.mycelium.cli.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ResourceKind;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs of {@code release} that say which versions are used; they need no key. */
+public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
+    permits ReleaseCommand {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec rulesSpec;
+
+  @Command(
+      name = "policy",
+      description =
+          "Sets a component's update policy: how far and when it is updated automatically.",
+      mixinStandardHelpOptions = true)
+  public int policy(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "COMPONENT") String component,
+      @Parameters(
+              paramLabel = "POLICY",
+              description =
+                  "manual, patch, minor or always (the newest version, as without a" + " policy).")
+          String policy,
+      @Option(
+              names = "--window",
+              paramLabel = "WINDOW",
+              description =
+                  "A maintenance window, such as 'Mon-Fri 22:00-04:00 Europe/Berlin';"
+                      + " may be repeated.")
+          @Nullable List<String> windows,
+      @Option(
+              names = "--from",
+              paramLabel = "VERSION",
+              description =
+                  "The base version for the policy (default: the fleet's current version).")
+          @Nullable String from) {
+    Map<String, Object> order = new LinkedHashMap<>();
+    order.put("policy", policy);
+    order.put("windows", windows == null ? List.of() : windows);
+    order.put("from", from == null ? "" : from);
+    return post(fleet, output, component, "policy", order);
+  }
+
+  @Command(
+      name = "pin",
+      description = "Pins a component to a version: new tasks use no other.",
+      mixinStandardHelpOptions = true)
+  public int pin(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "COMPONENT") String component,
+      @Parameters(paramLabel = "VERSION") String version,
+      @Option(
+              names = "--on",
+              paramLabel = "NODE",
+              description = "On this node only: an id, or a name like node-2.")
+          @Nullable String node) {
+    Map<String, Object> order = new LinkedHashMap<>();
+    order.put("version", version);
+    order.put("node", id(fleet, node));
+    return post(fleet, output, component, "pin", order);
+  }
+
+  @Command(name = "unpin", description = "Removes a pin.", mixinStandardHelpOptions = true)
+  public int unpin(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "COMPONENT") String component,
+      @Option(
+              names = "--on",
+              paramLabel = "NODE",
+              description = "Removes the pin for this node: an id, or a name like node-2.")
+          @Nullable String node) {
+    return post(fleet, output, component, "unpin", Map.of("node", id(fleet, node)));
+  }
+
+  @Command(
+      name = "check",
+      description =
+          "Lists loaded or cached components that have a newer version, with the update"
+              + " decision for each.",
+      mixinStandardHelpOptions = true)
+  public int check(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
+    JsonNode items = fleet.client().get(Names.path(ResourceKind.UPDATES)).path("items");
+    rulesSpec.commandLine().getOut().println(output.list(items, ResourceKind.UPDATES.columns()));
+    return ExitCodes.DONE;
+  }
+
+  private static String id(FleetOptions fleet, @Nullable String node) {
+    return node == null ? "" : fleet.nodeId(node);
+  }
+
+  private int post(
+      FleetOptions fleet,
+      OutputOptions output,
+      String component,
+      String verb,
+      Map<String, Object> order) {
+    JsonNode answer =
+        fleet
+            .client()
+            .post(
+                "/v1/components/%s/%s".formatted(Names.part(component), verb),
+                "application/json",
+                Json.write(order).getBytes(StandardCharsets.UTF_8));
+    rulesSpec.commandLine().getOut().println(output.one(answer));
+    return ExitCodes.DONE;
+  }
+}

@@ -1,0 +1,146 @@
+package io.mycelium.cli.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.FleetReleases;
+import io.mycelium.cli.keys.PrivateKeys;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.TreeHead;
+import io.mycelium.distribution.release.WitnessedHead;
+import io.mycelium.distribution.trust.KeyId;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Signs how far the release log goes, outside of the fleet. What it has signed the last time is all
+ * that it remembers, and all that it needs: it never signs a log that does not go on from there.
+ */
+@Command(
+    name = "witness",
+    description =
+        "Verifies the whole release log, from any machine, and signs its head as an"
+            + " external witness. The fleet's root names the witnesses with 'keys rotate"
+            + " --witness'.",
+    mixinStandardHelpOptions = true)
+public final class ReleaseWitnessCommand implements Callable<Integer> {
+  private final PrivateKeys keys;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(
+      paramLabel = "FILE",
+      description =
+          "The file for the signed head, from which the previous head is also read. Keep it"
+              + " on this machine and distribute copies.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      required = true,
+      description = "The witness's private key.")
+  private Path key = Path.of("");
+
+  @Option(
+      names = "--root",
+      paramLabel = "PUB",
+      description =
+          "The fleet's first root key, root.pub (default: the one in the fleet directory).")
+  private @Nullable Path root;
+
+  public ReleaseWitnessCommand(PrivateKeys keys) {
+    this.keys = keys;
+  }
+
+  @Override
+  public Integer call() {
+    SigningKey witness = keys.read(key);
+    PublicKeySet first = FleetReleases.firstKey(fleet, root);
+    ReleaseLog log = FleetReleases.log(fleet.client(), first);
+    Instant now = InstantSource.system().instant();
+    if (Files.exists(file)) {
+      requireContinued(log, before(first.id(), witness));
+    }
+    write(WitnessedHead.sign(first.id(), log.head(), now, witness));
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("witness", witness.id().hex());
+    facts.put("index", log.head().lastIndex());
+    facts.put("head", log.head().root().hex());
+    facts.put("at", now.toString());
+    JsonNode signed = Json.MAPPER.valueToTree(new Resource(witness.id().hex(), facts));
+    spec.commandLine().getOut().println(output.one(signed));
+    return ExitCodes.DONE;
+  }
+
+  private WitnessedHead before(KeyId fleetId, SigningKey witness) {
+    try {
+      return WitnessedHead.verify(
+          Files.readAllBytes(file),
+          fleetId,
+          id -> {
+            if (!id.equals(witness.id())) {
+              throw new RefusedException(
+                  "%s was signed by key %s, not by %s".formatted(file, id, witness.id()));
+            }
+            return witness.publicKeys();
+          });
+    } catch (IOException | VerificationException e) {
+      throw new RefusedException(
+          "%s, which holds this witness's last signed head, can't be read: %s"
+              .formatted(file, e.getMessage()),
+          e);
+    }
+  }
+
+  private static void requireContinued(ReleaseLog log, WitnessedHead before) {
+    TreeHead seen = before.head();
+    if (log.head().lastIndex() < seen.lastIndex()) {
+      throw new RefusedException(
+          ("the log was rolled back: this witness signed %d statements at %s, but the fleet"
+                  + " returned %d; nothing was signed")
+              .formatted(seen.lastIndex(), before.at(), log.head().lastIndex()));
+    }
+    if (!log.rootAt(seen.lastIndex()).equals(seen.root())) {
+      throw new RefusedException(
+          ("the log differs from the one this witness signed at %s: head at %d was %s, is"
+                  + " %s; nothing was signed")
+              .formatted(before.at(), seen.lastIndex(), seen.root(), log.rootAt(seen.lastIndex())));
+    }
+  }
+
+  private void write(byte[] signed) {
+    try {
+      DurableFile.replace(file, signed);
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be written: %s".formatted(file, RefusedException.reason(e)), e);
+    }
+  }
+}

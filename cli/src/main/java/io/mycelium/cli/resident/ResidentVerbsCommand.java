@@ -1,0 +1,45 @@
+package io.mycelium.cli.resident;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.ResourceKind;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The verbs of residents. */
+@Command(
+    name = "resident",
+    description = "Keeps a component running on selected nodes.",
+    mixinStandardHelpOptions = true,
+    subcommands = ResidentAddCommand.class)
+public final class ResidentVerbsCommand implements Runnable {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "missing command: add or remove");
+  }
+
+  @Command(
+      name = "remove",
+      description = "Cancels a resident's tasks, and removes it when they have ended.",
+      mixinStandardHelpOptions = true)
+  int remove(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = "The resident's whole name.") String name) {
+    String path = "%s/%s/remove".formatted(Names.path(ResourceKind.RESIDENTS), Names.part(name));
+    JsonNode answer = fleet.client().post(path, "application/json", new byte[0]);
+    spec.commandLine().getOut().println(output.one(answer));
+    return ExitCodes.DONE;
+  }
+}

@@ -1,0 +1,138 @@
+package io.mycelium.cli.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.operator.RefusedException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Tests, sets, shows and clears the security policy. */
+@Command(
+    name = "policy",
+    description = "Manages the security policy: rules for admitting tasks and loading components.",
+    footer =
+        "%nA policy has one rule a line, and the first that matches decides:%n"
+            + "  deny task no-vms: principal.name == 'ci' && component.name == 'vm-manager'%n"
+            + "  deny load dmz-isolated: node.zone == 'dmz' && tier == 'layer'",
+    mixinStandardHelpOptions = true)
+public final class PolicyCommand implements Runnable {
+
+  private static final String PATH = "/v1/policy";
+  private static final String FILE = "The rules; - for standard input.";
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(), "missing command: test, set, show, history or clear");
+  }
+
+  @Command(
+      name = "test",
+      description = "Shows which recent tasks the rules would have denied, and changes nothing.",
+      mixinStandardHelpOptions = true)
+  int test(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "FILE", description = FILE) Path file,
+      @Option(
+              names = "--tasks",
+              paramLabel = "N",
+              description = "How many tasks to try (default: ${DEFAULT-VALUE}).",
+              defaultValue = "1000")
+          int tasks) {
+    Map<String, Object> input = Map.of("rules", Documents.read(file), "tasks", tasks);
+    JsonNode report = Documents.post(fleet.client(), "/policy/test", input);
+    return print(
+        output.report(
+            report, List.of("task", "principal", "action", "component", "rule", "error")));
+  }
+
+  @Command(
+      name = "set",
+      description = "Replaces the policy. Needs the role admin.",
+      mixinStandardHelpOptions = true)
+  int set(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "FILE", description = FILE) Path file) {
+    byte[] rules = Documents.read(file).getBytes(UTF_8);
+    JsonNode answer = fleet.client().post(PATH, "text/plain", rules);
+    String state = isChanged(answer) ? " is in force" : " already has these rules";
+    return print(output.done(answer, "security policy " + Names.fact(answer, "version") + state));
+  }
+
+  @Command(
+      name = "clear",
+      description = "Removes the policy, even if security-services is down. Needs the role admin.",
+      mixinStandardHelpOptions = true)
+  int clear(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
+    JsonNode answer = fleet.client().post(PATH + "/clear", "text/plain", new byte[0]);
+    return print(
+        output.done(
+            answer,
+            isChanged(answer) ? "cleared the security policy" : "no security policy is set"));
+  }
+
+  @Command(
+      name = "show",
+      description = "Prints the rules in force, or those of an earlier version.",
+      mixinStandardHelpOptions = true)
+  int show(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "VERSION", arity = "0..1") @Nullable Long version) {
+    JsonNode shown =
+        versions(fleet)
+            .valueStream()
+            .filter(each -> version == null || each.at("/facts/version").asLong() == version)
+            .reduce((_, later) -> later)
+            .filter(each -> !Names.fact(each, "rules").isEmpty())
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        version == null
+                            ? "no security policy is set"
+                            : "there are no rules of version %d; see 'mycelium policy history'"
+                                .formatted(version)));
+    return print(output.done(shown, Names.fact(shown, "rules").stripTrailing()));
+  }
+
+  @Command(
+      name = "history",
+      description = "Lists who set or cleared the policy, and when.",
+      mixinStandardHelpOptions = true)
+  int history(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
+    return print(output.list(versions(fleet), List.of("version", "change", "principal", "at")));
+  }
+
+  private static JsonNode versions(FleetOptions fleet) {
+    return fleet.client().get(PATH).path("items");
+  }
+
+  private static boolean isChanged(JsonNode answer) {
+    return answer.at("/facts/changed").asBoolean();
+  }
+
+  private int print(String text) {
+    spec.commandLine().getOut().println(text);
+    return ExitCodes.DONE;
+  }
+}

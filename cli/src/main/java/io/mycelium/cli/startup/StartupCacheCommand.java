@@ -1,0 +1,112 @@
+package io.mycelium.cli.startup;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Makes the start-up cache: a node starts, answers, fetches, runs and serves components, and leaves
+ * in good order, and its JVM writes down what it has loaded and compiled. Run by the launcher,
+ * which also tells the JVMs which file to write.
+ */
+@Command(name = "startup-cache", hidden = true)
+public final class StartupCacheCommand implements Callable<Integer> {
+  private static final double MEBI = 1024.0 * 1024;
+
+  /** Enough that the JVM compiles what hashes and writes it. */
+  private static final int CONTENT_BYTES = 16 << 20;
+
+  private static final String PEER = "node-2";
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "The cache file that the node writes.")
+  private Path cache = Path.of("");
+
+  @Option(
+      names = "--home",
+      paramLabel = "DIR",
+      description = "The project directory with the built components.",
+      defaultValue = "${env:MYCELIUM_HOME}")
+  private Path home = Path.of("");
+
+  private final Supplier<CommandLine> program;
+
+  /** One that gives its verbs to this program. */
+  public StartupCacheCommand(Supplier<CommandLine> program) {
+    this.program = program;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    PrintWriter err = spec.commandLine().getErr();
+    try (TemporaryFleet fleet = new TemporaryFleet(program, 2, "")) {
+      err.println("  two nodes have started");
+      fleet.run("get", "nodes");
+      fleet.run("describe", "nodes", fleet.node().node());
+      fleet.run("events");
+      runComponents(fleet);
+      err.println("  they have exchanged components");
+      fleet.endNode();
+    } catch (RunFailedException e) {
+      err.println("mycelium: " + e.getMessage());
+      return 1;
+    }
+    if (!Files.exists(cache)) {
+      err.println("mycelium: the node's JVM has not written %s".formatted(cache));
+      return 1;
+    }
+    err.println("  %.0f MB".formatted(Files.size(cache) / MEBI));
+    return 0;
+  }
+
+  /** The first node has one release from its peer, and gives it another that it has brought. */
+  private void runComponents(TemporaryFleet fleet) throws IOException {
+    fleet.run("keys", "generate", fleet.file("publisher").toString());
+    fleet.run("release", "delegate", EmptyBundle.COMPONENT, fleet.file("publisher.pub").toString());
+    runRelease(fleet, "1.0.0", List.of(PEER, TemporaryFleet.NODE));
+    runRelease(fleet, "2.0.0", List.of(TemporaryFleet.NODE, PEER));
+  }
+
+  private void runRelease(TemporaryFleet fleet, String version, List<String> nodes)
+      throws IOException {
+    byte[] content = new byte[CONTENT_BYTES];
+    new SplittableRandom(version.hashCode()).nextBytes(content);
+    Path folder = fleet.file(version);
+    EmptyBundle.in(home).copy(folder, version, content);
+    String key = fleet.file("publisher.key").toString();
+    String bundle = fleet.file(version + ".bundle").toString();
+    fleet.run("bundle", "create", folder.toString(), "--key", key, "-o", bundle);
+    fleet.run("release", "publish", bundle, "--key", key);
+    for (String node : nodes) {
+      fleet.run(
+          "task",
+          "submit",
+          "--component",
+          EmptyBundle.COMPONENT,
+          "--versions",
+          version,
+          "--operation",
+          EmptyBundle.OPERATION,
+          "--option",
+          "node=" + node,
+          "--wait");
+    }
+  }
+}

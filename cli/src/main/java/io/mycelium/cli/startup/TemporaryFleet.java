@@ -1,0 +1,165 @@
+package io.mycelium.cli.startup;
+
+import io.mycelium.cli.Verbs;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.warden.WardenClient;
+import io.mycelium.machine.warden.WardenState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+
+/** A fleet in a directory of its own, both gone when it is closed. */
+public final class TemporaryFleet implements AutoCloseable {
+  /** The first node. */
+  public static final String NODE = "node-1";
+
+  /**
+   * What is measured begins when all nodes are there. On a busy machine that takes its time, in
+   * which none must be taken for dead.
+   */
+  private static final String PATIENT =
+      """
+      mycelium.start-limit = 10m
+      pekko.cluster.failure-detector.acceptable-heartbeat-pause = 2m
+      """;
+
+  /** How long a node may take to end, a cache that it makes included. */
+  private static final Duration END_LIMIT = Duration.ofMinutes(5);
+
+  private static final Duration READY_LIMIT = Duration.ofMinutes(2);
+  private static final long LOOK_AGAIN_MS = 100;
+
+  private final Verbs verbs;
+  private final Path work;
+  private final Thread ending;
+
+  /** Starts one node; returns when it is ready. */
+  public TemporaryFleet(Supplier<CommandLine> program) throws IOException {
+    this(program, 1, "");
+  }
+
+  /**
+   * Starts so many nodes; returns when all are ready.
+   *
+   * @param settings of the fleet, as an operator writes them
+   */
+  public TemporaryFleet(Supplier<CommandLine> program, int nodes, String settings)
+      throws IOException {
+    this.work = Files.createTempDirectory("mycelium-bench");
+    this.verbs = new Verbs(program, data());
+    Files.createDirectories(data());
+    Files.writeString(data().resolve(FleetDirectory.OPERATOR_FILE), PATIENT + settings);
+    // Ctrl-C must not leave a fleet behind.
+    this.ending = Thread.ofPlatform().unstarted(this::stop);
+    Runtime.getRuntime().addShutdownHook(ending);
+    try {
+      run("up", "--nodes", Integer.toString(nodes), "--detach");
+    } catch (RunFailedException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** The fleet directory. */
+  public Path data() {
+    return work.resolve("fleet");
+  }
+
+  /** A file of the bench's own, beside the fleet. */
+  public Path file(String name) {
+    return work.resolve(name);
+  }
+
+  /** Runs a verb on this fleet, which must succeed. */
+  public void run(String... verb) {
+    String _ = output(verb);
+  }
+
+  /** The same; returns what it has printed. */
+  public String output(String... verb) {
+    Verbs.Ended ended = verbs.execute(List.of(verb));
+    if (ended.code() != 0) {
+      throw new RunFailedException(ended.toString());
+    }
+    return ended.output();
+  }
+
+  /** The node as its warden knows it. */
+  WardenState.NodeState node() {
+    return WardenState.read(data()).stream()
+        .flatMap(state -> state.nodes().stream())
+        .filter(each -> each.name().equals(NODE))
+        .findFirst()
+        .orElseThrow(() -> new RunFailedException("the fleet has no " + NODE));
+  }
+
+  /** Ends the node in good order, with all that it does at its end; it stays down. */
+  public void endNode() throws InterruptedException {
+    ProcessHandle process = process();
+    run("node-process", "end", NODE);
+    awaitDown(process);
+  }
+
+  /** Kills the node; it stays down. */
+  public void killNode() throws InterruptedException {
+    ProcessHandle process = process();
+    run("node-process", "hold", NODE);
+    run("node-process", "kill", NODE);
+    awaitDown(process);
+  }
+
+  private ProcessHandle process() {
+    return ProcessHandle.of(node().pid())
+        .orElseThrow(() -> new RunFailedException(NODE + " does not run"));
+  }
+
+  private void awaitDown(ProcessHandle process) throws InterruptedException {
+    await("the end of " + NODE, END_LIMIT, () -> process.isAlive() || node().pid() != 0);
+  }
+
+  /** Lets the node start; returns it when it is ready. */
+  public WardenState.NodeState startNode() throws InterruptedException {
+    run("node-process", "release", NODE);
+    await("READY of " + NODE, READY_LIMIT, () -> !node().isReady());
+    return node();
+  }
+
+  // What is awaited here is timed by the warden, so looking again now and then costs no accuracy.
+  private static void await(String what, Duration limit, BooleanSupplier goesOn)
+      throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    CountDownLatch never = new CountDownLatch(1);
+    while (goesOn.getAsBoolean()) {
+      if (System.nanoTime() - end > 0) {
+        throw new RunFailedException("%s was not seen within %s".formatted(what, limit));
+      }
+      if (never.await(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    }
+  }
+
+  private void stop() {
+    Optional<WardenClient> warden = WardenClient.find(data());
+    if (warden.isPresent()) {
+      warden.get().order("stop", "");
+      warden.get().awaitEnd(END_LIMIT);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    stop();
+    Runtime.getRuntime().removeShutdownHook(ending);
+    FileTree.delete(work);
+  }
+}

@@ -1,0 +1,90 @@
+package io.mycelium.cli.statement;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.trust.NamePattern;
+import io.mycelium.distribution.trust.TrustView;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Where one key is enough to make nodes run something: whoever steals it can do so, too. That is as
+ * it should be while a fleet has one owner.
+ */
+public final class LoneKeys {
+  /** The most patterns that are named. */
+  static final int MAX_PATTERNS = 5;
+
+  private LoneKeys() {}
+
+  /**
+   * What one key can do, each with what prevents it; empty if it can do nothing.
+   *
+   * @param rootKey where a new fleet has the private half of its first root key
+   */
+  public static List<String> in(ReleaseLog log, Path rootKey) {
+    List<String> found = new ArrayList<>();
+    if (log.root().root().threshold() == 1) {
+      boolean lies = log.root().root().keys().contains(log.firstKey()) && Files.exists(rootKey);
+      found.add(
+          ("a single key controls the root%s ('mycelium keys rotate KEY... --threshold 2'"
+                  + " requires two)")
+              .formatted(lies ? ", and is stored in " + rootKey : ""));
+    }
+    List<NamePattern> open = patterns(log);
+    if (!open.isEmpty()) {
+      found.add(
+          ("a single key can publish code that runs as %s ('mycelium release delegate"
+                  + " PATTERN KEY --threshold 2' requires two, 'mycelium release bound NAME"
+                  + " VERSION'"
+                  + " allows only one published version to run)")
+              .formatted(named(open)));
+    }
+    return found;
+  }
+
+  private static String named(List<NamePattern> patterns) {
+    String first =
+        patterns.stream()
+            .limit(MAX_PATTERNS)
+            .map(NamePattern::value)
+            .collect(Collectors.joining(", "));
+    int more = patterns.size() - MAX_PATTERNS;
+    return more > 0 ? "%s and %d more".formatted(first, more) : first;
+  }
+
+  private static List<NamePattern> patterns(ReleaseLog log) {
+    TrustView trust = log.trust();
+    List<Release.Bound> bounds = log.bounds();
+    return trust.keys().stream()
+        .flatMap(key -> trust.patternsOf(key).stream())
+        .distinct()
+        .filter(pattern -> pattern.covering().allMatch(each -> trust.thresholdOf(each) == 1))
+        .filter(pattern -> bounds.stream().noneMatch(bound -> isDecided(pattern, bound, log)))
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Whether a bound leaves nothing to publish: it allows one version, and that is there. Below a
+   * pattern of many names there are always new ones.
+   */
+  private static boolean isDecided(NamePattern pattern, Release.Bound bound, ReleaseLog log) {
+    if (pattern.isOfMany()) {
+      return false;
+    }
+    ComponentId component = new ComponentId(pattern.value());
+    VersionRange range = bound.range();
+    Version only = range.lower();
+    return only != null
+        && only.equals(range.upper())
+        && bound.pattern().matches(component)
+        && log.release(component, only).isPresent();
+  }
+}

@@ -1,0 +1,226 @@
+package io.mycelium.cli.task;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.task.FleetView.ReleaseFacts;
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.Display;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.TaskJson;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * The data that components keep on one node, reached through their operation {@code
+ * mycelium.drain}.
+ */
+public final class NodeData {
+  /** The limit of the steps that copy nothing. It includes loading the component. */
+  public static final Duration STEP_LIMIT = Duration.ofSeconds(60);
+
+  /** Progress is shown only for a wait that is longer than this. */
+  private static final Duration QUIET = Duration.ofSeconds(2);
+
+  private static final int MAX_NAMED = 20;
+
+  /** The steps of a component's operation for a drained or removed node. */
+  public enum Step {
+    /** Change nothing. */
+    CHECK,
+    /** Put no new copies there. */
+    DRAIN,
+    /** Move the last copies away. */
+    MOVE,
+    /** Use it again. */
+    RESUME,
+    /** Replace the copies that it had. */
+    REMOVED;
+
+    String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  private final ApiClient client;
+  private final String node;
+  private final CommandSpec command;
+  private boolean includesUnused;
+  private @Nullable List<String> components;
+
+  /** The data on the node with this id. Progress and notes go to the command's standard error. */
+  public NodeData(ApiClient client, String node, CommandSpec command) {
+    this.client = client;
+    this.node = node;
+    this.command = command;
+  }
+
+  /** From now on, also asks the components that have neither an instance nor a resident. */
+  public NodeData includingUnused() {
+    includesUnused = true;
+    components = null;
+    return this;
+  }
+
+  /** The components that declare the operation, and have an instance or a resident. */
+  public List<String> components() {
+    if (components == null) {
+      components =
+          client
+              .get("/v1/components")
+              .path("items")
+              .valueStream()
+              .filter(each -> each.at("/facts/operations").has(ReleaseFacts.DRAIN))
+              .filter(
+                  each ->
+                      includesUnused
+                          || each.at("/facts/instances").asInt() > 0
+                          || hasResident(each))
+              .map(each -> each.path("name").asText())
+              .toList();
+    }
+    return components;
+  }
+
+  private boolean hasResident(JsonNode component) {
+    return client
+        .get("/v1/residents")
+        .path("items")
+        .valueStream()
+        .anyMatch(each -> Names.fact(each, "component").equals(component.path("name").asText()));
+  }
+
+  /** Whether a task is a resident's that stays on a drained node. */
+  public boolean isServedBy(JsonNode task) {
+    return ResidentName.ofTask(new TaskId(task.path("name").asText())).isPresent()
+        && components().contains(Names.fact(task, "component"));
+  }
+
+  /**
+   * Refuses if the node has the last copy of something, or if that is not known.
+   *
+   * @param forced what {@code --force} does
+   */
+  public void requireNoLastCopy(String forced) throws InterruptedException {
+    Optional<String> problem = run(Step.CHECK, STEP_LIMIT);
+    if (problem.isPresent()) {
+      throw new RefusedException(
+          "%s. Nothing was changed; --force %s".formatted(problem.get(), forced));
+    }
+  }
+
+  /** Runs a step whose outcome does not decide the command's, and prints any problem. */
+  public void tell(Step step) throws InterruptedException {
+    run(step, STEP_LIMIT).ifPresent(this::note);
+  }
+
+  /** Prints a problem that does not fail the command. */
+  public void note(String problem) {
+    command.commandLine().getErr().printf("note: %s%n", TerminalText.line(problem)).flush();
+  }
+
+  /** Runs a step; returns the last copies that are left and the failures, if there are any. */
+  public Optional<String> run(Step step, Duration limit) throws InterruptedException {
+    List<String> problems = new ArrayList<>();
+    try {
+      for (String component : components()) {
+        problem(component, step, limit).ifPresent(problems::add);
+      }
+    } catch (RefusedException e) {
+      problems.add("the components that keep data on nodes can't be listed: " + e.getMessage());
+    }
+    return problems.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Display.of(command).named(String.join(". ", problems)));
+  }
+
+  private Optional<String> problem(String component, Step step, Duration limit)
+      throws InterruptedException {
+    try {
+      JsonNode result = ask(component, step, limit);
+      return result.path("last").isEmpty() || step == Step.RESUME
+          ? Optional.empty()
+          : Optional.of(lastCopies(result, step));
+    } catch (RefusedException e) {
+      String remedy =
+          step == Step.REMOVED
+              ? "repeat it with 'mycelium node remove %s --force'".formatted(node)
+              : "see 'mycelium get residents', and repeat the command";
+      return Optional.of(
+          "%s did not finish the step '%s' for its data on %s: %s; %s"
+              .formatted(component, step.text(), node, e.getMessage(), remedy));
+    }
+  }
+
+  private String lastCopies(JsonNode result, Step step) {
+    JsonNode last = result.path("last");
+    String remedy = result.path("remedy").asText();
+    return "%s %s the last copy of %s%s%s"
+        .formatted(
+            node,
+            step == Step.REMOVED ? "had" : "has",
+            last.valueStream()
+                .limit(MAX_NAMED)
+                .map(JsonNode::asText)
+                .collect(Collectors.joining(", ")),
+            last.size() > MAX_NAMED ? " and %d more".formatted(last.size() - MAX_NAMED) : "",
+            remedy.isEmpty() ? "" : "; " + remedy);
+  }
+
+  private JsonNode ask(String component, Step step, Duration limit) throws InterruptedException {
+    TaskId id = new TaskId("node-%s-%s".formatted(step.text(), UUID.randomUUID()));
+    byte[] input = Json.write(Map.of("node", node, "step", step.text())).getBytes(UTF_8);
+    Map<String, String> options =
+        step == Step.REMOVED
+            ? Map.of("not-on", node)
+            : Map.of("time-limit", limit.plus(STEP_LIMIT).toSeconds() + "s");
+    var task =
+        new TaskSubmission(id, "run-component", component, "*", ReleaseFacts.DRAIN, input, options);
+    var _ = client.postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
+    JsonNode ended = await(id, limit);
+    if (!Names.fact(ended, "state").equals("succeeded")) {
+      throw new RefusedException(Display.withoutFrames(Names.fact(ended, "reason")).strip());
+    }
+    try {
+      JsonNode result = Json.MAPPER.readTree(RunCommand.result(ended));
+      if (!result.path("last").isArray()) {
+        throw new RefusedException("the result of task %s has no list 'last'".formatted(id));
+      }
+      return result;
+    } catch (JsonProcessingException e) {
+      throw new RefusedException("the result of task %s is not JSON".formatted(id), e);
+    }
+  }
+
+  /** A task that is late is cancelled, so that it can't undo the step of a later command. */
+  private JsonNode await(TaskId id, Duration limit) throws InterruptedException {
+    try {
+      return new TaskWaiting(QUIET, command)
+          .await(client, id, new PrintWriter(Writer.nullWriter()));
+    } catch (RefusedException stillOpen) {
+      try {
+        return new TaskWaiting(limit, command).await(client, id, command.commandLine().getErr());
+      } catch (RefusedException late) {
+        var _ = client.postIdempotent("/v1/tasks/%s/cancel".formatted(id), new byte[0]);
+        throw late;
+      }
+    }
+  }
+}

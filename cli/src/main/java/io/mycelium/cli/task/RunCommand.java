@@ -1,0 +1,134 @@
+package io.mycelium.cli.task;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.SecondsConverter;
+import io.mycelium.cli.output.Display;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.TaskJson;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Runs one operation of a component and prints its result. */
+@Command(
+    name = "run",
+    description = "Runs an operation of a component, waits, and prints the result.",
+    footer = "%n'mycelium describe component NAME' lists the operations and their inputs.",
+    mixinStandardHelpOptions = true)
+public final class RunCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(index = "0", paramLabel = "COMPONENT")
+  private String component = "";
+
+  @Parameters(index = "1", paramLabel = "OPERATION")
+  private String operation = "";
+
+  @Parameters(
+      index = "2..*",
+      paramLabel = "KEY=VALUE",
+      description = "A field of the input; KEY:=JSON gives its value as JSON.")
+  private List<String> fields = new ArrayList<>();
+
+  @Option(names = "--versions", description = "The range of acceptable versions.")
+  private String versions = "*";
+
+  @Option(names = "--on", paramLabel = "NODE", description = "The node that must run the task.")
+  private @Nullable String on;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "How long to wait; the task goes on afterwards (default: ${DEFAULT-VALUE}).",
+      converter = SecondsConverter.class,
+      defaultValue = "300")
+  private Duration limit = Duration.ZERO;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ApiClient client = fleet.client();
+    TaskSubmission task = task(client);
+    ConsensusResident.ensureFor(component, operation, client, spec.commandLine().getErr());
+    var _ = client.postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
+    JsonNode ended =
+        new TaskWaiting(limit, spec).await(client, task.id(), spec.commandLine().getErr());
+    boolean succeeded = Names.fact(ended, "state").equals("succeeded");
+    if (output.isForPrograms()) {
+      spec.commandLine().getOut().println(output.one(ended));
+    } else if (succeeded) {
+      spec.commandLine().getOut().println(TerminalText.block(result(ended), 0));
+    } else {
+      throw new RefusedException(
+          "task %s %s: %s%s"
+              .formatted(
+                  task.id(),
+                  Names.fact(ended, "state"),
+                  Display.withoutFrames(Names.fact(ended, "reason")),
+                  ConsensusResident.problems(component, client)));
+    }
+    return succeeded ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+
+  private TaskSubmission task(ApiClient client) {
+    try {
+      JsonNode facts = client.get("/v1/components/" + new ComponentId(component)).path("facts");
+      // The operations are those of the latest release, and say nothing about another.
+      byte[] input =
+          versions.equals("*")
+              ? RunInput.of(facts.path("operations"), operation, fields)
+              : RunInput.of(Optional.empty(), fields);
+      return new TaskSubmission(
+          new TaskId("task-" + UUID.randomUUID()),
+          "run-component",
+          component,
+          versions,
+          operation,
+          input,
+          on == null ? Map.of() : Map.of("node", fleet.nodeId(on)));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** The result of a task that has succeeded, as text. */
+  public static String result(JsonNode task) {
+    JsonNode encoded = task.path("facts").path("result-base64");
+    if (encoded.isMissingNode()) {
+      return Names.fact(task, "result");
+    }
+    byte[] bytes = Base64.getDecoder().decode(encoded.asText());
+    String text = new String(bytes, UTF_8);
+    return Arrays.equals(text.getBytes(UTF_8), bytes)
+        ? text
+        : "(%d bytes that are not text; -o json shows them in Base64)".formatted(bytes.length);
+  }
+}

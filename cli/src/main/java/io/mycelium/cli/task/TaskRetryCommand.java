@@ -1,0 +1,48 @@
+package io.mycelium.cli.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.client.ApiClient;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Runs a failed or cancelled task again. */
+@Command(
+    name = "retry",
+    description = "Runs a failed or cancelled task again, under the same id.",
+    mixinStandardHelpOptions = true)
+final class TaskRetryCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+  @Mixin private final TaskWaiting waiting = new TaskWaiting();
+
+  @Parameters(paramLabel = "TASK")
+  private String task = "";
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ApiClient client = fleet.client();
+    String path = Names.path(client, ResourceKind.TASKS, task) + "/retry";
+    JsonNode answer = client.post(path, "application/json", new byte[0]);
+    if (waiting.isWanted()) {
+      TaskId whole = new TaskId(answer.path("name").asText());
+      answer = waiting.await(client, whole, spec.commandLine().getErr());
+    }
+    spec.commandLine().getOut().println(output.one(answer));
+    boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("succeeded");
+    return good ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+}

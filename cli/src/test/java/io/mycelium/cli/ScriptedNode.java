@@ -1,0 +1,80 @@
+package io.mycelium.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.mycelium.cli.keys.PrivateKeys;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.machine.identity.FleetDirectory;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import picocli.CommandLine;
+
+/** Runs commands against a server on loopback whose answers a test gives. */
+final class ScriptedNode implements AutoCloseable {
+  private final HttpServer server;
+  private final Path data;
+
+  /** The exit code of a command, and all that it has printed. */
+  record Ran(int code, String said) {}
+
+  /** The script gets the path and the body of a task; it answers with JSON, or with a status. */
+  ScriptedNode(Path data, BiFunction<String, JsonNode, Object> script) throws IOException {
+    this.data = data;
+    var _ = FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", exchange -> answer(exchange, script));
+    server.start();
+  }
+
+  private static void answer(HttpExchange exchange, BiFunction<String, JsonNode, Object> script)
+      throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    byte[] body = exchange.getRequestBody().readAllBytes();
+    Object answer =
+        script.apply(path, Json.MAPPER.readTree(path.equals("/v1/tasks") ? body : new byte[0]));
+    int status = answer instanceof Integer given ? given : 200;
+    Object error = Map.of("error", Map.of("code", "scripted", "message", "status " + status));
+    byte[] bytes = Json.write(status == 200 ? answer : error).getBytes(UTF_8);
+    exchange.sendResponseHeaders(status, bytes.length);
+    exchange.getResponseBody().write(bytes);
+    exchange.close();
+  }
+
+  static Map<String, Object> resource(String name, Map<String, ?> facts) {
+    return Map.of("name", name, "facts", facts);
+  }
+
+  static Map<String, Object> items(Object... resources) {
+    return Map.of("items", List.of(resources));
+  }
+
+  Ran run(String command) {
+    String[] words =
+        "%s --data %s --url http://127.0.0.1:%d"
+            .formatted(command, data, server.getAddress().getPort())
+            .split(" ", -1);
+    StringWriter said = new StringWriter();
+    CommandLine line = RootCommand.commandLineFor(new PrivateKeys(_ -> null, _ -> null), words);
+    line.setOut(new PrintWriter(said, true));
+    line.setErr(new PrintWriter(said, true));
+    int code = line.execute(words);
+    return new Ran(code, said.toString());
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}

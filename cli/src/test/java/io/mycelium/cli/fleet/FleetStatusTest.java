@@ -1,0 +1,31 @@
+package io.mycelium.cli.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.Names;
+import io.mycelium.fleet.api.Json;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+final class FleetStatusTest {
+  @Test
+  void olderNodes_areNoted_andTheFleetIsHealthy() throws IOException {
+    JsonNode nodes =
+        Json.MAPPER.readTree(
+            """
+            {"items": [
+              {"name": "a", "facts": {"name": "node-1", "state": "up", "version": "0.1.0"}},
+              {"name": "b", "facts": {"state": "lost", "removed": true}},
+              {"name": "c", "facts": {"state": "up"}}]}
+            """);
+    FleetStatus status = new FleetStatus();
+    status.nodes(nodes.path("items"));
+    status.versions(Names.resources(nodes));
+
+    assertThat(status.json().at("/facts/health").asText()).isEqualTo("healthy");
+    assertThat(status.json().at("/notes/0").asText())
+        .contains("but node-1 (up) has 0.1.0; start each with")
+        .doesNotContain("counts as");
+  }
+}

@@ -1,0 +1,75 @@
+package io.mycelium.fleet.api;
+
+import java.time.Instant;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which part of a list. Empty text and null filter nothing.
+ *
+ * @param state the state as the list shows it, in lower case
+ * @param node a node id
+ * @param since the earliest time, included
+ * @param until the latest time, excluded
+ * @param newestFirst whether the order is reversed
+ * @param limit the most items of a page; 0 for a list without pages
+ * @param cursor {@link ListPage#next} of the page before
+ * @param search a part of the name, in any case
+ */
+public record ListQuery(
+    String state,
+    String component,
+    String node,
+    @Nullable Instant since,
+    @Nullable Instant until,
+    boolean newestFirst,
+    int limit,
+    String cursor,
+    String search) {
+  /** The most items of a page. */
+  public static final int MAX_LIMIT = 10_000;
+
+  /** The whole list. */
+  public static final ListQuery ALL = new ListQuery("", "", "", null, null, false, 0, "");
+
+  /** Refuses a limit out of range and times in the wrong order. */
+  public ListQuery {
+    if (limit < 0 || limit > MAX_LIMIT) {
+      throw new IllegalArgumentException(
+          "limit %d is not within 1 to %d".formatted(limit, MAX_LIMIT));
+    }
+    if (since != null && until != null && since.isAfter(until)) {
+      throw new IllegalArgumentException(
+          "since (%s) is after until (%s); swap them".formatted(since, until));
+    }
+    search = search.strip().toLowerCase(Locale.ROOT);
+  }
+
+  /** A query without a search. */
+  public ListQuery(
+      String state,
+      String component,
+      String node,
+      @Nullable Instant since,
+      @Nullable Instant until,
+      boolean newestFirst,
+      int limit,
+      String cursor) {
+    this(state, component, node, since, until, newestFirst, limit, cursor, "");
+  }
+
+  /** The same with another size of its page. */
+  public ListQuery withLimit(int other) {
+    return new ListQuery(state, component, node, since, until, newestFirst, other, cursor, search);
+  }
+
+  /** Whether a name passes the search. */
+  public boolean finds(String name) {
+    return search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search);
+  }
+
+  /** Whether a time passes the filter. */
+  public boolean covers(Instant time) {
+    return (since == null || !time.isBefore(since)) && (until == null || time.isBefore(until));
+  }
+}

@@ -1,0 +1,73 @@
+package io.mycelium.fleet.api;
+
+import io.mycelium.api.TaskContext;
+import io.mycelium.api.TaskId;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A task as it is submitted.
+ *
+ * @param id chosen by whoever submits it
+ * @param kind {@code run-component}, {@code network-coordination}, {@code manage-storage} or {@code
+ *     host-virtual-machine}
+ * @param component the component that a {@code run-component} task runs, else empty
+ * @param versions the range of versions that will do, {@code *} for any
+ * @param operation the operation of the component
+ * @param input the input, by convention JSON
+ * @param options what else the kind takes: {@code node}, {@code zone}, {@code not-on} and {@code
+ *     requires} restrict the placement
+ * @param traceparent the W3C trace context for its events; empty for none
+ */
+public record TaskSubmission(
+    TaskId id,
+    String kind,
+    String component,
+    String versions,
+    String operation,
+    byte[] input,
+    Map<String, String> options,
+    String traceparent) {
+  /** The most options of a task. */
+  public static final int MAX_OPTIONS = 32;
+
+  /** Refuses an input or options over the limit. */
+  public TaskSubmission {
+    if (input.length > TaskContext.MAX_INPUT_BYTES) {
+      throw new IllegalArgumentException(
+          "input of task %s has %d bytes, the limit is %d; put it into a file or a component"
+              .formatted(id, input.length, TaskContext.MAX_INPUT_BYTES));
+    }
+    if (options.size() > MAX_OPTIONS) {
+      throw new IllegalArgumentException(
+          "task %s has %d options, the limit is %d".formatted(id, options.size(), MAX_OPTIONS));
+    }
+    options = Map.copyOf(options);
+  }
+
+  /** A task outside any trace. */
+  public TaskSubmission(
+      TaskId id,
+      String kind,
+      String component,
+      String versions,
+      String operation,
+      byte[] input,
+      Map<String, String> options) {
+    this(id, kind, component, versions, operation, input, options, "");
+  }
+
+  /** The same task in a trace. */
+  public TaskSubmission traced(String context) {
+    return new TaskSubmission(id, kind, component, versions, operation, input, options, context);
+  }
+
+  /** The items of an option whose value is a list separated by commas; none if it is absent. */
+  public static List<String> items(Map<String, String> options, String name) {
+    return Stream.of(options.getOrDefault(name, "").split(",", -1))
+        .map(String::strip)
+        .filter(item -> !item.isEmpty())
+        .toList();
+  }
+}

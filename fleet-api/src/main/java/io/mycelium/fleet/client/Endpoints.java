@@ -1,0 +1,107 @@
+package io.mycelium.fleet.client;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The nodes that a client may ask, and the one in use. A frozen node accepts connections and never
+ * answers, so only a liveness probe tells it from a node that is busy with a slow request.
+ */
+final class Endpoints {
+  /** How long a probe is unanswered before the next node is probed too. */
+  private static final Duration STAGGER = Duration.ofMillis(700);
+
+  private final HttpClient http;
+  private final List<URI> all;
+  private final Duration patience;
+  private final Set<URI> failed = ConcurrentHashMap.newKeySet();
+  private volatile URI current;
+
+  /**
+   * @param patience how long to wait for any answer to the probes
+   */
+  Endpoints(HttpClient http, List<URI> all, Duration patience) {
+    this.http = http;
+    this.all = List.copyOf(all);
+    this.patience = patience;
+    this.current = all.getFirst();
+  }
+
+  URI current() {
+    return current;
+  }
+
+  int size() {
+    return all.size();
+  }
+
+  /** Begins a request: every node may be tried again. */
+  void reset() {
+    failed.clear();
+  }
+
+  /** Gives up on a node for this request, and moves on; false if no other node is left. */
+  boolean giveUp(URI node) {
+    failed.add(node);
+    List<URI> left = candidates();
+    if (!left.isEmpty()) {
+      current = left.getFirst();
+    }
+    return !left.isEmpty();
+  }
+
+  private List<URI> candidates() {
+    return Stream.concat(Stream.of(current), all.stream())
+        .distinct()
+        .filter(node -> !failed.contains(node))
+        .toList();
+  }
+
+  /** Uses the first node that answers a probe, starting with the current one; false for none. */
+  boolean chooseLive() throws InterruptedException {
+    BlockingQueue<Optional<URI>> answers = new LinkedBlockingQueue<>();
+    Iterator<URI> next = candidates().iterator();
+    int open = 0;
+    while (next.hasNext() || open > 0) {
+      if (next.hasNext()) {
+        probe(next.next(), answers);
+        open++;
+      }
+      Optional<URI> answer = answers.poll(STAGGER.toMillis(), TimeUnit.MILLISECONDS);
+      if (answer != null) {
+        open--;
+        if (answer.isPresent()) {
+          current = answer.get();
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  // Any status counts: an overloaded node that answers 429 is alive.
+  private void probe(URI node, BlockingQueue<Optional<URI>> answers) {
+    HttpRequest request =
+        HttpRequest.newBuilder(node.resolve("/health/live")).timeout(patience).build();
+    var _ =
+        http.sendAsync(
+                request,
+                _ -> {
+                  answers.add(Optional.of(node));
+                  return HttpResponse.BodySubscribers.discarding();
+                })
+            .whenComplete((_, _) -> answers.add(Optional.empty()));
+  }
+}

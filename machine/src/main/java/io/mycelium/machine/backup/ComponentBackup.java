@@ -1,0 +1,193 @@
+package io.mycelium.machine.backup;
+
+import static io.mycelium.machine.backup.ComponentArchives.BACKUP;
+import static io.mycelium.machine.backup.ComponentArchives.RESTORED;
+import static io.mycelium.machine.backup.ComponentArchives.SUFFIX;
+import static io.mycelium.machine.backup.ComponentArchives.list;
+
+import io.mycelium.distribution.FileTree;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.PrivateFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+
+/**
+ * Collects the files of the components on this machine's nodes, where {@link FleetBackup} finds
+ * them until this is closed.
+ *
+ * <p>A component takes part if its data directory has the folder {@code mycelium-backup}. That can
+ * be seen while the fleet is down, and is true of the version that has written the data. On a
+ * running node its operation fills the folder; on a stopped one the whole directory is taken.
+ */
+public final class ComponentBackup implements Closeable {
+  /** The operation that a component offers. */
+  public static final String OPERATION = "mycelium.backup";
+
+  private final FleetDirectory fleet;
+  private final FileChannel lock;
+
+  /** The nodes to which each omission applies. */
+  private final Map<String, List<String>> leftOut = new TreeMap<>();
+
+  /** A component on a node, by their names. */
+  public record Instance(String node, String component) {}
+
+  /** The nodes of this machine. */
+  public interface Nodes {
+    /** Whether the node's process runs. */
+    boolean isRunning(String node);
+
+    /** Runs the operation of each instance, and returns the reason for each failure. */
+    Map<Instance, String> runOperation(List<Instance> instances) throws InterruptedException;
+  }
+
+  /** Waits for the end of another backup of this directory. */
+  public ComponentBackup(FleetDirectory fleet) throws IOException {
+    this.fleet = fleet;
+    lock =
+        FileChannel.open(
+            fleet.root().resolve("backup.lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE);
+    try {
+      var _ = lock.lock();
+      FileTree.delete(staging(fleet));
+    } catch (IOException e) {
+      lock.close();
+      throw e;
+    }
+  }
+
+  private static Path staging(FleetDirectory fleet) {
+    return fleet.root().resolve("backup.components");
+  }
+
+  /** The collected archives, by their names in a backup. */
+  static Map<String, Path> collected(FleetDirectory fleet) {
+    Map<String, Path> archives = new LinkedHashMap<>();
+    for (Path node : list(staging(fleet))) {
+      for (Path archive : list(node)) {
+        archives.put(
+            "nodes/%s/%s/%s"
+                .formatted(node.getFileName(), ComponentArchives.WAITING, archive.getFileName()),
+            archive);
+      }
+    }
+    return archives;
+  }
+
+  /** Whether a backup has all that was collected. */
+  public boolean areIn(Path backup) throws IOException {
+    try (ZipFile zip = new ZipFile(backup.toFile())) {
+      return collected(fleet).keySet().stream().allMatch(name -> zip.getEntry(name) != null);
+    }
+  }
+
+  /** Collects the files, and returns what is left out and why. */
+  public List<String> collect(Nodes nodes) throws IOException, InterruptedException {
+    List<Instance> running = new ArrayList<>();
+    for (String node : fleet.nodeNames()) {
+      // A fleet that has not started since its restore.
+      for (Path waiting : list(fleet.node(node).resolve(ComponentArchives.WAITING))) {
+        Files.copy(waiting, archive(new Instance(node, ComponentArchives.component(waiting))));
+      }
+      for (Path data : list(ComponentArchives.data(fleet, node))) {
+        Instance instance = new Instance(node, String.valueOf(data.getFileName()));
+        if (!Files.isDirectory(data.resolve(BACKUP))) {
+          collectWithoutOperation(instance, data);
+        } else if (nodes.isRunning(node)) {
+          empty(data.resolve(BACKUP));
+          running.add(instance);
+        } else {
+          pack(instance, data);
+          if (nodes.isRunning(node)) {
+            leaveOut(instance, "the node has started meanwhile; repeat the backup");
+          }
+        }
+      }
+    }
+    Map<Instance, String> failures = running.isEmpty() ? Map.of() : nodes.runOperation(running);
+    for (Instance instance : running) {
+      Path folder =
+          ComponentArchives.data(fleet, instance.node())
+              .resolve(instance.component())
+              .resolve(BACKUP);
+      String failure = failures.get(instance);
+      if (failure == null) {
+        pack(instance, folder);
+        empty(folder);
+      } else {
+        leaveOut(instance, failure + "; repeat the backup, if need be with the node stopped");
+      }
+    }
+    return leftOut.entrySet().stream()
+        .map(each -> "on %s, %s".formatted(String.join(", ", each.getValue()), each.getKey()))
+        .toList();
+  }
+
+  private void collectWithoutOperation(Instance instance, Path data) throws IOException {
+    if (Files.isDirectory(data.resolve(RESTORED))) {
+      // The component has not run since the restore.
+      pack(instance, data.resolve(RESTORED));
+    } else if (Files.notExists(archive(instance)) && hasFiles(data)) {
+      leaveOut(instance, "the version that ran last offers no backup");
+    }
+  }
+
+  private static boolean hasFiles(Path data) {
+    try (Stream<Path> all = Files.walk(data.toRealPath())) {
+      return all.anyMatch(ComponentArchives::isFile);
+    } catch (IOException | UncheckedIOException _) {
+      // Its component is changing it.
+      return true;
+    }
+  }
+
+  private void pack(Instance instance, Path folder) throws IOException {
+    try {
+      ComponentArchives.pack(folder, archive(instance));
+    } catch (IOException | UncheckedIOException e) {
+      leaveOut(
+          instance, "they can't be copied (%s); correct that and repeat the backup".formatted(e));
+    }
+  }
+
+  private void leaveOut(Instance instance, String why) throws IOException {
+    Files.deleteIfExists(archive(instance));
+    leftOut
+        .computeIfAbsent(
+            "the files of %s: %s".formatted(instance.component(), why), _ -> new ArrayList<>())
+        .add(instance.node());
+  }
+
+  private Path archive(Instance instance) {
+    Path folder = staging(fleet).resolve(instance.node());
+    PrivateFiles.createDirectories(folder);
+    return folder.resolve(instance.component() + SUFFIX);
+  }
+
+  private static void empty(Path folder) throws IOException {
+    for (Path each : list(folder)) {
+      FileTree.delete(each);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (lock) {
+      FileTree.delete(staging(fleet));
+    }
+  }
+}

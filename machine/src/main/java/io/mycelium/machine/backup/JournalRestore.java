@@ -1,0 +1,121 @@
+package io.mycelium.machine.backup;
+
+import io.mycelium.audit.proof.CheckpointFile;
+import io.mycelium.audit.proof.LastVerification;
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.source.DirectoryTarget;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.identity.PrivateFiles;
+import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.journal.FleetStore;
+import io.mycelium.machine.journal.JournalMigration;
+import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.h2.server.JournalFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Brings a machine and a keyspace together again after one of them was lost. */
+public final class JournalRestore {
+  private JournalRestore() {}
+
+  /** Switches a directory that was just restored to a keyspace that has its fleet's journal. */
+  public static void attach(FleetDirectory fleet, CassandraSettings keyspace) throws IOException {
+    // Their checkpoints would say that the journal was restored.
+    for (String node : fleet.nodeNames()) {
+      for (Path file : CheckpointFile.filesOf(fleet.node(node))) {
+        Files.deleteIfExists(file);
+      }
+    }
+    keyspace.write(FleetStore.connectionFile(fleet));
+    Files.delete(JournalFiles.retire(fleet.journal()));
+  }
+
+  /**
+   * Restores a backup's journal into an empty keyspace, and switches a stopped machine to it. The
+   * machine keeps its keys and data, and gains the bundles and archives that it lacks.
+   *
+   * @return what was restored, in words
+   */
+  public static String into(
+      FleetDirectory fleet, Path backup, CassandraSettings keyspace, Consumer<String> progress)
+      throws IOException {
+    if (CassandraSetup.holdsJournalOf(fleet, keyspace)) {
+      throw new WardenException(
+          "%s holds this fleet's journal already; choose an empty keyspace, or continue with that journal after 'mycelium journal accept-restore --journal %s'"
+              .formatted(keyspace, keyspace));
+    }
+    Path scratch = fleet.root().resolve("restore.unfinished");
+    try {
+      FileTree.delete(scratch);
+      var _ = FleetRestore.into(backup, scratch, progress);
+      FleetDirectory saved = FleetDirectory.open(scratch).orElseThrow();
+      if (!saved.fleet().equals(fleet.fleet())) {
+        throw new WardenException(
+            "%s is a backup of fleet %s, but %s belongs to %s; choose a backup of that fleet"
+                .formatted(backup, saved.fleet(), fleet.root(), fleet.fleet()));
+      }
+      copyMissing(saved.source(), fleet.source());
+      copyMissing(saved.archives(), fleet.archives());
+      DurableFile.replace(CassandraSetup.restoreMarker(fleet), new byte[0]);
+      var _ = JournalMigration.run(scratch, keyspace, progress);
+      accept(fleet, keyspace);
+      return "the journal of fleet %s into %s; on each other machine, run 'mycelium journal accept-restore --journal %s'"
+          .formatted(fleet.fleet(), keyspace, keyspace);
+    } finally {
+      FileTree.delete(scratch);
+    }
+  }
+
+  private static void copyMissing(Path from, Path to) throws IOException {
+    for (Path file : ComponentArchives.list(from)) {
+      Path target = to.resolve(file.getFileName());
+      if (Files.notExists(target)) {
+        PrivateFiles.createDirectories(to);
+        // A copy, since the folder may be a link to another disk.
+        DirectoryTarget.copy(file, target);
+      }
+    }
+  }
+
+  /**
+   * Lets a machine whose nodes are stopped run on a journal that is older than what they have seen.
+   * Their records of the lost journal move to {@code before-restore/TIME} in their directories.
+   */
+  public static void accept(FleetDirectory fleet, CassandraSettings keyspace) throws IOException {
+    Instant now = InstantSource.system().instant();
+    Files.deleteIfExists(fleet.root().resolve(LastVerification.FILE));
+    for (String name : fleet.nodeNames()) {
+      Path node = fleet.node(name);
+      Path aside = node.resolve("before-restore").resolve(Long.toString(now.toEpochMilli()));
+      PrivateFiles.createDirectories(aside);
+      NodeFolders folders = new NodeFolders(node);
+      moveAll(List.of(folders.seenReleases(), folders.witnesses(), folders.taskList()), aside);
+      moveAll(CheckpointFile.filesOf(node), aside);
+      CheckpointFile.recordRestore(node, now);
+      // INVARIANT: last, since the node refuses the new journal as long as it has its old roster.
+      moveAll(List.of(FleetMember.copyIn(node)), aside);
+      DurableFile.force(node);
+    }
+    PrivateFiles.createDirectories(fleet.journal());
+    keyspace.write(FleetStore.connectionFile(fleet));
+    Files.deleteIfExists(CassandraSetup.restoreMarker(fleet));
+  }
+
+  private static void moveAll(List<Path> files, Path folder) throws IOException {
+    for (Path file : files) {
+      if (Files.exists(file)) {
+        AtomicFile.rename(file, folder.resolve(file.getFileName()));
+      }
+    }
+  }
+}

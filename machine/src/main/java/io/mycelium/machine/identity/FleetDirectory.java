@@ -1,0 +1,479 @@
+package io.mycelium.machine.identity;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.mycelium.api.NodeId;
+import io.mycelium.cluster.FleetAuthority;
+import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.fleet.operator.WardenException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The directory of one fleet on one machine: who it is, its authority, its tokens, and one
+ * directory for each of its nodes.
+ */
+public final class FleetDirectory {
+  /** The most nodes of one machine. */
+  public static final int MAX_NODES = 32;
+
+  /** The version of the layout that this program writes, and the newest that it reads. */
+  public static final int LAYOUT = 1;
+
+  /** What an operator may set for all nodes of a fleet: HOCON, as {@code reference.conf} lists. */
+  public static final String OPERATOR_FILE = "mycelium.conf";
+
+  /** The fleet's settings as a machine received them when it joined; the operator's file wins. */
+  public static final String FLEET_SETTINGS = "fleet.conf";
+
+  /** The folder with the files that {@link #FLEET_SETTINGS} names. */
+  public static final String FLEET_FILES = "fleet-files";
+
+  /** The keys by which a node reads confidential bundles, in the node's directory. */
+  private static final String GROUPS = "groups";
+
+  /** What a new node takes over from the one in whose place it stands: nothing that is signed. */
+  private static final List<String> KEPT = List.of(GROUPS, "node.log", "node.log.1");
+
+  /** The file in a node's directory that holds the fleet keys for secrets. */
+  public static final String SECRET_KEYS = "secrets.keys";
+
+  /** The digest of the root key that a node was admitted under, in the node's directory. */
+  static final String NODE_ROOT = "root.json";
+
+  /** The address of every API, and of nodes where the machine has no other. */
+  public static final String HOST = "127.0.0.1";
+
+  private final Path root;
+  private final Fleet fleet;
+
+  /**
+   * What {@code fleet.json} holds.
+   *
+   * @param layout the version of the layout
+   * @param fleet the fleet's id
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true) // A newer layout is refused by its number.
+  record Fleet(int layout, String fleet) {}
+
+  /** What a node was given of the fleet's root when it was admitted. */
+  record NodeRoot(String root) {}
+
+  /**
+   * How to reach the fleet as its operator; holds the token itself.
+   *
+   * @param name the name of the token
+   * @param token its text
+   */
+  public record Client(String name, String token) {}
+
+  FleetDirectory(Path root, Fleet fleet) {
+    this.root = root;
+    this.fleet = fleet;
+  }
+
+  /** Opens the fleet in a directory, and founds it first where there is none. */
+  public static FleetDirectory openOrFound(Path root, InstantSource clock, SecureRandom random) {
+    PrivateFiles.createDirectories(root);
+    FleetDirectory fleet =
+        open(root)
+            .orElseGet(
+                () -> new FleetDirectory(root, FleetFounding.found(root, null, clock, random)));
+    WardenKey.createIn(root, random);
+    return fleet;
+  }
+
+  /**
+   * Founds a fleet under a root key whose private half is elsewhere, so that it takes what that
+   * root has said to another part of the fleet. One that is there must have this root.
+   */
+  public static void requireFoundedUnder(
+      PublicKeySet firstKey, Path root, InstantSource clock, SecureRandom random) {
+    requireUsable(root);
+    Optional<FleetDirectory> known = open(root);
+    if (known.isEmpty()) {
+      try (FleetLock _ = FleetLock.take(root)) {
+        var _ = FleetFounding.found(root, firstKey, clock, random);
+      }
+    } else if (!known.get().rootPublicKey().equals(firstKey)) {
+      throw new WardenException(
+          "the fleet in %s was created with the root %s, not %s; create another one with --data"
+              .formatted(root, known.get().rootPublicKey().id(), firstKey.id()));
+    }
+  }
+
+  /** Refuses what can't be the directory of a fleet, before anything is made there. */
+  public static void requireUsable(Path root) {
+    Path there = root;
+    while (there != null && Files.notExists(there)) {
+      there = there.getParent();
+    }
+    if (there == null || !Files.isDirectory(there)) {
+      throw new WardenException(
+          "%s is a file, not a directory; choose another directory with --data"
+              .formatted(there == null ? root : there));
+    }
+    if (!Files.isWritable(there)) {
+      throw new WardenException(
+          "%s can't be written; choose another directory with --data, or change its mode"
+              .formatted(there));
+    }
+    if (there.equals(root) && open(root).isEmpty()) {
+      FleetFounding.refuseForeignFiles(root);
+    }
+  }
+
+  /** Opens the fleet in a directory; refuses a newer layout. */
+  public static Optional<FleetDirectory> open(Path root) {
+    Optional<Fleet> fleet = PrivateFiles.read(root.resolve("fleet.json"), Fleet.class);
+    if (fleet.isPresent() && fleet.get().layout() > LAYOUT) {
+      throw new WardenException(
+          "%s has layout %d, this program reads up to %d; use the program that wrote it"
+              .formatted(root, fleet.get().layout(), LAYOUT));
+    }
+    return fleet.map(each -> new FleetDirectory(root, each));
+  }
+
+  /** The private half of the fleet's root key; it signs delegations and the authority. */
+  public Path rootKey() {
+    return root.resolve("root.key");
+  }
+
+  /** The fleet's root key: what a node was installed with and checks everything against. */
+  public PublicKeySet rootPublicKey() {
+    try {
+      return KeyFiles.readPublic(root.resolve("root.pub"));
+    } catch (IOException e) {
+      throw new WardenException("the fleet's root key can't be read: " + e, e);
+    }
+  }
+
+  /**
+   * The root key that a node checks everything against. The node was given its digest when it was
+   * admitted; a key that has another one is refused, whoever put it there.
+   */
+  public PublicKeySet rootPublicKeyFor(String node) {
+    PublicKeySet key = rootPublicKey();
+    String admitted =
+        PrivateFiles.read(node(node).resolve(NODE_ROOT), NodeRoot.class)
+            .orElseThrow(
+                () ->
+                    new WardenException(
+                        "%s has no %s; admit the node again".formatted(node(node), NODE_ROOT)))
+            .root();
+    if (!key.id().hex().equals(admitted)) {
+      throw new WardenException(
+          "%s was admitted to the fleet with the root %s, but root.pub is %s; one of them was replaced: restore it"
+              .formatted(node(node), admitted, key.id()));
+    }
+    return key;
+  }
+
+  /** Where it is. */
+  public Path root() {
+    return root;
+  }
+
+  /** The fleet's id. */
+  public String fleet() {
+    return fleet.fleet();
+  }
+
+  /** How its operator reaches it. */
+  public Client client() {
+    return PrivateFiles.read(root.resolve("client.json"), Client.class)
+        .orElseThrow(
+            () ->
+                new WardenException(
+                    Machine.of(root).isEmpty()
+                        ? root + " has no client.json"
+                        : "a machine that joined has no API token; run '(umask 077; mycelium token create NAME --role admin >token)', then 'mycelium login %s --token-file token --ca-file %s'"
+                            .formatted(
+                                FleetMember.anyUrl(nodeNames().stream().map(this::node).toList()),
+                                authority().resolve("authority.crt"))));
+  }
+
+  /** The keys that a fleet runs without, where their owners keep them elsewhere. */
+  public List<Path> keysElsewhere() {
+    return Stream.of(rootKey(), authority().resolve(IdentityFiles.AUTHORITY_KEY))
+        .filter(Files::notExists)
+        .toList();
+  }
+
+  /**
+   * The files that make this fleet what it is, without journal and bundles: keys, certificates,
+   * tokens, and who was revoked.
+   */
+  public List<Path> identityFiles() {
+    List<Path> files = new ArrayList<>();
+    for (String name : FleetFounding.IDENTITY_FILES) {
+      files.add(root.resolve(name));
+    }
+    IdentityFiles.AUTHORITY_FILES.forEach(name -> files.add(authority().resolve(name)));
+    for (String node : nodeNames()) {
+      IdentityFiles.NODE_FILES.forEach(name -> files.add(node(node).resolve(name)));
+      files.add(node(node).resolve(NODE_ROOT));
+      Stream.of(node(node).resolve(SECRET_KEYS)).filter(Files::exists).forEach(files::add);
+      filesIn(node(node).resolve(GROUPS)).stream().filter(KeyFiles::isNamedKey).forEach(files::add);
+    }
+    files.addAll(filesIn(revoked()));
+    files.addAll(filesIn(root.resolve(FLEET_FILES)));
+    Stream.of(
+            root.resolve(OPERATOR_FILE),
+            endorsement(),
+            root.resolve(Machine.FILE),
+            root.resolve(FLEET_SETTINGS))
+        .filter(Files::exists)
+        .forEach(files::add);
+    if (Machine.of(root).isPresent() && Files.notExists(root.resolve("client.json"))) {
+      files.remove(root.resolve("client.json"));
+    }
+    files.removeAll(keysElsewhere());
+    return files;
+  }
+
+  /** The tokens of its API. */
+  public FleetTokens tokens() {
+    return new FleetTokens(root);
+  }
+
+  /** The trusted source that nodes of this machine fetch from when no peer has a bundle. */
+  public Path source() {
+    return root.resolve("source");
+  }
+
+  /** Which nodes the root of the fleet has revoked, as the nodes of this machine have read. */
+  public Path revoked() {
+    return root.resolve("revoked");
+  }
+
+  /**
+   * Why a node may not run any more, and what to do; nothing if the root of the fleet has not
+   * revoked it, or nobody can tell who it is.
+   */
+  public Optional<String> revocation(String name) {
+    try {
+      NodeId id = new NodeId(identity(name).nodeId());
+      Path reason = revoked().resolve(id.value());
+      return Files.exists(reason)
+          ? Optional.of(
+              "the key of node %s was revoked (%s); %s"
+                  .formatted(
+                      id.shortForm(),
+                      Files.readString(reason),
+                      Machine.of(root).isPresent() && !IdentityFiles.hasAuthority(authority())
+                          ? "to add this machine again, move its directory away, which may hold volumes, and join with a new token"
+                          : "'mycelium keys renew %s' replaces it with a new node".formatted(name)))
+          : Optional.empty();
+    } catch (WardenException | IOException e) {
+      // The process of the node refuses to run then, and says why.
+      return Optional.empty();
+    }
+  }
+
+  /** By which nodes know their warden. */
+  public PublicKeySet wardenPublicKey() {
+    return WardenKey.publicKey(root);
+  }
+
+  /** Where the embedded journal keeps its files. */
+  public Path journal() {
+    return root.resolve("journal");
+  }
+
+  /** Where finished tasks are archived. */
+  public Path archives() {
+    return root.resolve("archive");
+  }
+
+  /** The root key's signature of the certificate authority; not every fleet has it. */
+  public Path endorsement() {
+    return authority().resolve("endorsement");
+  }
+
+  /** The folder with the certificate of the authority and, on some machines, its key. */
+  public Path authority() {
+    return root.resolve("authority");
+  }
+
+  private Path nodes() {
+    return root.resolve("nodes");
+  }
+
+  /** The directory of a node. */
+  public Path node(String name) {
+    return nodes().resolve(name);
+  }
+
+  /** The names of its nodes so far. */
+  public List<String> nodeNames() {
+    return filesIn(nodes()).stream().map(each -> each.getFileName().toString()).toList();
+  }
+
+  private static List<Path> filesIn(Path directory) {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.sorted().toList();
+    } catch (IOException e) {
+      throw new WardenException("%s can't be read: %s".formatted(directory, e), e);
+    }
+  }
+
+  /** Admits a new node: it gets a key and a certificate. Does nothing for one that is there. */
+  public void admit(String name, InstantSource clock, SecureRandom random) {
+    Path directory = node(name);
+    if (IdentityFiles.hasNode(directory)) {
+      return;
+    }
+    PrivateFiles.createDirectories(directory);
+    // Before the identity: a node that has one was admitted as a whole.
+    PrivateFiles.write(directory.resolve(NODE_ROOT), new NodeRoot(rootPublicKey().id().hex()));
+    try {
+      FleetAuthority authority = IdentityFiles.loadAuthority(fleet.fleet(), authority());
+      KeyPair keys = FleetAuthority.newKeyPair(random);
+      var certificate = authority.admit(keys.getPublic(), freeAddress(), clock.instant(), random);
+      IdentityFiles.save(
+          new NodeIdentity(fleet.fleet(), keys.getPrivate(), certificate, authority.certificate()),
+          directory);
+    } catch (IOException e) {
+      throw new WardenException("node %s can't be admitted: %s".formatted(name, e), e);
+    }
+  }
+
+  /**
+   * Gives a node another certificate when the one it has ends before long. Key and address stay, so
+   * it is the same node to all others.
+   */
+  public void renew(String name, InstantSource clock, SecureRandom random) {
+    NodeIdentity identity = identity(name);
+    // A node with an advertised address renews its certificate itself, while it runs.
+    if (!identity.isDue(clock.instant()) || Machine.of(root).isPresent()) {
+      return;
+    }
+    try {
+      X509Certificate renewed =
+          IdentityFiles.loadAuthority(fleet.fleet(), authority())
+              .admit(
+                  identity.certificate().getPublicKey(), identity.host(), clock.instant(), random);
+      AtomicFile.replace(
+          IdentityFiles.nodeCertificate(node(name)), draft -> IdentityFiles.save(renewed, draft));
+    } catch (IOException e) {
+      throw new WardenException(
+          "the certificate of node %s, which expires at %s, can't be renewed: %s"
+              .formatted(name, identity.end(), e),
+          e);
+    }
+  }
+
+  /**
+   * Puts a new node into the place of one that does not run. It has another key, so it is another
+   * node to all others; its bundles are gone, its log and group keys stay, and the data of its
+   * components moves to {@link #retired}.
+   */
+  public void replace(String name, InstantSource clock, SecureRandom random) {
+    Path old = root.resolve("replaced-" + name);
+    try {
+      // Where its key is kept elsewhere, nobody can be admitted: the old node must not go then.
+      var _ = IdentityFiles.loadAuthority(fleet.fleet(), authority());
+      retire(old, name);
+      // At once, so that no crash leaves half a node in its place.
+      AtomicFile.rename(node(name), old);
+      admit(name, clock, random);
+      for (String kept : KEPT) {
+        if (Files.exists(old.resolve(kept))) {
+          Files.move(old.resolve(kept), node(name).resolve(kept));
+        }
+      }
+      retire(old, name);
+    } catch (IOException e) {
+      throw new WardenException(
+          "node %s can't be replaced: %s; its files are in %s"
+              .formatted(name, e, Files.exists(old) ? old : node(name)),
+          e);
+    }
+  }
+
+  /** The folder with the components' data of the earlier nodes of a name, numbered from 1. */
+  public static Path retired(Path root, String name) {
+    return root.resolve("retired").resolve(name);
+  }
+
+  /** Deletes a replaced node's folder, except for its data, which may be a last copy. */
+  private void retire(Path old, String name) throws IOException {
+    if (Files.exists(old.resolve("data"))) {
+      Path folder = Files.createDirectories(retired(root, name));
+      int number = 1;
+      while (Files.exists(folder.resolve(Integer.toString(number)))) {
+        number++;
+      }
+      AtomicFile.rename(old.resolve("data"), folder.resolve(Integer.toString(number)));
+    }
+    FileTree.delete(old);
+  }
+
+  private String freeAddress() {
+    Set<String> taken = new HashSet<>();
+    for (String name : nodeNames()) {
+      if (IdentityFiles.hasNode(node(name))) {
+        taken.add(identity(name).host());
+      }
+    }
+    return LoopbackAddresses.free(taken);
+  }
+
+  /** The identity of a node; refuses one of another fleet. */
+  public NodeIdentity identity(String name) {
+    try {
+      NodeIdentity identity = IdentityFiles.loadNode(fleet.fleet(), node(name));
+      if (!identity.authority().equals(IdentityFiles.loadAuthorityCertificate(authority()))) {
+        throw new WardenException(
+            "%s belongs to another fleet; remove it from the nodes of fleet %s"
+                .formatted(node(name), fleet.fleet()));
+      }
+      return identity;
+    } catch (IOException e) {
+      throw new WardenException("node %s has no usable identity: %s".formatted(name, e), e);
+    }
+  }
+
+  /**
+   * Refuses two directories with one identity: one of them is a copy. A node whose admission was
+   * cut off has none yet, and is left out.
+   */
+  public Map<String, String> nodeIds() {
+    Map<String, String> nameOfId = new HashMap<>();
+    Map<String, String> idOfName = new HashMap<>();
+    List<String> names =
+        nodeNames().stream().filter(name -> IdentityFiles.hasNode(node(name))).toList();
+    for (String name : names) {
+      String id = identity(name).nodeId();
+      String other = nameOfId.putIfAbsent(id, name);
+      if (other != null) {
+        throw new WardenException(
+            "%s and %s have the same node id %s; one is a copy, remove it"
+                .formatted(node(other), node(name), id));
+      }
+      idOfName.put(name, id);
+    }
+    return idOfName;
+  }
+}

@@ -1,0 +1,50 @@
+package io.mycelium.machine.identity;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A node in the roster of a fleet of several machines.
+ *
+ * @param name what operators call it
+ * @param id its node id
+ * @param api the URL of its API; empty until its first start
+ * @param warden the id of its warden's key; empty until its first start
+ * @param authority whether its machine has the authority's key
+ * @param removed whether the root has revoked it
+ */
+@JsonIgnoreProperties(ignoreUnknown = true) // A newer version may record more.
+public record FleetMember(
+    String name, String id, String api, String warden, boolean authority, boolean removed) {
+  private static final String FILE = "members.json";
+
+  /** The same member, marked as revoked. */
+  public FleetMember asRemoved() {
+    return new FleetMember(name, id, api, warden, authority, true);
+  }
+
+  /** The file in which the node in this directory keeps the roster. */
+  public static Path copyIn(Path node) {
+    return node.resolve(FILE);
+  }
+
+  /** The roster as the node in this directory last read it. */
+  public static List<FleetMember> readCopy(Path node) {
+    return PrivateFiles.read(copyIn(node), FleetMember[].class).map(List::of).orElse(List.of());
+  }
+
+  /** The API of one of the nodes in these directories, for a hint. */
+  static String anyUrl(List<Path> nodes) {
+    return nodes.stream()
+        .flatMap(node -> readCopy(node).stream().filter(member -> node.endsWith(member.name())))
+        .map(FleetMember::api)
+        .findFirst()
+        .orElse("URL");
+  }
+
+  /** Keeps the roster for the warden and the command line, which don't connect to Cassandra. */
+  public static void writeCopy(Path node, List<FleetMember> members) {
+    PrivateFiles.write(copyIn(node), members);
+  }
+}

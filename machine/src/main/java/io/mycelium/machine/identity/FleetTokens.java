@@ -1,0 +1,171 @@
+package io.mycelium.machine.identity;
+
+import io.mycelium.actors.token.TokenState;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.operator.WardenException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+
+/**
+ * A machine's copy of the API's tokens, in a file of its directory. The nodes of the machine read
+ * it with every request, so a change counts at once, and merge it with the fleet's list.
+ */
+public final class FleetTokens {
+  /** The most tokens of a fleet. */
+  public static final int MAX_TOKENS = TokenState.MAX_TOKENS;
+
+  static final String FILE = "tokens.json";
+  static final String LOCK_FILE = "tokens.lock";
+
+  /** Marks a hash until the fleet knows of its revocation. No token has such a hash. */
+  private static final String REVOKED = "revoked:";
+
+  private static final int BYTES = 32;
+  private static final int MAX_NAME_LENGTH = 32;
+  private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*");
+  private static final int LOCK_TRIES = 20;
+  private static final Duration LOCK_PAUSE = Duration.ofMillis(25);
+
+  private final Path root;
+
+  /** The copy in a fleet directory. */
+  public FleetTokens(Path root) {
+    this.root = root;
+  }
+
+  /** The content of the file. */
+  public record Copy(List<ApiToken> entries) {
+    /** The tokens that count. */
+    public List<ApiToken> valid() {
+      return entries.stream().filter(each -> !each.sha256().startsWith(REVOKED)).toList();
+    }
+
+    /** The hashes that were revoked here since the last merge. */
+    public List<String> revoked() {
+      return entries.stream()
+          .map(ApiToken::sha256)
+          .filter(hash -> hash.startsWith(REVOKED))
+          .map(hash -> hash.substring(REVOKED.length()))
+          .toList();
+    }
+  }
+
+  /** Reads the file; a machine that has just joined has none. */
+  public Copy copy() {
+    return new Copy(
+        PrivateFiles.read(root.resolve(FILE), ApiToken[].class).map(List::of).orElse(List.of()));
+  }
+
+  /** The valid tokens, hashed, in the order in which they were made. */
+  public List<ApiToken> all() {
+    return copy().valid();
+  }
+
+  /** Stores the result of a merge, unless the file has changed since it was read. */
+  public void replace(Copy read, List<ApiToken> merged) {
+    if (!read.entries().equals(merged)) {
+      try (LockFile _ = lock()) {
+        if (copy().equals(read)) {
+          PrivateFiles.write(root.resolve(FILE), merged);
+        }
+      }
+    }
+  }
+
+  /**
+   * Makes a token and returns its text, which is kept nowhere.
+   *
+   * @param name what the log calls who uses it: 1 to 32 characters of a-z, 0-9 and hyphens,
+   *     starting with a letter
+   */
+  public String create(String name, Role role, SecureRandom random) {
+    try (LockFile _ = lock()) {
+      Copy copy = copy();
+      requireNew(copy.valid(), name);
+      String text = newText(random);
+      List<ApiToken> entries = new ArrayList<>(copy.entries());
+      entries.add(new ApiToken(new Principal(name, role), ApiToken.hash(text)));
+      PrivateFiles.write(root.resolve(FILE), entries);
+      return text;
+    }
+  }
+
+  /** Refuses a name that is malformed or taken, and a token beyond the limit. */
+  public static void requireNew(List<ApiToken> tokens, String name) {
+    if (name.length() > MAX_NAME_LENGTH || !NAME.matcher(name).matches()) {
+      throw new WardenException(
+          "token name '%s' is not 1 to %d characters of a-z, 0-9 and '-', starting with a letter"
+              .formatted(name, MAX_NAME_LENGTH));
+    }
+    if (tokens.stream().anyMatch(each -> each.principal().name().equals(name))) {
+      throw new WardenException(
+          "there is a token '%s' already; revoke it first or choose another name".formatted(name));
+    }
+    if (tokens.size() >= MAX_TOKENS) {
+      throw new WardenException(
+          "the fleet has %d tokens, the limit is %d; revoke one first"
+              .formatted(tokens.size(), MAX_TOKENS));
+    }
+  }
+
+  /** Revokes a token, unless that waits for a merge already; refuses the last admin token. */
+  public void revoke(String name) {
+    try (LockFile _ = lock()) {
+      Copy copy = copy();
+      if (copy.entries().stream().anyMatch(each -> each.principal().name().equals(name))
+          && copy.valid().stream().noneMatch(each -> each.principal().name().equals(name))) {
+        return;
+      }
+      ApiToken token = revocable(copy.valid(), name);
+      List<ApiToken> entries = new ArrayList<>(copy.entries());
+      entries.remove(token);
+      entries.add(new ApiToken(token.principal(), REVOKED + token.sha256()));
+      PrivateFiles.write(root.resolve(FILE), entries);
+    }
+  }
+
+  /** The token of this name; refuses the last one with the role admin. */
+  public static ApiToken revocable(List<ApiToken> tokens, String name) {
+    ApiToken token =
+        tokens.stream()
+            .filter(each -> each.principal().name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> new WardenException("there is no token '%s'".formatted(name)));
+    if (tokens.stream()
+        .noneMatch(each -> !each.equals(token) && each.principal().role() == Role.ADMIN)) {
+      throw new WardenException(
+          "'%s' is the last token with the role admin; create another one first".formatted(name));
+    }
+    return token;
+  }
+
+  /** Nodes hold the lock for a moment after each change, so it is tried for a while. */
+  private LockFile lock() {
+    Path file = root.resolve(LOCK_FILE);
+    for (int tries = 0; tries < LOCK_TRIES; tries++) {
+      Optional<LockFile> lock = LockFile.take(file);
+      if (lock.isPresent()) {
+        return lock.get();
+      }
+      LockSupport.parkNanos(LOCK_PAUSE.toNanos());
+    }
+    throw new WardenException(
+        "process %s is changing the tokens; try again".formatted(LockFile.holder(file)));
+  }
+
+  /** The text of a new token. */
+  public static String newText(SecureRandom random) {
+    byte[] bytes = new byte[BYTES];
+    random.nextBytes(bytes);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+}

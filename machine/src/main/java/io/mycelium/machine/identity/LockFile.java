@@ -1,0 +1,88 @@
+package io.mycelium.machine.identity;
+
+import io.mycelium.fleet.operator.WardenException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A file that one process holds; the system lets go of it however that process ends. */
+public final class LockFile implements AutoCloseable {
+  private static final int MAX_HOLDER_BYTES = 64;
+
+  private final FileChannel channel;
+
+  private LockFile(FileChannel channel) {
+    this.channel = channel;
+  }
+
+  /** Takes it and writes down whose it is; empty while another holds it. */
+  public static Optional<LockFile> take(Path file) {
+    try {
+      FileChannel channel =
+          FileChannel.open(
+              file,
+              EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      if (tryLock(channel) == null) {
+        channel.close();
+        return Optional.empty();
+      }
+      channel.truncate(0);
+      channel.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"), 0);
+      return Optional.of(new LockFile(channel));
+    } catch (IOException e) {
+      throw new WardenException("%s can't be locked: %s".formatted(file, e), e);
+    }
+  }
+
+  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+    try {
+      return channel.tryLock();
+    } catch (OverlappingFileLockException e) {
+      return null;
+    }
+  }
+
+  /** Whether somebody holds it now. */
+  public static boolean isHeld(Path file) {
+    if (Files.notExists(file)) {
+      return false;
+    }
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      return tryLock(channel) == null;
+    } catch (IOException e) {
+      throw new WardenException("%s can't be read: %s".formatted(file, e), e);
+    }
+  }
+
+  /** The process that took it last, as it wrote itself down. */
+  public static String holder(Path file) {
+    try (FileChannel channel = FileChannel.open(file)) {
+      ByteBuffer bytes = ByteBuffer.allocate(MAX_HOLDER_BYTES);
+      channel.read(bytes);
+      String text = StandardCharsets.US_ASCII.decode(bytes.flip()).toString().strip();
+      return text.isEmpty() ? "unknown" : text;
+    } catch (IOException e) {
+      return "unknown";
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      throw new WardenException("the lock can't be released: " + e, e);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.mycelium.machine.identity;
+
+import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.fleet.api.NodeNames;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the names of nodes from a fleet directory. It opens certificates only, no keys. */
+public final class NodeNameFiles {
+  private NodeNameFiles() {}
+
+  /**
+   * The names, also of nodes that do not run or are on other machines; none if there is no fleet.
+   */
+  public static NodeNames read(Path root) {
+    Map<String, String> names = new HashMap<>();
+    FleetDirectory.open(root)
+        .ifPresent(fleet -> fleet.nodeNames().forEach(name -> add(fleet.node(name), name, names)));
+    return new NodeNames(names);
+  }
+
+  private static void add(Path node, String name, Map<String, String> names) {
+    id(node).ifPresent(id -> names.put(id, name));
+    FleetMember.readCopy(node).stream()
+        // A node that was just replaced here is still in the copy, under the same name.
+        .filter(member -> !names.containsValue(member.name()))
+        .forEach(member -> names.put(member.id(), member.name()));
+  }
+
+  private static Optional<String> id(Path node) {
+    try {
+      return Optional.of(IdentityFiles.loadNodeId(node));
+    } catch (IOException e) {
+      // One damaged node hides no other; it can't run, and 'doctor' says why.
+      return Optional.empty();
+    }
+  }
+}

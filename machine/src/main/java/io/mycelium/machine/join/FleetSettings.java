@@ -1,0 +1,125 @@
+package io.mycelium.machine.join;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigUtil;
+import io.mycelium.distribution.DurableFile;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.PrivateFiles;
+import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.settings.OperatorFile;
+import io.mycelium.persistence.cassandra.CassandraAddress;
+import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.h2.server.JournalServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The settings that a joining machine receives.
+ *
+ * @param config what is set on the admitting machine, in JSON, without what describes that machine
+ * @param files the content of the files that the settings name, by their path there
+ * @param journal the journal's address
+ * @param password the journal's password
+ */
+record FleetSettings(String config, Map<String, byte[]> files, String journal, String password) {
+  private static final String CASSANDRA = CassandraSettings.PATH;
+  private static final List<String> OF_ONE_MACHINE =
+      List.of(
+          "mycelium.zone",
+          "mycelium.capabilities",
+          "mycelium.kubernetes.node-name",
+          "mycelium.kubernetes.kubeconfig",
+          "mycelium.api.host",
+          "mycelium.api.bind",
+          "mycelium.api.port",
+          "mycelium.cluster.port",
+          "mycelium.data-plane.port",
+          CASSANDRA + ".password-file");
+
+  /** The settings of the machine with this fleet directory. */
+  static FleetSettings of(Path root) throws IOException {
+    CassandraSettings journal = CassandraSetup.current(root).orElseThrow();
+    Config config =
+        ConfigFactory.parseMap(
+                Map.of(
+                    "datacenter",
+                    journal.datacenter(),
+                    "user",
+                    journal.user(),
+                    "tls.enabled",
+                    journal.tls(),
+                    "tls.authorities",
+                    journal.authorities()))
+            .atPath(CASSANDRA)
+            .withFallback(OperatorFile.readSet(root.resolve(FleetDirectory.OPERATOR_FILE)));
+    for (String path : OF_ONE_MACHINE) {
+      config = config.withoutPath(path);
+    }
+    Map<String, byte[]> files = new TreeMap<>();
+    for (String file : namedFiles(config)) {
+      files.put(file, Files.readAllBytes(Path.of(file)));
+    }
+    return new FleetSettings(
+        config.root().render(ConfigRenderOptions.concise().setFormatted(true)),
+        files,
+        journal.address().toString(),
+        journal.password());
+  }
+
+  private static List<String> namedFiles(Config config) {
+    Stream<String> ofSources =
+        Stream.of("mycelium.sources", "mycelium.witnesses")
+            .filter(config::hasPath)
+            .flatMap(path -> config.getList(path).stream())
+            .flatMap(
+                source ->
+                    source instanceof ConfigObject object
+                        ? Stream.of("ca", "login", "proxy-login")
+                            .filter(object::containsKey)
+                            .map(object.toConfig()::getString)
+                        : Stream.empty());
+    return Stream.concat(ofSources, Stream.of(config.getString(CASSANDRA + ".tls.authorities")))
+        .filter(file -> !file.isEmpty())
+        .toList();
+  }
+
+  /** Writes them into the directory of the joining machine, readable by its owner only. */
+  void install(Path root) throws IOException {
+    String text = config;
+    Path folder = root.resolve(FleetDirectory.FLEET_FILES);
+    int count = 0;
+    for (Map.Entry<String, byte[]> file : files.entrySet()) {
+      PrivateFiles.createDirectories(folder);
+      Path copy = folder.resolve("file-" + ++count);
+      DurableFile.replace(copy, file.getValue(), DurableFile.OWNER_ONLY);
+      text =
+          text.replace(
+              ConfigUtil.quoteString(file.getKey()), ConfigUtil.quoteString(copy.toString()));
+    }
+    String header =
+        "# The fleet's settings when this machine joined. mycelium.conf overrides them.\n";
+    DurableFile.replace(
+        root.resolve(FleetDirectory.FLEET_SETTINGS),
+        (header + text).getBytes(StandardCharsets.UTF_8),
+        DurableFile.OWNER_ONLY);
+    Config cassandra =
+        OperatorFile.read(root.resolve(FleetDirectory.OPERATOR_FILE)).getConfig(CASSANDRA);
+    PrivateFiles.createDirectories(root.resolve("journal"));
+    CassandraSettings.from(CassandraAddress.parse(journal), cassandra, root, password)
+        .write(root.resolve("journal").resolve(JournalServer.CONNECTION_FILE));
+  }
+
+  @Override
+  public String toString() {
+    return "FleetSettings[" + journal + "]";
+  }
+}

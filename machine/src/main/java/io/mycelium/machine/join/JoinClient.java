@@ -1,0 +1,282 @@
+package io.mycelium.machine.join;
+
+import io.mycelium.cluster.FleetAuthority;
+import io.mycelium.cluster.NodeCertificates;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.fleet.client.AuthorityPin;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetLock;
+import io.mycelium.machine.identity.JoinedDirectory;
+import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.identity.PinnedPost;
+import io.mycelium.machine.identity.RevokedNodes;
+import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.cassandra.CassandraSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A machine's side of joining. Refusals are {@link WardenException}s. */
+public final class JoinClient {
+  private static final int NONCE_BYTES = 16;
+  private static final int DEFAULT_PORT = 7480;
+  private static final int MAX_PORT = 65_535;
+
+  private final Path root;
+  private final JoinToken token;
+  private final String name;
+  private final InstantSource clock;
+  private final SecureRandom random = new SecureRandom();
+
+  /** A request that did not reach the fleet, or whose answer was lost. */
+  private static final class NoAnswerException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    NoAnswerException(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  private record Applicant(KeyPair keys, NodeAddress address, String nonce) {}
+
+  private record Approved(URI server, JoinMessages.Checked checked) {}
+
+  /** Joins the directory under this name, which is empty to let the fleet choose. */
+  public JoinClient(Path root, JoinToken token, String name, InstantSource clock) {
+    this.root = root;
+    this.token = token;
+    this.name = name;
+    this.clock = clock;
+  }
+
+  /** Parses the URL of a node. The error never repeats it: it may be a misplaced token. */
+  public static URI url(String text) {
+    try {
+      URI url = new URI(text.contains("://") ? text.strip() : "https://" + text.strip());
+      if ("https".equalsIgnoreCase(url.getScheme())
+          && url.getHost() != null
+          && url.getUserInfo() == null
+          && url.getPort() <= MAX_PORT
+          && !text.contains("mycelium1.")) {
+        return new URI(
+            "https",
+            null,
+            url.getHost(),
+            url.getPort() < 0 ? DEFAULT_PORT : url.getPort(),
+            null,
+            null,
+            null);
+      }
+    } catch (URISyntaxException e) {
+      throw notUrl();
+    }
+    throw notUrl();
+  }
+
+  private static WardenException notUrl() {
+    return new WardenException(
+        "the URL must be like https://HOST:7480, as 'mycelium up --journal cassandra://... --advertise HOST' prints it; a fleet on the embedded H2 journal or on loopback takes no other machines");
+  }
+
+  /** Makes the directory a member of the fleet at the URL; returns the node's name. */
+  public String join(URI url, @Nullable String advertise, @Nullable String bind) {
+    if (!name.isEmpty()) {
+      Roster.requireName(name);
+    }
+    JoinedDirectory directory = new JoinedDirectory(root);
+    Machine machine = new Machine("", "", "", resolve(url)).with(advertise, bind, null);
+    byte[] nonce = new byte[NONCE_BYTES];
+    random.nextBytes(nonce);
+    Applicant self =
+        new Applicant(
+            directory.keys(random),
+            NodeAddress.of(machine, root, 0),
+            HexFormat.of().formatHex(nonce));
+    Approved approved = check(url, self);
+    requireReachable(approved.checked());
+    try (FleetLock _ = FleetLock.take(root)) {
+      if (FleetDirectory.open(root).isPresent()) {
+        throw new WardenException("another command has made %s a member meanwhile".formatted(root));
+      }
+      directory.keep(self.keys());
+      JoinMessages.Grant grant = commit(approved.server(), self, directory);
+      grant.settings().install(root);
+      RevokedNodes.install(root.resolve("revoked"), grant.revoked());
+      machine.with(null, null, grant.zone()).write(root);
+      directory.complete(admitted(grant, self.keys()), random);
+      return grant.name();
+    } catch (IOException | GeneralSecurityException e) {
+      throw new WardenException(
+          "the join was interrupted (%s); repeat the command to finish it".formatted(e), e);
+    }
+  }
+
+  private static String resolve(URI url) {
+    try {
+      return InetAddress.getByName(url.getHost()).getHostAddress();
+    } catch (UnknownHostException e) {
+      throw new WardenException(
+          "the name %s can't be resolved; correct the URL".formatted(url.getHost()), e);
+    }
+  }
+
+  private Approved check(URI url, Applicant self) {
+    try (PortProbe _ = PortProbe.listen(self.address(), self.nonce())) {
+      JoinMessages.Checked checked = ask(url, request(self, false), JoinMessages.Checked.class);
+      return checked.authorities().isEmpty()
+          ? new Approved(url, checked)
+          : checkAtAny(checked.authorities(), self);
+    } catch (NoAnswerException e) {
+      throw new WardenException(
+          e.getMessage() + "; check the URL, that the node runs with --advertise, and the firewall",
+          e);
+    }
+  }
+
+  private Approved checkAtAny(List<String> authorities, Applicant self) {
+    List<String> failures = new ArrayList<>();
+    for (String authority : authorities) {
+      try {
+        URI server = url(authority);
+        JoinMessages.Checked checked =
+            ask(server, request(self, false), JoinMessages.Checked.class);
+        if (checked.authorities().isEmpty()) {
+          return new Approved(server, checked);
+        }
+        failures.add(authority + " no longer has it");
+      } catch (NoAnswerException e) {
+        failures.add(String.valueOf(e.getMessage()));
+      }
+    }
+    throw new WardenException(
+        "joining needs a machine with the authority's key, but %s; start one of them"
+            .formatted(String.join(", and ", failures)));
+  }
+
+  private static void requireReachable(JoinMessages.Checked checked) {
+    try {
+      CassandraSettings.requireDriver("joining a fleet");
+    } catch (JournalUnavailableException e) {
+      throw new WardenException(String.valueOf(e.getMessage()), e);
+    }
+    if (checked.cassandra().stream().allMatch(point -> failure(point).isPresent())) {
+      throw new WardenException(
+          "this machine can't reach the fleet's Cassandra at %s; open the firewall, or restart the fleet with a --journal address that all machines reach"
+              .formatted(String.join(", ", checked.cassandra())));
+    }
+    for (String port : checked.ports()) {
+      Optional<String> failure = failure(port);
+      if (failure.isPresent()) {
+        throw new WardenException(
+            "this machine can't reach the fleet at %s (%s); open the port in the firewall, or correct --advertise there"
+                .formatted(port, failure.get()));
+      }
+    }
+  }
+
+  private static Optional<String> failure(String hostAndPort) {
+    int colon = hostAndPort.lastIndexOf(':');
+    return PortProbe.failure(
+        hostAndPort.substring(0, colon), Integer.parseInt(hostAndPort.substring(colon + 1)), "");
+  }
+
+  private JoinMessages.Grant commit(URI server, Applicant self, JoinedDirectory directory)
+      throws IOException {
+    try {
+      return ask(server, request(self, true), JoinMessages.Grant.class);
+    } catch (NoAnswerException e) {
+      throw new IOException(e.getMessage(), e);
+    } catch (WardenException refused) {
+      directory.forget();
+      throw refused;
+    }
+  }
+
+  private JoinMessages.Request request(Applicant self, boolean commit) {
+    NodeAddress address = self.address();
+    return new JoinMessages.Request(
+        ProgramVersion.CURRENT.toString(),
+        clock.millis(),
+        token.secret(),
+        name,
+        self.keys().getPublic().getEncoded(),
+        JoinMessages.sign(self.keys().getPrivate(), JoinMessages.joinStatement(token.secret())),
+        address.host(),
+        address.ip(),
+        address.ports(),
+        self.nonce(),
+        commit);
+  }
+
+  private <T> T ask(URI server, JoinMessages.Request request, Class<T> type)
+      throws NoAnswerException {
+    try {
+      PinnedPost.Answer answer =
+          new PinnedPost(token.authority()).send(server.resolve(JoinMessages.JOIN), request);
+      if (answer.isOk()) {
+        return answer.as(type);
+      }
+      // After these, the fleet may have admitted the key all the same.
+      if (request.commit() && (answer.status() >= 500 || answer.status() == 429)) {
+        throw new IOException(answer.message());
+      }
+      throw new WardenException("%s refused: %s".formatted(server, answer.message()));
+    } catch (IOException e) {
+      if (e.getCause() instanceof AuthorityPin.OtherAuthorityException other) {
+        throw new WardenException(
+            "%s is not the fleet of this token: %s; correct the URL, or create a token in that fleet"
+                .formatted(server, other.getMessage()),
+            e);
+      }
+      if (e.getCause() instanceof CertificateException invalid) {
+        throw new WardenException(
+            "%s can't be trusted: %s".formatted(server, invalid.getMessage()), e);
+      }
+      throw new NoAnswerException(
+          "%s does not answer (%s)".formatted(server, OperatorWords.reason(e)), e);
+    }
+  }
+
+  private static JoinedDirectory.Admitted admitted(JoinMessages.Grant grant, KeyPair keys)
+      throws GeneralSecurityException {
+    Roster.requireName(grant.name());
+    X509Certificate authority = NodeCertificates.decoded(grant.authority());
+    return new JoinedDirectory.Admitted(
+        grant.name(),
+        new NodeIdentity(
+            grant.fleet(),
+            keys.getPrivate(),
+            NodeCertificates.decoded(grant.certificate()),
+            authority),
+        PublicKeySet.decode(grant.root()),
+        grant.endorsement(),
+        grant.authorityKey().length == 0
+            ? null
+            : new FleetAuthority(
+                grant.fleet(),
+                KeyFactory.getInstance("Ed25519")
+                    .generatePrivate(new PKCS8EncodedKeySpec(grant.authorityKey())),
+                authority));
+  }
+}

@@ -1,0 +1,127 @@
+package io.mycelium.machine.join;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The JSON bodies of joining and renewal. Byte arrays are written in base64. */
+public final class JoinMessages {
+  public static final String JOIN = "/v1/join";
+  public static final String RENEW = "/v1/certificates";
+
+  /** The route of the join tokens. */
+  public static final String TOKENS = "/v1/join-tokens";
+
+  private static final String ALGORITHM = "Ed25519";
+
+  private JoinMessages() {}
+
+  /** Asks for a join token. */
+  public record TokenOrder(long ttlSeconds, int uses, String zone, boolean authority) {}
+
+  /**
+   * Asks for admission.
+   *
+   * @param version the version of the machine's program
+   * @param timeMs the machine's clock
+   * @param name the wanted name; may be empty
+   * @param signature by the node's key, over {@link #joinStatement}
+   * @param nonce what the machine answers on its ports during the check
+   * @param commit false to check only
+   */
+  public record Request(
+      String version,
+      long timeMs,
+      String secret,
+      String name,
+      byte[] publicKey,
+      byte[] signature,
+      String host,
+      String ip,
+      List<Integer> ports,
+      String nonce,
+      boolean commit) {
+    @Override
+    public String toString() {
+      return "Request[" + host + "]";
+    }
+  }
+
+  /**
+   * The answer to a request that only checks.
+   *
+   * @param authorities the URLs to ask instead, if this node can't admit; otherwise empty
+   * @param cassandra the contact points, of which the machine must reach one
+   * @param ports the node's cluster and data ports as HOST:PORT, which the machine must reach
+   */
+  public record Checked(List<String> authorities, List<String> cassandra, List<String> ports) {}
+
+  /**
+   * The answer to a request that commits.
+   *
+   * @param authorityKey in PKCS #8; empty unless the token grants it
+   * @param revoked the reason for each revoked node id
+   */
+  public record Grant(
+      String fleet,
+      String name,
+      String zone,
+      byte[] certificate,
+      byte[] authority,
+      byte[] authorityKey,
+      byte[] root,
+      byte[] endorsement,
+      Map<String, String> revoked,
+      FleetSettings settings) {
+    @Override
+    public String toString() {
+      return "Grant[" + name + "]";
+    }
+  }
+
+  /** Asks for a new certificate; the signature is over {@link #renewalStatement}. */
+  public record Renewal(byte[] certificate, String host, long timeMs, byte[] signature) {}
+
+  /** The answer to a renewal. */
+  public record Renewed(byte[] certificate) {}
+
+  static String joinStatement(String secret) {
+    return "mycelium/join/1\n" + secret;
+  }
+
+  static String renewalStatement(String fleet, String host, long timeMs) {
+    return "mycelium/renewal/1\n%s\n%s\n%d".formatted(fleet, host, timeMs);
+  }
+
+  static byte[] sign(PrivateKey key, String statement) {
+    try {
+      Signature signer = Signature.getInstance(ALGORITHM);
+      signer.initSign(key);
+      signer.update(statement.getBytes(StandardCharsets.UTF_8));
+      return signer.sign();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the node's key can't sign", e);
+    }
+  }
+
+  /** The public key, if its owner has signed the statement. */
+  static Optional<PublicKey> signer(byte[] publicKey, String statement, byte[] signature) {
+    try {
+      PublicKey key =
+          KeyFactory.getInstance(ALGORITHM).generatePublic(new X509EncodedKeySpec(publicKey));
+      Signature verifier = Signature.getInstance(ALGORITHM);
+      verifier.initVerify(key);
+      verifier.update(statement.getBytes(StandardCharsets.UTF_8));
+      return verifier.verify(signature) ? Optional.of(key) : Optional.empty();
+    } catch (GeneralSecurityException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.mycelium.machine.join;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.machine.identity.Machine;
+import io.mycelium.persistence.SharedRecords;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The join tokens of a fleet. Only the hashes of their secrets are stored. */
+public final class JoinTokens {
+  static final int MAX_TOKENS = 256;
+  static final int MAX_USES = 1_024;
+  static final Duration MAX_TTL = Duration.ofDays(365);
+
+  private static final int ID_LENGTH = 12;
+  private static final String REMEDY = "; create another with 'mycelium join-token create'";
+
+  private final Records<Entry> records;
+  private final InstantSource clock;
+
+  /**
+   * One token.
+   *
+   * @param expires an instant
+   * @param zone the zone of the machines that use it; may be empty
+   * @param authority whether they receive the authority's key
+   * @param creator the name of the API token that created it
+   * @param usedBy the ids of the nodes that it has admitted
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record Entry(
+      String sha256,
+      String expires,
+      int uses,
+      String zone,
+      boolean authority,
+      String creator,
+      List<String> usedBy) {
+    public String id() {
+      return sha256.substring(0, ID_LENGTH);
+    }
+
+    boolean hasExpired(Instant now) {
+      return !now.isBefore(Instant.parse(expires));
+    }
+
+    Entry withUsers(List<String> nodes) {
+      return new Entry(sha256, expires, uses, zone, authority, creator, nodes);
+    }
+  }
+
+  public JoinTokens(SharedRecords store, InstantSource clock) {
+    this.records = new Records<>(store, "join-token", Entry.class);
+    this.clock = clock;
+  }
+
+  /** The public name of a token. */
+  static String idOf(String secret) {
+    return ApiToken.hash(secret).substring(0, ID_LENGTH);
+  }
+
+  /** Stores a new token. At the limit, expired ones make room. */
+  public Entry create(String secret, JoinMessages.TokenOrder order, String creator) {
+    Duration ttl = Duration.ofSeconds(order.ttlSeconds());
+    if (!ttl.isPositive() || ttl.compareTo(MAX_TTL) > 0) {
+      throw new ApiException(
+          ApiError.INVALID,
+          "the token would last %d s; choose 1 s to %d days"
+              .formatted(order.ttlSeconds(), MAX_TTL.toDays()));
+    }
+    if (order.uses() < 1 || order.uses() > MAX_USES) {
+      throw new ApiException(
+          ApiError.INVALID,
+          "the token would have %d uses; choose 1 to %d".formatted(order.uses(), MAX_USES));
+    }
+    Machine.requireZone(order.zone());
+    makeRoom();
+    Entry entry =
+        new Entry(
+            ApiToken.hash(secret),
+            clock.instant().plus(ttl).truncatedTo(ChronoUnit.MILLIS).toString(),
+            order.uses(),
+            order.zone(),
+            order.authority(),
+            creator,
+            List.of());
+    if (!records.put(entry.id(), null, entry)) {
+      throw new ApiException(ApiError.CONFLICT, "the token's id is taken; try again");
+    }
+    return entry;
+  }
+
+  private void makeRoom() {
+    Map<String, Records.Read<Entry>> all = records.all();
+    if (all.size() >= MAX_TOKENS) {
+      all.values()
+          .removeIf(
+              each ->
+                  each.value().hasExpired(clock.instant())
+                      && records.delete(each.value().id(), each));
+    }
+    if (all.size() >= MAX_TOKENS) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the fleet has %d join tokens, the limit is %d; delete one with 'mycelium join-token revoke'"
+              .formatted(all.size(), MAX_TOKENS));
+    }
+  }
+
+  public List<Entry> all() {
+    return records.all().values().stream().map(Records.Read::value).toList();
+  }
+
+  /** Deletes a token; the machines that it has admitted stay. */
+  public Entry revoke(String id) {
+    while (true) {
+      Records.Read<Entry> read =
+          records
+              .get(id)
+              .orElseThrow(
+                  () ->
+                      new ApiException(
+                          ApiError.NOT_FOUND,
+                          "there is no join token with this id; 'mycelium join-token list' shows the ids"));
+      if (records.delete(id, read)) {
+        return read.value();
+      }
+    }
+  }
+
+  /** The token with this secret, if it admits the node now; a node may repeat its own use. */
+  static Entry usable(List<Entry> tokens, String secret, String node, Instant now) {
+    String hash = ApiToken.hash(secret);
+    Entry token =
+        tokens.stream()
+            .filter(each -> each.sha256().equals(hash))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    refused("the fleet does not know this join token: it is wrong or was revoked"));
+    if (token.hasExpired(now)) {
+      throw refused("join token %s expired at %s".formatted(token.id(), token.expires()));
+    }
+    if (token.usedBy().size() >= token.uses() && !token.usedBy().contains(node)) {
+      throw refused(
+          "join token %s is used up: it has admitted %d of %d machines"
+              .formatted(token.id(), token.usedBy().size(), token.uses()));
+    }
+    return token;
+  }
+
+  private static ApiException refused(String why) {
+    return new ApiException(ApiError.FORBIDDEN, why + REMEDY);
+  }
+
+  /** Counts a use by the node, once. */
+  void use(String secret, String node) {
+    while (true) {
+      Optional<Records.Read<Entry>> read = records.get(idOf(secret));
+      Entry token =
+          usable(read.map(Records.Read::value).stream().toList(), secret, node, clock.instant());
+      List<String> users =
+          Stream.concat(token.usedBy().stream(), Stream.of(node)).distinct().toList();
+      if (records.put(token.id(), read.orElseThrow(), token.withUsers(users))) {
+        return;
+      }
+    }
+  }
+
+  /** Takes back the use by a node that was not admitted after all. */
+  void giveBack(String secret, String node) {
+    while (true) {
+      Records.Read<Entry> read = records.get(idOf(secret)).orElse(null);
+      if (read == null) {
+        return;
+      }
+      List<String> users =
+          read.value().usedBy().stream().filter(each -> !each.equals(node)).toList();
+      if (records.put(read.value().id(), read, read.value().withUsers(users))) {
+        return;
+      }
+    }
+  }
+}

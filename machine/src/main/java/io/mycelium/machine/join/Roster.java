@@ -1,0 +1,150 @@
+package io.mycelium.machine.join;
+
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.persistence.SharedRecords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The nodes of all machines, by name. The name of a removed node is free again. */
+public final class Roster {
+  private static final Pattern NAME = Pattern.compile("[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
+
+  private final Records<FleetMember> records;
+  private final Predicate<String> revoked;
+
+  /** A roster in the store; {@code revoked} says which node ids the root has revoked. */
+  public Roster(SharedRecords store, Predicate<String> revoked) {
+    this.records = new Records<>(store, "member", FleetMember.class);
+    this.revoked = revoked;
+  }
+
+  /** Refuses what can't name a node and its directory. */
+  public static void requireName(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new WardenException(
+          "the name '%s' is not 1 to 63 characters of a-z, 0-9 and '-', from a letter to a letter or digit; choose another with --name"
+              .formatted(name));
+    }
+  }
+
+  /** All members. Marks those that were revoked, so that one that was switched off learns it. */
+  public List<FleetMember> all() {
+    List<FleetMember> members = new ArrayList<>();
+    records
+        .all()
+        .forEach(
+            (name, read) -> {
+              FleetMember member = read.value();
+              if (!member.removed() && revoked.test(member.id())) {
+                member = member.asRemoved();
+                var _ = records.put(name, read, member);
+              }
+              members.add(member);
+            });
+    return members;
+  }
+
+  /**
+   * Whether the roster lacks a node that it had, which shows that the keyspace was emptied or
+   * restored: names are never deleted, and a backup has none.
+   *
+   * @param before the roster as the node read it last
+   */
+  public boolean hasForgotten(String name, List<FleetMember> before) {
+    return before.stream().anyMatch(each -> each.name().equals(name))
+        && records.get(name).isEmpty();
+  }
+
+  /** Whether the node is marked as removed. */
+  public boolean hasRemoved(String name, String id) {
+    return records
+        .get(name)
+        .map(Records.Read::value)
+        .filter(known -> known.id().equals(id) && known.removed())
+        .isPresent();
+  }
+
+  private boolean isRemoved(FleetMember member) {
+    return member.removed() || revoked.test(member.id());
+  }
+
+  /** Records a node as it is now; refuses a removed one, and a name that another has. */
+  public void register(FleetMember self) {
+    while (true) {
+      Records.Read<FleetMember> read = records.get(self.name()).orElse(null);
+      if (read != null) {
+        FleetMember known = read.value();
+        boolean same = known.id().equals(self.id());
+        // The same warden means that 'keys renew' has replaced the node on its machine.
+        boolean free = isRemoved(known) || known.warden().equals(self.warden());
+        if (same ? known.removed() : !free) {
+          throw new WardenException(
+              "%s was removed from the fleet%s; to add this machine again, move its directory away, which may hold volumes, and join with a new token"
+                  .formatted(self.name(), same ? "" : ", and another node has its name"));
+        }
+        if (known.equals(self)) {
+          return;
+        }
+      }
+      if (records.put(self.name(), read, self)) {
+        return;
+      }
+    }
+  }
+
+  /** The name that a joining node gets: the one it has, the wanted one, or the next free number. */
+  static String nameFor(List<FleetMember> members, String wanted, String id) {
+    Optional<FleetMember> own = members.stream().filter(each -> each.id().equals(id)).findFirst();
+    if (own.filter(FleetMember::removed).isPresent()) {
+      throw new ApiException(
+          ApiError.FORBIDDEN,
+          "this machine's key was removed from the fleet; move its directory away, which may hold volumes, and join again");
+    }
+    if (own.isPresent()) {
+      return own.get().name();
+    }
+    if (wanted.isEmpty()) {
+      Set<String> taken = members.stream().map(FleetMember::name).collect(Collectors.toSet());
+      return Stream.iterate(1, i -> i + 1)
+          .map(i -> "node-" + i)
+          .filter(name -> !taken.contains(name))
+          .findFirst()
+          .orElseThrow();
+    }
+    requireName(wanted);
+    for (FleetMember each : members) {
+      if (each.name().equals(wanted) && !each.removed()) {
+        // By id, because the API does not know the name of a node that has never started.
+        throw new ApiException(
+            ApiError.CONFLICT,
+            "the name %s is taken; choose another with --name, or free it with 'mycelium node remove %s'"
+                .formatted(wanted, each.id()));
+      }
+    }
+    return wanted;
+  }
+
+  /** Reserves a name for a joining node, once; {@code wanted} may be empty. */
+  String reserve(String wanted, String id) {
+    while (true) {
+      String name = nameFor(all(), wanted, id);
+      Records.Read<FleetMember> read = records.get(name).orElse(null);
+      if (read != null && read.value().id().equals(id)) {
+        return name;
+      }
+      if ((read == null || isRemoved(read.value()))
+          && records.put(name, read, new FleetMember(name, id, "", "", false, false))) {
+        return name;
+      }
+    }
+  }
+}

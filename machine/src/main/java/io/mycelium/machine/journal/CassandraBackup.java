@@ -1,0 +1,65 @@
+package io.mycelium.machine.journal;
+
+import io.mycelium.distribution.FileTree;
+import io.mycelium.persistence.JournalCopies;
+import io.mycelium.persistence.JournalSettings;
+import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.cassandra.CassandraSettings;
+import io.mycelium.persistence.cassandra.CassandraStore;
+import io.mycelium.persistence.h2.server.JournalImport;
+import io.mycelium.persistence.h2.server.JournalServer;
+import io.mycelium.persistence.plugin.JournalStores;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/**
+ * Backs a journal in Cassandra up by copying it into a temporary embedded one. All backups then
+ * have one format, and each can be restored to either store.
+ */
+final class CassandraBackup {
+  private static final String ARCHIVE_LOG = "Archive|";
+
+  private CassandraBackup() {}
+
+  /** Copies the feed as far as it reaches now; returns the file. */
+  static Path write(
+      CassandraSettings settings, Path scratch, Path file, Consumer<String> progress) {
+    try {
+      FileTree.delete(scratch);
+      try (JournalServer server = JournalServer.start(scratch, 0);
+          JournalStore copy = JournalStores.open(server.connectionFile());
+          CassandraStore source =
+              new CassandraStore(settings, JournalSettings.defaults(server.connectionFile()))) {
+        source.reader().check();
+        copyEvents(source, scratch, progress);
+        JournalCopies.snapshots(source, copy, progress);
+        server.backup(file);
+      } finally {
+        FileTree.delete(scratch);
+      }
+      return file;
+    } catch (IOException e) {
+      throw new IllegalStateException("%s can't be removed: %s".formatted(scratch, e), e);
+    }
+  }
+
+  private static void copyEvents(CassandraStore source, Path scratch, Consumer<String> progress) {
+    try (JournalImport into = JournalImport.into(scratch)) {
+      long lastIndex =
+          source.export(
+              (row, change) -> {
+                into.add(row, change);
+                progress.accept("copying event " + row.ordering());
+              });
+      // Last, so that an entity which was archived meanwhile is whole or a stub.
+      JournalCopies.forEachStub(source.reader(), into::add);
+      // Such a run may have deleted events that the copy neither has nor names as archived.
+      if (!source.reader().eventsAfter(lastIndex, ARCHIVE_LOG, 1).isEmpty()) {
+        throw new IllegalStateException(
+            "'journal archive' ran during the backup; repeat the backup");
+      }
+      into.continueAfter(lastIndex);
+    }
+  }
+}

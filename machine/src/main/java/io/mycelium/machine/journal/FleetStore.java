@@ -1,0 +1,83 @@
+package io.mycelium.machine.journal;
+
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.persistence.EventStore;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.SnapshotStore;
+import io.mycelium.persistence.h2.server.JournalServer;
+import io.mycelium.persistence.plugin.JournalStores;
+import java.nio.file.Path;
+
+/**
+ * A command's connection to the store of a fleet, running or stopped. The embedded journal of a
+ * stopped fleet is served by this process until {@link #close}, and the fleet can't start
+ * meanwhile.
+ */
+public final class FleetStore implements JournalStore {
+  private final JournalStore store;
+  private final Runnable release;
+
+  private FleetStore(JournalStore store, Runnable release) {
+    this.store = store;
+    this.release = release;
+  }
+
+  /** Opens the store of the fleet in a directory; throws {@link WardenException} if it can't. */
+  public static FleetStore open(Path root) {
+    FleetDirectory fleet =
+        FleetDirectory.open(root)
+            .orElseThrow(() -> new WardenException("there is no fleet in " + root));
+    boolean remote = CassandraSetup.current(root).isPresent();
+    JournalStore store = CassandraSetup.refusing(() -> JournalStores.open(connectionFile(fleet)));
+    try {
+      if (remote) {
+        store.reader().check();
+      }
+      if (remote || answers(store)) {
+        return new FleetStore(store, () -> {});
+      }
+      return new FleetStore(store, JournalServer.start(fleet.journal(), 0)::close);
+    } catch (RuntimeException e) {
+      store.close();
+      throw new WardenException("the journal can't be opened: " + e.getMessage(), e);
+    }
+  }
+
+  /** The file from which nodes learn where the store is. */
+  public static Path connectionFile(FleetDirectory fleet) {
+    return fleet.journal().resolve(JournalServer.CONNECTION_FILE);
+  }
+
+  private static boolean answers(JournalStore store) {
+    try {
+      store.reader().check();
+      return true;
+    } catch (JournalUnavailableException notServed) {
+      return false;
+    }
+  }
+
+  @Override
+  public JournalReader reader() {
+    return store.reader();
+  }
+
+  @Override
+  public EventStore events() {
+    return store.events();
+  }
+
+  @Override
+  public SnapshotStore snapshots() {
+    return store.snapshots();
+  }
+
+  @Override
+  public void close() {
+    store.close();
+    release.run();
+  }
+}

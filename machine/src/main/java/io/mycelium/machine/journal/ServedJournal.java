@@ -1,0 +1,58 @@
+package io.mycelium.machine.journal;
+
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.persistence.h2.server.JournalServer;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** What a warden needs of its fleet's journal. It serves the embedded one, and no other. */
+public final class ServedJournal implements AutoCloseable {
+  private final FleetDirectory fleet;
+  private final Optional<JournalServer> server;
+
+  private ServedJournal(FleetDirectory fleet, Optional<JournalServer> server) {
+    this.fleet = fleet;
+    this.server = server;
+  }
+
+  /** Starts the embedded server, unless the journal is in Cassandra. */
+  public static ServedJournal start(FleetDirectory fleet) {
+    return new ServedJournal(
+        fleet,
+        CassandraSetup.current(fleet.root()).isPresent()
+            ? Optional.empty()
+            : Optional.of(JournalServer.start(fleet.journal(), 0)));
+  }
+
+  /** The file from which nodes learn where the store is. */
+  public Path connectionFile() {
+    return FleetStore.connectionFile(fleet);
+  }
+
+  /** Writes the journal to a new file, while nodes go on writing. */
+  public void backup(Path file, Consumer<String> progress) {
+    server.ifPresentOrElse(
+        embedded -> embedded.backup(file), () -> backupStopped(fleet, file, progress));
+  }
+
+  /** The same for a journal that this machine does not serve now. */
+  public static void backupStopped(FleetDirectory fleet, Path file, Consumer<String> progress) {
+    CassandraSetup.current(fleet.root())
+        .ifPresentOrElse(
+            cassandra -> {
+              CassandraSetup.refusing(
+                  () -> {
+                    cassandra.requireDriver();
+                    return CassandraBackup.write(
+                        cassandra, fleet.root().resolve("backup.journal"), file, progress);
+                  });
+            },
+            () -> JournalServer.backup(fleet.journal(), file));
+  }
+
+  @Override
+  public void close() {
+    server.ifPresent(JournalServer::close);
+  }
+}

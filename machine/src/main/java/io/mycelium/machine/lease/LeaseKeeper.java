@@ -1,0 +1,175 @@
+package io.mycelium.machine.lease;
+
+import io.mycelium.actors.agent.runner.ContinuingAttempts;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.api.NodeId;
+import io.mycelium.runtime.confinement.LeaseFiles;
+import io.mycelium.runtime.confinement.NodeLease;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.pattern.Patterns;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Renews the lease of this node while a majority answers, and halts the JVM when the lease expires
+ * or the node is downed. Only a halt stops a task in the node's JVM for certain. It runs on a
+ * thread of its own, which busy dispatchers can't delay.
+ */
+public final class LeaseKeeper {
+  /** The exit code of a node that has lost its lease. */
+  static final int LEASE_LOST = 75;
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
+  private static final Duration TICK = Duration.ofMillis(250);
+  private static final int TICKS_PER_PROBE = 4;
+
+  /** An instant on two clocks: one that excludes this process's pauses, and the machine's. */
+  private record Moment(long runningNanos, long machineNanos) {
+    static final Comparator<Moment> ORDER = Comparator.comparingLong(Moment::runningNanos);
+  }
+
+  private final ActorSystem<?> system;
+  private final Cluster cluster;
+  private final NodeId node;
+  private final LeaseFiles files;
+  private final LongSupplier runningNanos;
+  private final Duration length;
+
+  /** For each member, when the last probe that it answered was sent. */
+  private final Map<UniqueAddress, Moment> answered = new ConcurrentHashMap<>();
+
+  private long ticks;
+  private boolean unwritten;
+
+  private LeaseKeeper(
+      ActorSystem<?> system, NodeId node, LeaseFiles files, LongSupplier runningNanos) {
+    this.system = system;
+    this.cluster = Cluster.get(system);
+    this.node = node;
+    this.files = files;
+    this.runningNanos = runningNanos;
+    this.length = LeaseRules.length(system.settings().config());
+  }
+
+  /**
+   * Keeps the lease of a member until its JVM ends.
+   *
+   * @param runningNanos a clock that leaves out pauses, so that nodes that are suspended together
+   *     keep their leases
+   */
+  public static void start(
+      ActorSystem<?> system, NodeId node, LeaseFiles files, LongSupplier runningNanos) {
+    LeaseKeeper keeper = new LeaseKeeper(system, node, files, runningNanos);
+    var _ =
+        Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().daemon().name("node-lease").factory())
+            .scheduleWithFixedDelay(keeper::guardedTick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void guardedTick() {
+    try {
+      tick();
+    } catch (RuntimeException e) {
+      LOG.warn("the node's lease was not renewed", e);
+    }
+  }
+
+  private void tick() {
+    Moment now = new Moment(runningNanos.getAsLong(), System.nanoTime());
+    Optional<CoordinatedShutdown.Reason> shutdown =
+        CoordinatedShutdown.get(system).getShutdownReason();
+    MemberStatus status = cluster.selfMember().status();
+    if (status.equals(MemberStatus.down())
+        || shutdown.filter(CoordinatedShutdown.clusterDowningReason()::equals).isPresent()) {
+      halt("the cluster has downed it");
+    }
+    boolean hasLeft =
+        status.equals(MemberStatus.exiting()) || status.equals(MemberStatus.removed());
+    Moment contact = hasLeft ? now : lastMajority(now);
+    long leftNanos = length.toNanos() - (now.runningNanos() - contact.runningNanos());
+    if (leftNanos <= 0) {
+      halt("no majority of the cluster has answered it for %d s".formatted(length.toSeconds()));
+    }
+    // After an orderly stop, the next attempts start at once.
+    Map<Lease, Duration> attempts =
+        shutdown.isPresent() ? Map.of() : ContinuingAttempts.of(system).current();
+    write(now.machineNanos() + leftNanos, contact, attempts);
+  }
+
+  private Moment lastMajority(Moment now) {
+    UniqueAddress self = cluster.selfMember().uniqueAddress();
+    List<UniqueAddress> members = new ArrayList<>();
+    for (Member member : cluster.state().getMembers()) {
+      if (member.status().equals(MemberStatus.up())
+          || member.status().equals(MemberStatus.leaving())) {
+        members.add(member.uniqueAddress());
+      }
+    }
+    answered.keySet().retainAll(members);
+    answered.put(self, now);
+    // A member is up only after all others have seen it, which counts as a contact.
+    members.forEach(member -> answered.putIfAbsent(member, now));
+    if (ticks++ % TICKS_PER_PROBE == 0) {
+      members.stream().filter(member -> !member.equals(self)).forEach(member -> probe(member, now));
+    }
+    return members.isEmpty()
+        ? now
+        : LeaseRules.lastMajority(members.stream().map(answered::get).toList(), Moment.ORDER);
+  }
+
+  // Every actor answers Identify, so members of earlier builds do too.
+  private void probe(UniqueAddress member, Moment sent) {
+    var target = system.classicSystem().actorSelection(member.address() + "/system/cluster");
+    BinaryOperator<Moment> later = BinaryOperator.maxBy(Moment.ORDER);
+    var _ =
+        Patterns.ask(target, new Identify(0), length)
+            .thenRun(() -> answered.computeIfPresent(member, (_, last) -> later.apply(last, sent)));
+  }
+
+  private void write(long untilNanos, Moment contact, Map<Lease, Duration> attempts) {
+    List<NodeLease.Continuing> continuing = new ArrayList<>();
+    attempts.forEach(
+        (lease, time) ->
+            continuing.add(
+                new NodeLease.Continuing(
+                    lease.task(),
+                    lease.attempt(),
+                    lease.component(),
+                    lease.generation(),
+                    contact.machineNanos() + time.toNanos())));
+    try {
+      files.write(
+          new NodeLease(node.value(), ProcessHandle.current().pid(), untilNanos, continuing));
+      unwritten = false;
+    } catch (IOException e) {
+      if (!unwritten) {
+        LOG.warn("the node's lease can't be written to {}: {}", files.folder(), e.toString());
+      }
+      unwritten = true;
+    }
+  }
+
+  /** Halts the JVM at once, including all tasks that run in it. */
+  public static void halt(String reason) {
+    LOG.error("this node is exiting, so that its tasks can run elsewhere: {}", reason);
+    Runtime.getRuntime().halt(LEASE_LOST);
+  }
+}

@@ -1,0 +1,113 @@
+package io.mycelium.machine.lease;
+
+import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.runtime.confinement.LeaseFiles;
+import io.mycelium.runtime.confinement.NodeLease;
+import io.mycelium.runtime.confinement.ProcessTree;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The warden's part of the nodes' leases. It kills a JVM whose lease has expired while processes of
+ * its components run, and ends the processes of continuing attempts when their time is over. A
+ * frozen JVM without such processes runs nothing, and is left alone. Not thread-safe.
+ */
+public final class LeaseWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
+  private static final Duration KILL_LIMIT = Duration.ofSeconds(1);
+
+  /** After a warden pause this long, nodes get as long to renew: they may have paused too. */
+  private static final Duration PAUSE = Duration.ofSeconds(3);
+
+  private final LongSupplier nanos;
+
+  /** For the lease of each exited JVM, how many attempts the last check left running. */
+  private final Map<NodeLease, Integer> spared = new HashMap<>();
+
+  private long lookedNanos;
+  private long resumedNanos;
+
+  /** Creates a watch that uses the machine's monotonic clock. */
+  public LeaseWatch(LongSupplier nanos) {
+    this.nanos = nanos;
+    this.lookedNanos = nanos.getAsLong();
+    this.resumedNanos = lookedNanos;
+  }
+
+  /**
+   * Enforces the leases of one node; to be called several times a second.
+   *
+   * @param pid the process id of the node's JVM; 0 if it has none
+   * @param kill kills that JVM
+   */
+  public void enforce(Path directory, long pid, Runnable kill) {
+    long now = nanos.getAsLong();
+    if (now - lookedNanos > PAUSE.toNanos()) {
+      resumedNanos = now;
+    }
+    lookedNanos = now;
+    LeaseFiles files = files(directory);
+    for (NodeLease lease : files.read()) {
+      boolean expired = lease.hasExpired(now) && now - resumedNanos >= PAUSE.toNanos();
+      if (lease.pid() != pid) {
+        if (expired || ProcessHandle.of(lease.pid()).isEmpty()) {
+          endOverdue(files, lease, now);
+        }
+      } else if (expired && !lease.processes().living(Optional.empty()).isEmpty()) {
+        LOG.error(
+            "{} (process {}) has not renewed its lease; killing it and its components' processes",
+            directory.getFileName(),
+            pid);
+        kill.run();
+      }
+    }
+  }
+
+  private void endOverdue(LeaseFiles files, NodeLease lease, long now) {
+    Integer continuing = lease.continuingAt(now).size();
+    if (!continuing.equals(spared.put(lease, continuing))) {
+      var _ = lease.processes().sparing(lease.keptMarks(now)).end(Optional.empty(), KILL_LIMIT);
+      if (continuing > 0) {
+        LOG.info("{} attempts of process {} continue for their time", continuing, lease.pid());
+      }
+    }
+    if (continuing == 0) {
+      try {
+        files.delete(lease);
+        spared.remove(lease);
+      } catch (IOException e) {
+        LOG.debug("an expired lease was not deleted", e);
+      }
+    }
+  }
+
+  /**
+   * Ends the processes of a node whose JVM has exited, except those of continuing attempts.
+   * Completes with the ids of the processes that still run after the limit.
+   */
+  public CompletableFuture<List<Long>> endProcesses(Path directory, String node, Duration limit) {
+    return ProcessTree.of(node + ":")
+        .sparing(files(directory).keptMarks(nanos.getAsLong()))
+        .end(Optional.empty(), limit);
+  }
+
+  /** Ends all processes, including those of continuing attempts, when the warden stops. */
+  public static void endAll(Path directory) {
+    files(directory)
+        .read()
+        .forEach(lease -> lease.processes().end(Optional.empty(), KILL_LIMIT).join());
+  }
+
+  private static LeaseFiles files(Path directory) {
+    return new LeaseFiles(new NodeFolders(directory).processes());
+  }
+}

@@ -1,0 +1,97 @@
+package io.mycelium.machine.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Configuration;
+import io.mycelium.runtime.HeldConfiguration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What the operator has set for components on this node, read from {@code mycelium.configuration}.
+ *
+ * @param components the settings of each
+ */
+public record ComponentValues(Map<ComponentId, Map<String, Value>> components) {
+  private static final String KEY = "mycelium.configuration";
+
+  /**
+   * One value. It may be a secret, so nothing shows it.
+   *
+   * @param text as it was written
+   * @param origin where that is: a file and a line, or a variable of the environment
+   */
+  record Value(String text, String origin) {
+    @Override
+    public String toString() {
+      return "set in " + origin;
+    }
+  }
+
+  public ComponentValues {
+    components = Map.copyOf(components);
+  }
+
+  /** Reads the settings of all components; refuses what is none by its key, without the value. */
+  static ComponentValues from(Config configuration) {
+    Map<ComponentId, Map<String, Value>> components = new TreeMap<>();
+    for (Map.Entry<String, ConfigValue> each : configuration.root().entrySet()) {
+      String key = KEY + "." + ConfigUtil.quoteString(each.getKey());
+      try {
+        if (!(each.getValue() instanceof ConfigObject settings)) {
+          throw new IllegalArgumentException(
+              "expected a component with its settings; quote a name that has dots: {"
+                  + " \"acme.x\" { greeting = Hi } }");
+        }
+        components.put(new ComponentId(each.getKey()), values(settings.toConfig()));
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(key + ": " + e.getMessage(), e);
+      }
+    }
+    return new ComponentValues(components);
+  }
+
+  private static Map<String, Value> values(Config settings) {
+    Map<String, Value> values = new TreeMap<>();
+    for (Map.Entry<String, ConfigValue> each : settings.entrySet()) {
+      String key = String.join(".", ConfigUtil.splitPath(each.getKey()));
+      if (each.getValue().valueType() == ConfigValueType.LIST) {
+        throw new IllegalArgumentException(
+            "setting '%s' is a list, but a value must be a single string: write it in quotes"
+                .formatted(key));
+      }
+      Value value =
+          new Value(settings.getString(each.getKey()), each.getValue().origin().description());
+      if (values.put(key, value) != null) {
+        throw new IllegalArgumentException(
+            "setting '%s' occurs twice, with and without quotes".formatted(key));
+      }
+    }
+    var _ = HeldConfiguration.checked(texts(values));
+    return values;
+  }
+
+  private static Map<String, String> texts(Map<String, Value> values) {
+    Map<String, String> texts = new TreeMap<>();
+    values.forEach((key, value) -> texts.put(key, value.text()));
+    return texts;
+  }
+
+  /** What a component sees; empty when nothing is set for it. */
+  public Configuration of(ComponentId component) {
+    return new HeldConfiguration(texts(components.getOrDefault(component, Map.of())));
+  }
+
+  /** Which keys a component has, each with where it was set. */
+  public Map<String, String> origins(ComponentId component) {
+    Map<String, String> origins = new TreeMap<>();
+    components
+        .getOrDefault(component, Map.of())
+        .forEach((key, value) -> origins.put(key, value.origin()));
+    return origins;
+  }
+}

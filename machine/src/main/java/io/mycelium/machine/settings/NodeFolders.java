@@ -1,0 +1,78 @@
+package io.mycelium.machine.settings;
+
+import io.mycelium.actors.agent.slot.RuntimeSlots;
+import io.mycelium.actors.agent.slot.StorageQuotas;
+import io.mycelium.machine.identity.FleetDirectory;
+import java.nio.file.Path;
+
+/**
+ * Where one node keeps what is its own, below its directory.
+ *
+ * @param root the directory of the node
+ */
+public record NodeFolders(Path root) {
+  /** The bundles. */
+  public Path cache() {
+    return root.resolve("cache");
+  }
+
+  /** Heap dumps, while they are searched. */
+  public Path dumps() {
+    return root.resolve("dumps");
+  }
+
+  /** What the JVM leaves when it lacks memory. */
+  public Path fullHeap() {
+    return root.resolve("full-heap");
+  }
+
+  /** Sockets and working folders of components in processes of their own. */
+  public Path processes() {
+    return root.resolve("process");
+  }
+
+  /** How far the node has ever read the release log. */
+  public Path seenReleases() {
+    return root.resolve("releases.seen");
+  }
+
+  /** The witnesses of the release log, as far as the node has verified them. */
+  public Path witnesses() {
+    return root.resolve("witnesses");
+  }
+
+  /** A copy of the list of tasks, which can be rebuilt from the event log. */
+  public Path taskList() {
+    return root.resolve("tasks.cache");
+  }
+
+  /** What the node thinks of its peers. */
+  public Path reputation() {
+    return root.resolve("reputation");
+  }
+
+  /** What came over metered links. */
+  public Path budgets() {
+    return root.resolve("budgets");
+  }
+
+  /** Which component ended the JVM of the node the last time. */
+  public Path endedBy() {
+    return root.resolve("ended.by");
+  }
+
+  /** The fleet keys for secrets. */
+  public Path secretKeys() {
+    return root.resolve(FleetDirectory.SECRET_KEYS);
+  }
+
+  /** The data directories of the components, each under its component's name. */
+  public Path data() {
+    return root.resolve("data");
+  }
+
+  public RuntimeSlots.Folders slots(StorageQuotas quotas) {
+    return new RuntimeSlots.Folders(
+        root.resolve("unpacked"), root.resolve("scratch"), data(), root.resolve("groups"), quotas);
+  }
+}

@@ -1,0 +1,118 @@
+package io.mycelium.machine.settings;
+
+import com.typesafe.config.Config;
+import io.mycelium.actors.agent.slot.IsolationPolicy;
+import io.mycelium.actors.agent.slot.StorageQuotas;
+import io.mycelium.actors.fleet.PromotionSettings;
+import io.mycelium.actors.release.ReleaseLogLimit;
+import io.mycelium.distribution.source.SourceSettings;
+import io.mycelium.runtime.confinement.ProcessLimits;
+import io.mycelium.runtime.wasm.WasmLimits;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * What an operator may set for a node, read from {@code mycelium} in the configuration.
+ *
+ * @param zone where the node stands; nodes of a zone may fail together
+ * @param sources where bundles may come from, after peers and the fleet's own folder
+ * @param witnesses where those sign the release log that the root names outside of the fleet
+ * @param cache what the disk cache keeps
+ * @param dataPlane how bundles are given to other nodes
+ * @param collectionInterval between two collections that are forced to prove an unload
+ * @param heapInterval between two measurements of the heap of all components; zero for none
+ * @param startLimit how long a start may take before the node gives up
+ * @param checkpointInterval between two checkpoints of the event log
+ * @param isolation how far components are kept from the node
+ * @param processes what holds for components in processes of their own
+ * @param modules what holds for components that were built to WebAssembly
+ * @param components what is set for components, which they read themselves
+ */
+public record NodeSettings(
+    String zone,
+    List<SourceSettings> sources,
+    List<SourceSettings> witnesses,
+    CacheSettings cache,
+    DataPlaneSettings dataPlane,
+    Duration collectionInterval,
+    Duration heapInterval,
+    Duration startLimit,
+    Duration checkpointInterval,
+    IsolationPolicy isolation,
+    ProcessLimits processes,
+    WasmLimits modules,
+    ComponentValues components) {
+  private static final String PROCESS = "mycelium.isolation.process";
+  private static final String WASM = "mycelium.isolation.wasm";
+
+  public NodeSettings {
+    sources = List.copyOf(sources);
+    witnesses = List.copyOf(witnesses);
+    requirePositive("mycelium.unload.collection-interval", collectionInterval);
+    requirePositive("mycelium.start-limit", startLimit);
+    requirePositive("mycelium.audit.checkpoint-every", checkpointInterval);
+    if (heapInterval.isNegative()) {
+      throw new IllegalArgumentException(
+          "mycelium.memory.measure-heap-every is %s, it must be 0 or above"
+              .formatted(heapInterval));
+    }
+  }
+
+  public static NodeSettings from(Config config) {
+    // The entity reads it when it starts, which is too late to stop the node.
+    var _ = ReleaseLogLimit.from(config);
+    var _ = PromotionSettings.from(config);
+    var _ = ViewSettings.from(config);
+    var _ = StorageQuotas.from(config);
+    var _ = EndpointSettings.from(config);
+    var _ = DeclaredCapabilities.from(config);
+    var _ = KubernetesSettings.from(config, Path.of("node"), true);
+    return new NodeSettings(
+        config.getString("mycelium.zone"),
+        SourceList.of(config, "mycelium.sources"),
+        SourceList.of(config, "mycelium.witnesses"),
+        CacheSettings.from(config),
+        DataPlaneSettings.from(config),
+        config.getDuration("mycelium.unload.collection-interval"),
+        config.getDuration("mycelium.memory.measure-heap-every"),
+        config.getDuration("mycelium.start-limit"),
+        config.getDuration("mycelium.audit.checkpoint-every"),
+        IsolationPolicy.from(config),
+        processes(config),
+        modules(config),
+        ComponentValues.from(config.getConfig("mycelium.configuration")));
+  }
+
+  private static WasmLimits modules(Config config) {
+    try {
+      return new WasmLimits(
+          config.getBytes(WASM + ".default-memory"),
+          config.getBytes(WASM + ".max-memory"),
+          config.getBytes(WASM + ".total-memory"),
+          config.getDuration(WASM + ".attempt-limit"));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(WASM + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static ProcessLimits processes(Config config) {
+    try {
+      return new ProcessLimits(
+          config.getBytes(PROCESS + ".default-memory"),
+          config.getBytes(PROCESS + ".max-memory"),
+          config.getDuration(PROCESS + ".start-limit"),
+          config.getDuration(PROCESS + ".kill-limit"),
+          config.getInt(PROCESS + ".max-pids"),
+          config.getInt(PROCESS + ".max-files"));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(PROCESS + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void requirePositive(String key, Duration value) {
+    if (!value.isPositive()) {
+      throw new IllegalArgumentException("%s is %s, it must be above 0".formatted(key, value));
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.mycelium.machine.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.mycelium.machine.identity.FleetDirectory;
+import java.nio.file.Path;
+
+/** The fleet's {@code mycelium.conf}, for commands that need settings without starting a node. */
+public final class OperatorFile {
+  private OperatorFile() {}
+
+  /** The settings of the file over the defaults; refuses one that does not exist. */
+  public static Config read(Path file) {
+    Config set = parse(file);
+    Config all = set.withFallback(ConfigFactory.load()).resolve();
+    KnownSettings.require(set.resolveWith(all));
+    return all;
+  }
+
+  /** What is set for this machine, resolved and without the defaults. */
+  public static Config readSet(Path file) {
+    return parse(file).resolveWith(read(file));
+  }
+
+  /** The file over the settings that the machine received when it joined, unresolved. */
+  static Config parse(Path file) {
+    return SettingsFile.parse(file)
+        .withFallback(SettingsFile.parse(file.resolveSibling(FleetDirectory.FLEET_SETTINGS)));
+  }
+}

@@ -1,0 +1,56 @@
+package io.mycelium.machine.source;
+
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.source.DirectoryTarget;
+import io.mycelium.distribution.source.PieceFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The folder that the nodes of a fleet fetch from when no peer has a bundle. A bundle appears in it
+ * whole and on disk, or not at all.
+ *
+ * @param folder where it is
+ */
+public record FleetSource(Path folder) {
+  private static final String ENDING = ".bundle";
+
+  /**
+   * A bundle in the folder.
+   *
+   * @param file where it is
+   * @param added whether it was not there before
+   */
+  public record Place(Path file, boolean added) {
+    /** Undoes what was done: a bundle that was there before stays. */
+    public void giveBack() throws IOException {
+      if (added) {
+        Files.deleteIfExists(file);
+        Files.deleteIfExists(PieceFile.of(file));
+      }
+    }
+  }
+
+  /** Whether the bundle with this root is there. */
+  public boolean has(Digest root) {
+    return Files.exists(folder.resolve(root.hex() + ENDING));
+  }
+
+  /** Deletes the bundle with this root, if it is there. */
+  public void delete(Digest root) throws IOException {
+    new Place(folder.resolve(root.hex() + ENDING), true).giveBack();
+  }
+
+  /** Puts a bundle where it is looked for by the root of its content. */
+  public Place put(Path bundle, Digest root) throws IOException {
+    Path target = folder.resolve(root.hex() + ENDING);
+    boolean added = !Files.exists(target);
+    if (!added && Files.mismatch(bundle, target) < 0) {
+      return new Place(target, false);
+    }
+    DirectoryTarget.copy(bundle, target);
+    PieceFile.write(target);
+    return new Place(target, added);
+  }
+}

@@ -1,0 +1,31 @@
+package io.mycelium.machine.warden;
+
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.identity.WardenKey;
+import java.util.List;
+
+/**
+ * A warden's attestation of a death, as it is sent to the nodes of other machines.
+ *
+ * @param wardenKey the public key that signed it
+ */
+public record DeathNotice(ControlLine.Dead dead, byte[] wardenKey) {
+  /** The route that takes it. */
+  public static final String PATH = "/v1/deaths";
+
+  /** Whether it is signed by the warden that the roster lists for the dead node. */
+  public boolean isValid(String fleet, List<FleetMember> roster) {
+    String keyId = Digest.of(wardenKey).hex();
+    return roster.stream()
+            .anyMatch(member -> member.id().equals(dead.node()) && member.warden().equals(keyId))
+        && WardenKey.hasSigned(
+            PublicKeySet.decode(wardenKey), dead.statement(fleet), dead.signature());
+  }
+
+  /** How the roster names the key of a warden. */
+  public static String keyId(PublicKeySet key) {
+    return Digest.of(key.encoded()).hex();
+  }
+}

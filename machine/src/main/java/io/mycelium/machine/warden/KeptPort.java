@@ -1,0 +1,49 @@
+package io.mycelium.machine.warden;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The port that a node's API had before, in the file {@code ports/NAME} of the fleet directory.
+ *
+ * @param root the fleet directory
+ * @param node the node's name
+ */
+public record KeptPort(Path root, String node) {
+  private static final Logger LOG = LoggerFactory.getLogger(KeptPort.class);
+  private static final int MAX_PORT = 65_535;
+
+  /** The file. */
+  public Path file() {
+    return root.resolve("ports").resolve(node);
+  }
+
+  /** The port; 0 if there is none, or the file holds none. */
+  public int read() {
+    try {
+      int port = Integer.parseInt(TextFile.read(file()).strip());
+      return port > 0 && port <= MAX_PORT ? port : 0;
+    } catch (IOException | NumberFormatException e) {
+      return 0;
+    }
+  }
+
+  /** Keeps a port. A failure is logged only, since a node must start on a full disk too. */
+  public void keep(int port) {
+    try {
+      if (port != read()) {
+        Files.createDirectories(file().getParent());
+        DurableFile.replace(file(), (port + "\n").getBytes(UTF_8), DurableFile.OWNER_ONLY);
+      }
+    } catch (IOException e) {
+      LOG.warn("the API's port {} could not be kept in {}", port, file(), e);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.mycelium.machine.warden;
+
+import io.mycelium.distribution.trust.KeyFiles;
+import io.mycelium.persistence.cassandra.CassandraSettings;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The command that runs this program again in another process: the same Java, flags, class path and
+ * modules, so that there is one set of flags for everything.
+ */
+public final class OwnProgram {
+  /** The only argument of a node's process. */
+  public static final String NODE = "run-node";
+
+  /** The JVM property that names the directory of a node; it can be seen in a list of processes. */
+  public static final String DIRECTORY = "mycelium.node";
+
+  /** The JVM property that names the start-up cache that a node is to make when it ends. */
+  static final String CACHE_TO_MAKE = "mycelium.cache-to-make";
+
+  private static final String CACHE_MAKER = "node-1";
+  private static final String CACHE = "-XX:AOTCache=";
+  static final String MAIN = "io.mycelium.node.Mycelium";
+
+  /** What people give to verbs; a component in a node could read it, and the keys it opens. */
+  private static final Set<String> SECRETS =
+      Set.of(
+          KeyFiles.PASSPHRASE_VARIABLE,
+          KeyFiles.TOKEN_VARIABLE,
+          "MYCELIUM_TOKEN",
+          "MYCELIUM_JOIN_TOKEN",
+          CassandraSettings.PASSWORD_VARIABLE);
+
+  private OwnProgram() {}
+
+  /** A process that is to outlive the verb which starts it, and does not get its secrets. */
+  public static ProcessBuilder process(List<String> command) {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().keySet().removeAll(SECRETS);
+    return builder;
+  }
+
+  /**
+   * The command as the leader of a new session, which the signals of the caller's terminal and
+   * process group do not reach. Without {@code setsid}, as on macOS, it is unchanged.
+   */
+  public static List<String> inOwnSession(List<String> command) {
+    Stream<String> setsid =
+        Stream.of("/usr/bin/setsid", "/bin/setsid")
+            .filter(program -> Files.isExecutable(Path.of(program)))
+            .limit(1);
+    return Stream.concat(setsid, command.stream()).toList();
+  }
+
+  /** The command with these arguments. */
+  public static List<String> command(List<String> arguments) {
+    return command(List.of(), arguments);
+  }
+
+  /** The command with further flags of the JVM, and these arguments. */
+  static List<String> command(List<String> flags, List<String> arguments) {
+    List<String> command = java();
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(OwnProgram::isShared)
+        .forEach(command::add);
+    command.addAll(flags);
+    command.add("-cp");
+    command.add(System.getProperty("java.class.path"));
+    command.add(MAIN);
+    command.addAll(arguments);
+    return command;
+  }
+
+  /** The command of a node; with {@link #CACHE_TO_MAKE} set, the first one makes the cache. */
+  static List<String> node(Path directory) {
+    List<String> flags = new ArrayList<>(List.of("-D%s=%s".formatted(DIRECTORY, directory)));
+    String cache = System.getProperty(CACHE_TO_MAKE);
+    if (cache != null && directory.endsWith(CACHE_MAKER)) {
+      flags.add("-XX:AOTCacheOutput=" + cache);
+    }
+    return command(flags, List.of(NODE));
+  }
+
+  /** The Java that runs this program, with nothing but these arguments. */
+  public static List<String> java(String... arguments) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  /** The start-up cache that this process was told to use. */
+  public static Optional<Path> startupCache() {
+    return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(flag -> flag.startsWith(CACHE))
+        .map(flag -> Path.of(flag.substring(CACHE.length())))
+        .findFirst();
+  }
+
+  private static boolean isShared(String flag) {
+    return !flag.startsWith("-Djava.class.path")
+        && !flag.matches("-Dstd(in|out|err)\\.encoding=.*")
+        && !flag.startsWith("-agentlib")
+        && !flag.startsWith("-javaagent")
+        && !flag.startsWith("-XX:AOTCacheOutput");
+  }
+}

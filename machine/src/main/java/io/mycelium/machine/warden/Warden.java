@@ -1,0 +1,475 @@
+package io.mycelium.machine.warden;
+
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.identity.WardenKey;
+import io.mycelium.machine.lease.LeaseWatch;
+import io.mycelium.machine.warden.NodeStatus.Phase;
+import io.mycelium.runtime.process.host.ProcessTier;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The supervisor of one fleet's node processes on this machine. One thread makes all decisions;
+ * process exits, node connections and command line requests only post work to that thread.
+ */
+public final class Warden implements AutoCloseable {
+  /** How many nodes start at the same time: each takes a processor for some seconds. */
+  private static final int MAX_STARTING = Math.max(2, Runtime.getRuntime().availableProcessors());
+
+  private static final Logger LOG = LoggerFactory.getLogger(Warden.class);
+  private static final long STEADY_NANOS = Duration.ofSeconds(60).toNanos();
+  private static final long TICK_MS = 100;
+
+  /** How long to wait for an already running node to connect; it retries at least every 2 s. */
+  private static final long CONNECT_WAIT_NANOS = Backoff.MAX.multipliedBy(5).toNanos();
+
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+  private static final Duration KILL_LIMIT = Duration.ofSeconds(5);
+
+  private final Plan plan;
+  private final LongSupplier nanos = System::nanoTime;
+  private final long begunNanos = nanos.getAsLong();
+  private final Consumer<WardenState> changes;
+  private final ControlServer control;
+  private final Deaths deaths;
+  private final LeaseWatch leases = new LeaseWatch(nanos);
+  private final WardenLoop loop = new WardenLoop();
+  private final DeathReporter reporter;
+  private final Map<String, NodeStatus> nodes = new TreeMap<>();
+  private final Map<String, NodeProcess> processes = new HashMap<>();
+  private final Map<String, NodeLine> lines = new HashMap<>();
+  private final Map<String, Long> readySince = new HashMap<>();
+  private final Map<String, Long> startedAt = new HashMap<>();
+  private final Map<String, Duration> startsTook = new HashMap<>();
+  private final Set<String> seeded = new HashSet<>();
+  private final Set<String> toReplace = new HashSet<>();
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private boolean stopping;
+  private boolean unpublished;
+
+  /** Writes a backup of the fleet into a file, and returns a description of its contents. */
+  @FunctionalInterface
+  interface BackupOrder {
+    String write(Path file, Consumer<String> progress);
+  }
+
+  /**
+   * The configuration of a warden.
+   *
+   * @param fleet the fleet
+   * @param names the names of its nodes, all already admitted
+   * @param ports the ports of their HTTP APIs
+   * @param journal the journal's connection file
+   * @param secret the secret that every connection to the warden must present
+   * @param backup writes a backup of the fleet
+   * @param renewal renews a node's certificate before its start, if needed
+   * @param replacement replaces a stopped node by a new one of the same name
+   */
+  record Plan(
+      FleetDirectory fleet,
+      List<String> names,
+      HttpPorts ports,
+      Path journal,
+      String secret,
+      BackupOrder backup,
+      Consumer<String> renewal,
+      Consumer<String> replacement) {}
+
+  /**
+   * Starts to supervise the nodes.
+   *
+   * @param before the nodes as the previous warden recorded them; running ones are adopted
+   * @param deaths signs the death notices of exited nodes
+   * @param changes called with each change of the state, on the warden's thread
+   */
+  Warden(
+      Plan plan,
+      List<WardenState.NodeState> before,
+      Deaths deaths,
+      WardenKey key,
+      Consumer<WardenState> changes) {
+    this.plan = plan;
+    this.deaths = deaths;
+    this.changes = changes;
+    this.reporter =
+        new DeathReporter(
+            deaths,
+            leases,
+            loop,
+            this::mayBeDead,
+            dead -> lines.values().forEach(line -> line.order(dead)));
+    plan.names().forEach(name -> nodes.put(name, NodeStatus.waiting(name)));
+    control = new ControlServer(plan.secret(), key, new WardenDesk(this, loop));
+    before.stream().filter(each -> nodes.containsKey(each.name())).forEach(this::resume);
+    control.start();
+    loop.later(this::publish);
+    loop.every(TICK_MS, this::tick);
+  }
+
+  /** Waits until the warden has been stopped and all its nodes have exited. */
+  public void awaitStopped() throws InterruptedException {
+    stopped.await();
+  }
+
+  private void resume(WardenState.NodeState before) {
+    String name = before.name();
+    var running = before.process().running();
+    nodes.put(name, NodeStatus.resumed(before, running.isPresent()));
+    running.ifPresentOrElse(
+        handle -> {
+          processes.put(name, NodeProcess.adopt(handle));
+          readySince.put(name, nanos.getAsLong());
+          LOG.info("adopted {}, process {}", name, before.pid());
+        },
+        () -> reporter.reportEarlier(plan.fleet(), before));
+  }
+
+  /** A node that has started meanwhile at the same port must not be reported dead. */
+  private boolean mayBeDead(MemberAddress address) {
+    return !stopping
+        && nodes.values().stream()
+            .map(NodeStatus::ready)
+            .noneMatch(now -> now != null && now.artery().equals(address));
+  }
+
+  private void tick() {
+    if (stopping) {
+      return;
+    }
+    if (unpublished) {
+      publish();
+    }
+    Map.copyOf(processes)
+        .forEach(
+            (name, process) -> {
+              if (process.isGone()) {
+                ended(name, process, "an unknown exit code (adopted process)");
+              }
+            });
+    nodes.forEach(
+        (name, node) ->
+            leases.enforce(plan.fleet().node(name), node.process().pid(), () -> kill(name)));
+    for (StartPlan.Start start : StartPlan.next(nodes.values(), nanos.getAsLong(), MAX_STARTING)) {
+      try {
+        if (!mayConnect(start.name())) {
+          start(start);
+        }
+      } catch (WardenException e) {
+        change(node(start.name()).ended(nanos.getAsLong(), false));
+        refused(start.name(), new ControlLine.Refused(OperatorWords.of(e)));
+      }
+    }
+  }
+
+  /**
+   * Whether a process unknown to this warden runs the node and may still connect. A second process
+   * would be refused, and a command that waits for the fleet would report that failure.
+   */
+  private boolean mayConnect(String name) {
+    return nanos.getAsLong() - begunNanos < CONNECT_WAIT_NANOS
+        && NodeLock.isHeld(plan.fleet().node(name));
+  }
+
+  private void start(StartPlan.Start start) {
+    String name = start.name();
+    Optional<String> obstacle = replace(name).or(() -> plan.fleet().revocation(name));
+    if (obstacle.isPresent()) {
+      refused(name, new ControlLine.Refused(obstacle.get(), true));
+      return;
+    }
+    renew(name);
+    ControlLine.Run run =
+        new ControlLine.Run(
+            plan.fleet().root().toString(),
+            name,
+            start.seeds(),
+            plan.journal().toString(),
+            plan.ports().of(name));
+    startsTook.remove(name);
+    startedAt.put(name, nanos.getAsLong());
+    NodeProcess process = NodeProcess.start(plan.fleet().node(name), run);
+    processes.put(name, process);
+    // A node with an advertised address ignores its seeds, and finds the cluster in the journal.
+    if (!start.seeds().isEmpty() && Machine.of(plan.fleet().root()).isEmpty()) {
+      seeded.add(name);
+    }
+    change(node(name).started(process.mark()));
+    LOG.info("started {} as process {}, seeds {}", name, process.mark().pid(), start.seeds());
+    process.onEnd(how -> loop.later(() -> ended(name, process, how)));
+  }
+
+  /** Replaces a stopped node if that was requested; returns the reason if it fails. */
+  private Optional<String> replace(String name) {
+    if (!toReplace.remove(name)) {
+      return Optional.empty();
+    }
+    try {
+      plan.replacement().accept(name);
+      LOG.info("{} has another key: it is a new node", name);
+      return Optional.empty();
+    } catch (WardenException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void renew(String name) {
+    try {
+      plan.renewal().accept(name);
+    } catch (WardenException e) {
+      // The node keeps its current certificate for as long as that is valid.
+      LOG.warn("{}", e.getMessage());
+    }
+  }
+
+  private NodeStatus node(String name) {
+    NodeStatus node = nodes.get(name);
+    if (node == null) {
+      throw new WardenException(
+          "there is no node '%s'; the nodes here are %s".formatted(name, nodes.keySet()));
+    }
+    return node;
+  }
+
+  /** Registers the connection that a node's process has opened. */
+  void opened(WardenCall.Hello hello, NodeLine line) {
+    String name = hello.name();
+    if (!hello.fleet().equals(plan.fleet().fleet())) {
+      throw new WardenException(
+          "%s belongs to fleet %s, but this is the warden of %s"
+              .formatted(name, hello.fleet(), plan.fleet().fleet()));
+    }
+    if (!node(name).process().isSame(hello.process())) {
+      adopt(hello);
+    }
+    NodeLine old = lines.put(name, line);
+    if (old != null) {
+      old.close();
+    }
+    deaths.recent().forEach(line::order);
+    if (hello.ready() != null) {
+      becameReady(name, hello.ready());
+    }
+  }
+
+  // The connecting process holds the node's directory lock, so no other process can run the node.
+  private void adopt(WardenCall.Hello hello) {
+    ProcessHandle handle =
+        hello
+            .process()
+            .running()
+            .orElseThrow(
+                () ->
+                    new WardenException(
+                        "%s claims to be process %d, which is not running"
+                            .formatted(hello.name(), hello.process().pid())));
+    NodeProcess beside = processes.put(hello.name(), NodeProcess.adopt(handle));
+    if (beside != null) {
+      beside.kill();
+    }
+    change(node(hello.name()).adopted(hello.process(), hello.ready()));
+    LOG.info("adopted {}, process {}, which has called", hello.name(), handle.pid());
+  }
+
+  /** Handles a report that a node has sent over its connection. */
+  void said(WardenCall.Hello hello, ControlLine report) {
+    if (!node(hello.name()).process().isSame(hello.process())) {
+      return;
+    }
+    switch (report) {
+      case ControlLine.Ready ready -> becameReady(hello.name(), ready);
+      case ControlLine.Refused why -> refused(hello.name(), why);
+      case ControlLine.Run order ->
+          LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
+      case ControlLine.Dead order ->
+          LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
+      case ControlLine.Stop order ->
+          LOG.warn("{} sent a command instead of a report: {}", hello.name(), order);
+    }
+  }
+
+  private void becameReady(String name, ControlLine.Ready ready) {
+    deaths.forget(ready.artery());
+    long now = nanos.getAsLong();
+    readySince.putIfAbsent(name, now);
+    Long begun = startedAt.remove(name);
+    if (begun != null) {
+      startsTook.put(name, Duration.ofNanos(now - begun));
+    }
+    change(node(name).ready(ready));
+  }
+
+  /** Records that a node can't run. */
+  void refused(String name, ControlLine.Refused why) {
+    LOG.error("{} can't run: {}", name, why.message());
+    change((why.lasting() ? node(name).held() : node(name)).refused(why.message()));
+  }
+
+  /** Forgets a closed connection; the node's process may still run. */
+  void closed(String name, NodeLine line) {
+    lines.remove(name, line);
+  }
+
+  private void ended(String name, NodeProcess process, String how) {
+    if (!processes.remove(name, process)) {
+      return;
+    }
+    NodeStatus before = node(name);
+    Long since = readySince.remove(name);
+    startedAt.remove(name);
+    boolean steady = since != null && nanos.getAsLong() - since > STEADY_NANOS;
+    LOG.warn("{} (process {}) has ended with {}", name, process.mark().pid(), how);
+    change(before.ended(nanos.getAsLong(), steady));
+    seeded.remove(name);
+    if (!stopping) {
+      reporter.report(plan.fleet().node(name), before.ready(), process.mark().pid());
+      for (String stranded : StartPlan.stranded(nodes.values(), seeded)) {
+        LOG.warn("restarting {}, because the nodes that it was to join have ended", stranded);
+        seeded.remove(stranded);
+        kill(stranded);
+      }
+    }
+  }
+
+  private void change(NodeStatus node) {
+    nodes.put(node.name(), node);
+    publish();
+  }
+
+  private void publish() {
+    try {
+      changes.accept(
+          new WardenState(
+              plan.fleet().root().toString(),
+              ProcessMark.current(),
+              control.port(),
+              plan.secret(),
+              nodes.values().stream().map(this::state).toList()));
+      unpublished = false;
+    } catch (WardenException e) {
+      if (!unpublished) {
+        LOG.error("the warden's state can't be published; retrying", e);
+      }
+      unpublished = true;
+    }
+  }
+
+  private WardenState.NodeState state(NodeStatus node) {
+    return node.state(startsTook.getOrDefault(node.name(), Duration.ZERO));
+  }
+
+  /** Prevents the restart of a node after its next exit. */
+  void hold(String name) {
+    change(node(name).held());
+  }
+
+  /** Lets a node that was held start again. */
+  void release(String name) {
+    if (node(name).phase() == Phase.HELD) {
+      change(node(name).letGo());
+    }
+  }
+
+  /** Kills a node's process without a shutdown, as a power failure would. */
+  void kill(String name) {
+    running(name).kill();
+  }
+
+  /** Stops a node gracefully, without a time limit; the node is not restarted. */
+  void end(String name) {
+    NodeProcess process = running(name);
+    hold(name);
+    stop(name, process);
+  }
+
+  /** Stops a node gracefully if it runs, without a time limit; a new node then takes its name. */
+  void replaceAfterEnd(String name) {
+    node(name);
+    toReplace.add(name);
+    NodeProcess process = processes.get(name);
+    if (process != null) {
+      stop(name, process);
+    }
+    release(name);
+  }
+
+  private NodeProcess running(String name) {
+    node(name);
+    NodeProcess process = processes.get(name);
+    if (process == null) {
+      throw new WardenException("node %s does not run".formatted(name));
+    }
+    return process;
+  }
+
+  /** Backs up the fleet. This is slow, so it must not run on the warden's thread. */
+  String backup(String file, Consumer<String> progress) {
+    return plan.backup().write(Path.of(file), progress);
+  }
+
+  /** Stops all nodes, killing those that exceed the time limit, and then the warden. */
+  @Override
+  public synchronized void close() {
+    if (stopped.getCount() == 0) {
+      return;
+    }
+    List<NodeProcess> running = new ArrayList<>();
+    List<String> ids = new ArrayList<>();
+    loop.now(
+        () -> {
+          stopping = true;
+          loop.stopPeriodic();
+          nodes.values().stream()
+              .map(NodeStatus::ready)
+              .flatMap(ready -> ready == null ? Stream.empty() : Stream.of(ready.node()))
+              .forEach(ids::add);
+          processes.forEach(this::stop);
+          running.addAll(processes.values());
+        });
+    long end = nanos.getAsLong() + STOP_LIMIT.toNanos();
+    for (NodeProcess process : running) {
+      if (!process.awaitEnd(Duration.ofNanos(Math.max(0, end - nanos.getAsLong())))) {
+        LOG.warn("process {} did not end in {}, killed", process.mark().pid(), STOP_LIMIT);
+        process.kill();
+        process.awaitEnd(KILL_LIMIT);
+      }
+    }
+    // A killed node could not end the processes that its components started.
+    ids.stream()
+        .map(id -> ProcessTier.endProcessesOf(id, DeathReporter.LEFTOVERS_LIMIT))
+        .toList()
+        .forEach(CompletableFuture::join);
+    plan.names().forEach(name -> LeaseWatch.endAll(plan.fleet().node(name)));
+    control.close();
+    loop.close();
+    stopped.countDown();
+  }
+
+  private void stop(String name, NodeProcess process) {
+    NodeLine line = lines.get(name);
+    // A node that still waits for other machines, possibly for long, reads no commands yet.
+    if (line == null
+        || (node(name).ready() == null && Machine.of(plan.fleet().root()).isPresent())) {
+      process.end();
+    } else {
+      line.order(new ControlLine.Stop());
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.mycelium.machine.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.machine.backup.ComponentBackup.Instance;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.persistence.h2.server.JournalServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ComponentBackupTest {
+  private static final InstantSource CLOCK = InstantSource.system();
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  @TempDir private Path temp;
+
+  /** Only node-1 runs. The operation of acme.good provides a file, and that of acme.bad fails. */
+  private record FakeNodes(FleetDirectory fleet) implements ComponentBackup.Nodes {
+    @Override
+    public boolean isRunning(String node) {
+      return node.equals("node-1");
+    }
+
+    @Override
+    public Map<Instance, String> runOperation(List<Instance> instances) {
+      write(fleet, "node-1/data/acme.good/mycelium-backup/.odd:name", "provided");
+      return Map.of(new Instance("node-1", "acme.bad"), "no memory");
+    }
+  }
+
+  private static void write(FleetDirectory fleet, String name, String text) {
+    Path file = fleet.root().resolve("nodes").resolve(name);
+    try {
+      Files.createDirectories(file.resolveSibling(""));
+      Files.writeString(file, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Backs a fleet up, restores it under a name, and returns what was left out. */
+  private List<String> copy(FleetDirectory fleet, String name) throws Exception {
+    Path file = temp.resolve(name + ".backup");
+    try (ComponentBackup components = new ComponentBackup(fleet)) {
+      List<String> leftOut = components.collect(new FakeNodes(fleet));
+      String held = "with the files of acme.good on node-1, node-2";
+      assertThat(FleetBackup.ofStopped(fleet.root(), file, _ -> {})).endsWith(held);
+      assertThat(FleetRestore.into(file, temp.resolve(name), _ -> {})).endsWith(held);
+      return leftOut;
+    }
+  }
+
+  @Test
+  void files_ofRunningAndStoppedNodes_comeBack_andTheRestIsNamed() throws Exception {
+    FleetDirectory fleet = FleetDirectory.openOrFound(temp.resolve("fleet"), CLOCK, RANDOM);
+    for (String node : List.of("node-1", "node-2")) {
+      fleet.admit(node, CLOCK, RANDOM);
+      write(fleet, node + "/data/acme.good/mycelium-backup/stale", "of an interrupted backup");
+      write(fleet, node + "/data/acme.good/folder/state", "at rest");
+      write(fleet, node + "/data/acme.plain/state", "not offered");
+    }
+    write(fleet, "node-1/data/acme.bad/mycelium-backup/half", "");
+    JournalServer.start(fleet.journal(), 0).close();
+
+    assertThat(copy(fleet, "first"))
+        .satisfiesExactly(
+            line -> assertThat(line).startsWith("on node-1, the files of acme.bad: no memory"),
+            line -> assertThat(line).startsWith("on node-1, node-2, the files of acme.plain: "));
+    // A restored fleet can be backed up before its first start.
+    assertThat(copy(FleetDirectory.open(temp.resolve("first")).orElseThrow(), "second")).isEmpty();
+
+    FleetDirectory restored = FleetDirectory.open(temp.resolve("second")).orElseThrow();
+    assertThat(restored.node("node-1").resolve("data")).doesNotExist();
+    ComponentArchives.handOver(restored);
+    ComponentArchives.handOver(restored);
+    assertThat(restored.node("node-1").resolve("data/acme.good/mycelium-restored").toFile().list())
+        .containsExactly(".odd:name");
+    Path atRest = restored.node("node-2").resolve("data/acme.good/mycelium-restored");
+    assertThat(atRest.toFile().list()).containsExactly("folder");
+    assertThat(atRest.resolve("folder/state")).hasContent("at rest");
+  }
+}

@@ -1,0 +1,40 @@
+package io.mycelium.machine.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.cluster.ClusterProfile;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LeaseRulesTest {
+  private static int lastMajority(Integer... contacts) {
+    return LeaseRules.lastMajority(List.of(contacts), Comparator.<Integer>naturalOrder());
+  }
+
+  @Test
+  void lastMajority_isTheOldestContactThatAMajorityNeeds() {
+    assertThat(lastMajority(9)).isEqualTo(9);
+    assertThat(lastMajority(1, 9, 8)).isEqualTo(8);
+    assertThat(lastMajority(2, 9, 1)).isEqualTo(2);
+    assertThat(lastMajority(9, 8, 3, 2, 1)).isEqualTo(3);
+  }
+
+  @Test
+  void lastMajority_ofHalfTheMembers_needsTheLowestAddress() {
+    assertThat(lastMajority(9, 1)).isEqualTo(9);
+    assertThat(lastMajority(1, 9)).isEqualTo(1);
+    assertThat(lastMajority(8, 1, 9, 2)).isEqualTo(8);
+    assertThat(lastMajority(2, 1, 9, 8)).isEqualTo(2);
+    assertThat(lastMajority(1, 7, 9, 8)).isEqualTo(7);
+  }
+
+  @Test
+  void length_endsTwoSecondsBeforeASilentMemberCanBeRemoved() {
+    assertThat(LeaseRules.length(ClusterProfile.LOCAL.member("127.0.0.1", 0, "a")))
+        .isEqualTo(Duration.ofSeconds(10));
+    assertThat(LeaseRules.length(ClusterProfile.WAN.member("127.0.0.1", 0, "a")))
+        .isEqualTo(Duration.ofSeconds(28));
+  }
+}

@@ -1,5 +1,0 @@
-/** Writes a fleet into one file and restores a fleet directory from it. */
-@NullMarked
-package io.mycelium.node.backup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The {@code audit} commands, which query the event log of a fleet. */
-@NullMarked
-package io.mycelium.node.cli.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The command that opens the dashboard, and its local server for fleets behind TLS. */
-@NullMarked
-package io.mycelium.node.cli.dashboard;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands under {@code journal}. */
-@NullMarked
-package io.mycelium.node.cli.journal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.mycelium.node.cli.output;
-
-import io.mycelium.node.api.NodeNames;
-
-/** A mixin that knows the names of nodes; {@link OutputOptions} finds it in the same command. */
-public interface NameSource {
-  /** The names; may read files or ask a node on the first call. */
-  NodeNames names();
-}

@@ -1,5 +1,0 @@
-/** The output of commands: tables, JSON, YAML, progress bars and exit codes. */
-@NullMarked
-package io.mycelium.node.cli.output;
-
-import org.jspecify.annotations.NullMarked;

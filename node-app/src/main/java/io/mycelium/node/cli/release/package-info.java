@@ -1,5 +1,0 @@
-/** The commands that publish, copy, prove and roll out releases. */
-@NullMarked
-package io.mycelium.node.cli.release;
-
-import org.jspecify.annotations.NullMarked;

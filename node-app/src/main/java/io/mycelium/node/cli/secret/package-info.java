@@ -1,5 +1,0 @@
-/** The commands for the secrets of components. */
-@NullMarked
-package io.mycelium.node.cli.secret;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands that submit, follow and cancel tasks. */
-@NullMarked
-package io.mycelium.node.cli.task;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The {@code vm} commands. They submit and read tasks of the component {@code vm-manager}. */
-@NullMarked
-package io.mycelium.node.cli.vm;
-
-import org.jspecify.annotations.NullMarked;

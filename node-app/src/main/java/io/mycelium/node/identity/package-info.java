@@ -1,8 +1,0 @@
-/**
- * The fleet directory and the fleet's membership: certificate authority, API tokens, locks and
- * revoked nodes.
- */
-@NullMarked
-package io.mycelium.node.identity;
-
-import org.jspecify.annotations.NullMarked;

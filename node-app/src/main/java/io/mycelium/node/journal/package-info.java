@@ -1,5 +1,0 @@
-/** Opens, creates and moves the store of a fleet's journal. */
-@NullMarked
-package io.mycelium.node.journal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Work on releases that needs no command line: proof files, Maven repositories as targets, and
- * checks before publishing.
- */
-@NullMarked
-package io.mycelium.node.release;
-
-import org.jspecify.annotations.NullMarked;

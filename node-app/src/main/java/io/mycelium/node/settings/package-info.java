@@ -1,5 +1,0 @@
-/** The settings of a node: one record for each concern, read from HOCON and checked at start. */
-@NullMarked
-package io.mycelium.node.settings;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Makes the start-up cache by running a temporary fleet. The benchmarks use the same fleet. */
-@NullMarked
-package io.mycelium.node.startup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,182 @@
+package io.mycelium.audit.proof;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.HybridTime;
+import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
+import io.mycelium.cluster.FleetAuthority;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.api.ExportOrder;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.JournalStore;
+import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.StoredRow;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A store with real tasks, and one node that signs it. Each event takes a second of its clock. */
+final class SignedLog {
+  static final Cause CAUSE = Cause.of("olga", "test");
+
+  private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final SigningKey ROOT = SigningKey.generate(RANDOM);
+  private static final FleetAuthority AUTHORITY = FleetAuthority.create("test", START, RANDOM);
+
+  static final NodeKey KEY = keyOf(AUTHORITY);
+  static final FleetTrust TRUST =
+      new FleetTrust(
+          "test",
+          ROOT.publicKeys(),
+          AUTHORITY.certificate(),
+          FleetTrust.endorse(AUTHORITY.certificate(), ROOT));
+
+  private final JournalStore store;
+  private final Path folder;
+  private final CheckpointSigner signer;
+  private Instant now = START;
+
+  /** {@code folder} is the node's directory, and holds exports and archives. */
+  SignedLog(JournalStore store, Path folder) {
+    this.store = store;
+    this.folder = folder;
+    this.signer = restartedSigner();
+  }
+
+  static FleetAuthority otherAuthority() {
+    return FleetAuthority.create("test", START, RANDOM);
+  }
+
+  static NodeKey keyOf(FleetAuthority authority) {
+    KeyPair keys = FleetAuthority.newKeyPair(RANDOM);
+    var certificate = authority.admit(keys.getPublic(), "127.0.0.1", START, RANDOM);
+    return NodeKey.of(
+        new NodeIdentity("test", keys.getPrivate(), certificate, authority.certificate()));
+  }
+
+  Instant now() {
+    return now;
+  }
+
+  CheckpointSigner signer() {
+    return signer;
+  }
+
+  CheckpointSigner restartedSigner() {
+    return new CheckpointSigner(store.reader(), folder, KEY, this::now);
+  }
+
+  JournalProof proof() {
+    Witnesses node =
+        () ->
+            new Witnesses.Collected(
+                List.of(CheckpointFile.shown(folder, KEY)), List.of(folder), List.of());
+    return new JournalProof(store.reader(), folder.resolve("archive"), TRUST, KEY, node, this::now);
+  }
+
+  Verdict verify() {
+    return proof().verdict(false, _ -> {});
+  }
+
+  Path export(ExportOrder order) throws IOException {
+    Path file = Files.createTempFile(folder, "log", ".export");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      proof().export(order).writeTo(out);
+    }
+    return file;
+  }
+
+  Path export() throws IOException {
+    return export(new ExportOrder(ExportOrder.Format.NATIVE, null, null, false));
+  }
+
+  List<StoredRow> feed() {
+    return store.reader().eventsAfter(0, JournalReader.MAX_LIMIT);
+  }
+
+  List<StoredRow> rows(String task) {
+    return store.reader().events(TaskRows.PREFIX + task, 1, Long.MAX_VALUE, 100);
+  }
+
+  /** A whole task of three events. */
+  void run(String task) {
+    begin(task);
+    end(task);
+  }
+
+  /** Many tasks that are cancelled at once, written together. */
+  void runMany(int count) {
+    List<CompletableFuture<?>> writes = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Audited<String> head = Audited.empty(TaskRows.PREFIX + "many-" + i, "");
+      List<NewEvent> events = new ArrayList<>();
+      for (TaskEvent event : List.of(submitted("many-" + i), new TaskEvent.Cancelled(0, "no"))) {
+        Envelope next = sealed(head, event);
+        events.add(NewEvent.sealed(next, "envelope"));
+        head = Audited.at(next, "");
+      }
+      writes.add(store.events().append(events, Openness.CLOSED));
+      if (writes.size() == 100) {
+        writes.forEach(CompletableFuture::join);
+        writes.clear();
+      }
+    }
+    writes.forEach(CompletableFuture::join);
+    now = now.plusSeconds(1);
+  }
+
+  private static TaskEvent submitted(String task) {
+    byte[] input = ("input of " + task).getBytes(UTF_8);
+    Work work =
+        new Work("o", input, Work.Requirements.NONE, new Work.OnCutOff.Stop(), Duration.ofHours(1));
+    var body = new NetworkTask.RunComponent(new ComponentId("c"), VersionRange.ANY, work);
+    return new TaskEvent.Submitted(new TaskId(task), body, Digest.of(input), CAUSE);
+  }
+
+  private Envelope sealed(Audited<String> head, TaskEvent event) {
+    return head.seal(TaskActor.EVENTS.encode(event), HybridTime.next(now, head.time()), 1, CAUSE);
+  }
+
+  void begin(String task) {
+    append(task, submitted(task));
+    append(task, new TaskEvent.Placed(1, new NodeId("a".repeat(64)), 1, List.of()));
+  }
+
+  void end(String task) {
+    append(task, new TaskEvent.Cancelled(1, "cancelled by olga"));
+  }
+
+  void append(String task, TaskEvent event) {
+    List<StoredRow> rows = rows(task);
+    Audited<String> head =
+        rows.isEmpty()
+            ? Audited.empty(TaskRows.PREFIX + task, "")
+            : Audited.at(rows.getLast().envelope(), "");
+    Envelope next = sealed(head, event);
+    Openness change = TaskActor.EVENTS.openness(next.payload());
+    store.events().append(List.of(NewEvent.sealed(next, "envelope")), change).join();
+    now = now.plusSeconds(1);
+  }
+}

@@ -1,0 +1,149 @@
+package io.mycelium.audit.replay;
+
+import static io.mycelium.audit.replay.WrittenLog.NODE;
+import static io.mycelium.audit.replay.WrittenLog.second;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.instance.ComponentEvent;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Json;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class JournalAuditTest {
+  private final WrittenLog log = new WrittenLog();
+
+  /** Task t0 loads the component, t1 uses it later, and the node is lost under t1. */
+  @BeforeEach
+  void incident() {
+    log.at(10);
+    log.submit("t0", "counter");
+    log.download("counter", "t0");
+    log.load("counter", "t0");
+    log.use("counter", "t0");
+    log.task("t0", new TaskEvent.Cancelled(1, "enough"));
+    log.at(20);
+    log.submit("t1", "counter");
+    Lease lease = log.grant("counter", "t1");
+    log.task("t1", new TaskEvent.Running(1, List.of(lease)));
+    log.at(30);
+    log.fleet(new FleetEvent.NodeLost(NODE, 1));
+    log.instance("counter", new ComponentEvent.NodeLost(1));
+    log.instance("counter", new ComponentEvent.LeaseVoided(lease, "node was lost"));
+    log.instance("counter", new ComponentEvent.SlotLost(1, "node was lost"));
+    log.task("t1", new TaskEvent.AttemptLost(1, "its lease ended", false));
+  }
+
+  @Test
+  void at_eachTime_showsTheStateThen() {
+    JsonNode before = ask(new AuditQuery.At(second(29), AuditQuery.KINDS, ""));
+    JsonNode after = ask(new AuditQuery.At(second(30), AuditQuery.KINDS, ""));
+
+    assertThat(facts(before, "nodes", "state")).containsExactly("up");
+    assertThat(facts(before, "instances", "slot")).containsExactly("active");
+    assertThat(facts(before, "tasks", "state")).containsExactly("cancelled", "running");
+    assertThat(facts(after, "nodes", "state")).containsExactly("lost");
+    assertThat(facts(after, "instances", "slot")).containsExactly("unloaded");
+    assertThat(facts(after, "tasks", "node")).containsExactly(NODE.value(), "");
+    assertThat(facts(after, "tasks", "reason")).containsExactly("enough", "its lease ended");
+  }
+
+  @Test
+  void at_moreTasksThanTheLimit_keepsOpenOnesAndSaysSo() {
+    log.task("t0", new TaskEvent.Retried(1, Cause.of("bob", "retry")));
+    for (int i = 0; i < PastFleet.MAX_TASKS; i++) {
+      log.submit("bulk-" + i, "counter");
+      log.task("bulk-" + i, new TaskEvent.Cancelled(1, ""));
+    }
+
+    JsonNode answer = ask(new AuditQuery.At(second(30), AuditQuery.kinds("tasks"), ""));
+
+    assertThat(facts(answer, "tasks", "task"))
+        .hasSize(PastFleet.MAX_TASKS)
+        .startsWith("t0", "t1", "bulk-2");
+    assertThat(answer.path("notes").toString()).contains("10000 of 10002 tasks");
+  }
+
+  @Test
+  void diff_acrossTheLoss_listsOnlyWhatChanged() {
+    JsonNode answer = ask(new AuditQuery.Diff(second(20), second(30)));
+
+    assertThat(facts(answer, "items", "details"))
+        .containsExactly(
+            "state up -> lost",
+            "slot active -> unloaded, leases 1 -> 0",
+            "state running -> submitted, node %s -> none, reason none -> its lease ended"
+                .formatted(NODE));
+  }
+
+  @Test
+  void whyTask_thatUsedAnothersLoad_namesThatLoadAndTheLoss() {
+    JsonNode answer = ask(new AuditQuery.WhyTask(new TaskId("t1"), second(40)));
+
+    assertThat(facts(answer, "items", "type"))
+        .containsExactly(
+            "task.submitted",
+            "task.placed",
+            "component.discovery-started",
+            "component.bundle-cached",
+            "component.load-started",
+            "component.slot-activated",
+            "task.submitted",
+            "task.placed",
+            "component.lease-granted",
+            "task.running",
+            "fleet.node-lost",
+            "component.lease-voided",
+            "task.attempt-lost");
+    assertThat(String.join("\n", facts(answer, "items", "says")))
+        .contains("'alice' submitted task t0", "key cdcdcdcdcdcd")
+        .contains("5000 bytes from the trusted source mirror");
+    assertThat(answer.path("notes").toString()).contains("name no task", "0.1.0");
+  }
+
+  @Test
+  void whyInstance_atAnEarlierTime_endsWithItsHolder() {
+    JsonNode answer = ask(new AuditQuery.WhyInstance("ab", new ComponentId("counter"), second(25)));
+
+    assertThat(facts(answer, "items", "says").getLast()).contains("granted the lease of task t1");
+    assertThat(answer.path("summary").asText()).contains("counter@1.0.0 was active with 1 lease");
+  }
+
+  @Test
+  void queries_thatTheLogCannotAnswer_areRefusedWithTheReason() {
+    refuses(new AuditQuery.Diff(second(-1), second(30)), "before the log began");
+    refuses(new AuditQuery.WhyTask(new TaskId("t"), second(30)), "such as t0 and t1");
+    refuses(new AuditQuery.WhyTask(new TaskId("t1"), second(15)), "there was no 't1'");
+    refuses(
+        new AuditQuery.WhyInstance("ab", new ComponentId("count"), second(30)), "no 'ab/count'");
+    log.drop("Task|t1", 2);
+    refuses(new AuditQuery.WhyTask(new TaskId("t1"), second(30)), "breaks the hash chain");
+  }
+
+  private void refuses(AuditQuery query, String message) {
+    assertThatExceptionOfType(AuditException.class)
+        .isThrownBy(() -> log.ask(query))
+        .withMessageContaining(message);
+  }
+
+  private JsonNode ask(AuditQuery query) {
+    return Json.MAPPER.valueToTree(log.ask(query));
+  }
+
+  private static List<String> facts(JsonNode answer, String list, String key) {
+    return answer
+        .path(list)
+        .valueStream()
+        .map(item -> item.path("facts").path(key).asText())
+        .toList();
+  }
+}

@@ -1,0 +1,113 @@
+package io.mycelium.audit.replay;
+
+import static io.mycelium.audit.replay.WrittenLog.NODE;
+import static io.mycelium.audit.replay.WrittenLog.second;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.instance.ComponentEvent;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.node.api.actors.Timeline;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The replay of {@code audit at} is the oracle of the index. */
+final class TimelineTest {
+  private static final int TASKS = 20;
+
+  private final WrittenLog log = new WrittenLog();
+  private final List<Instant> replayed = new ArrayList<>();
+
+  /** Task n runs from second 2n for one second; then the node is lost, and t1 is retried. */
+  @BeforeEach
+  void history() {
+    log.download("counter", "t1");
+    log.load("counter", "t1");
+    for (int n = 1; n <= TASKS; n++) {
+      log.at(2L * n);
+      log.submit("t" + n, "counter");
+      Lease lease = log.grant("counter", "t" + n);
+      log.task("t" + n, new TaskEvent.Running(1, List.of(lease)));
+      log.at(2L * n + 1);
+      log.instance("counter", new ComponentEvent.LeaseReleased(lease));
+      log.task("t" + n, new TaskEvent.Failed(1, "reason " + n));
+    }
+    log.at(45);
+    log.unload("counter", "idle");
+    log.fleet(new FleetEvent.NodeLost(NODE, 1));
+    log.task("t1", new TaskEvent.Retried(1, Cause.of("bob", "retry")));
+  }
+
+  @Test
+  void at_everySecond_equalsTheReplay_withoutReplaying() {
+    Timeline timeline = timeline(Timeline.CAPACITY);
+    for (int second = 0; second <= 46; second++) {
+      JsonNode indexed = at(timeline, second, ListQuery.ALL);
+      JsonNode oracle =
+          Json.MAPPER.valueToTree(log.ask(new AuditQuery.At(second(second), AuditQuery.KINDS, "")));
+      assertThat(shown(indexed.at("/tasks/items"))).isEqualTo(shown(oracle.path("tasks")));
+      assertThat(shown(indexed.path("nodes"))).isEqualTo(shown(oracle.path("nodes")));
+      assertThat(shown(indexed.path("instances"))).isEqualTo(shown(oracle.path("instances")));
+    }
+    assertThat(replayed).isEmpty();
+    assertThat(at(timeline, 6, ListQuery.ALL).path("task-counts"))
+        .hasToString("{\"failed\":2,\"running\":1}");
+  }
+
+  @Test
+  void at_withASearch_pagesTheNewestFirst() {
+    Timeline timeline = timeline(Timeline.CAPACITY);
+    JsonNode first = at(timeline, 25, search("")).path("tasks");
+    JsonNode second = at(timeline, 25, search(first.path("next").asText())).path("tasks");
+
+    assertThat(first.findValuesAsText("task")).containsExactly("t12", "t11", "t10");
+    assertThat(second.findValuesAsText("task")).containsExactly("t1");
+    assertThat(second.has("next")).isFalse();
+  }
+
+  @Test
+  void at_whenTheIndexIsFull_replaysOldTimes_andKeepsARetriedTask() {
+    Timeline timeline = timeline(50);
+    JsonNode recent = at(timeline, 45, ListQuery.ALL);
+    JsonNode old = at(timeline, 4, ListQuery.ALL);
+
+    assertThat(recent.path("tasks").findValuesAsText("task"))
+        .contains("t1", "t20")
+        .doesNotContain("t2");
+    assertThat(recent.path("notes").toString()).contains("left out");
+    assertThat(old.path("tasks").findValuesAsText("state")).containsExactly("failed", "running");
+    assertThat(replayed).containsExactly(second(4));
+  }
+
+  private static ListQuery search(String cursor) {
+    return new ListQuery("", "", "", null, null, true, 3, cursor, " T1");
+  }
+
+  private Timeline timeline(long capacity) {
+    return new Timeline(
+        log,
+        (query, _) -> {
+          replayed.add(((AuditQuery.At) query).time());
+          return log.ask(query);
+        },
+        () -> second(50),
+        capacity);
+  }
+
+  private static JsonNode at(Timeline timeline, int second, ListQuery query) {
+    return Json.MAPPER.valueToTree(timeline.at(second(second), query));
+  }
+
+  /** Without the two facts that the index does not keep. */
+  private static String shown(JsonNode items) {
+    return items.toString().replaceAll(",\"created\":\"[^\"]*\"|,\"holders\":\\[[^]]*]", "");
+  }
+}

@@ -1,0 +1,122 @@
+package io.mycelium.audit.views;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.api.Component;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.ProgramVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class VersionGateTest {
+  private static final Version NEW = Version.parse("0.2.0");
+
+  private final List<Resource> nodes = new ArrayList<>();
+  private final VersionGate gate =
+      new VersionGate(
+          () -> nodes,
+          () -> new NodeNames(Map.of("a", "node-1", "b", "node-2", "c", "node-3")),
+          Map.of(Version.parse("0.1.0"), VersionGate.FIRST, Version.parse("0.1.1"), NEW));
+
+  private void has(String id, String state, Map<String, Object> more) {
+    Map<String, Object> facts = new HashMap<>(more);
+    facts.put("state", state);
+    nodes.add(new Resource(id, facts));
+  }
+
+  @Test
+  void refusal_withOlderNodesUpOrLost_namesThemTheirVersionsAndTheRemedy() {
+    has("a", "up", Map.of("version", "0.2.0"));
+    has("b", "up", Map.of("version", "0.1.0"));
+    has("c", "lost", Map.of());
+    has("d", "lost", Map.of("version", "0.1.5"));
+
+    assertThat(gate.refusal("a snapshot", NEW))
+        .contains(
+            new Outcome.Refused(
+                Outcome.Reason.CONFLICT,
+                "a snapshot needs version 0.2.0 on every node, but d (lost) has 0.1.5, node-2 (up)"
+                    + " has 0.1.0, node-3 (lost) counts as 0.1.0; start each with 0.2.0 or"
+                    + " later. If one is gone for good, run 'mycelium node remove NODE'"));
+  }
+
+  @Test
+  void refusal_whenOnlyRemovedNodesAreOlder_isEmpty() {
+    has("a", "up", Map.of("version", "0.10.0"));
+    has("b", "lost", Map.of("version", "0.2.0"));
+    has("c", "lost", Map.of("removed", true));
+
+    assertThat(gate.refusal("a snapshot", NEW)).isEmpty();
+  }
+
+  @Test
+  void refusal_whenTheListMayLackNodes_holdsBackOnlyWhatIsNew() {
+    assertThat(gate.refusal("a snapshot", NEW)).isPresent();
+    has("a", "up", Map.of("version", "0.2.0", "known-from", "gossip"));
+
+    assertThat(gate.refusal("a snapshot", NEW).map(Outcome.Refused::reason))
+        .contains(Outcome.Reason.UNAVAILABLE);
+    assertThat(gate.refusal("a task", VersionGate.FIRST)).isEmpty();
+  }
+
+  @Test
+  void refusal_ofABundle_comesOnlyIfAnUpgradeBringsItsApi(@TempDir Path temp) throws IOException {
+    has("b", "up", Map.of("version", "0.1.0"));
+
+    assertThat(gate.refusal(publication(temp, "^0.1.1")).orElseThrow().message())
+        .contains("needs version 0.2.0", "node-2");
+    assertThat(gate.refusal(publication(temp, "^0.1.0"))).isEmpty();
+    assertThat(gate.refusal(publication(temp, "^7.0.0"))).isEmpty();
+    assertThat(gate.refusal(new byte[] {1, 2, 3})).isEmpty();
+  }
+
+  @Test
+  void startName_recordsTheVersion_andThatOfAnOlderNodeNone() {
+    UUID process = new UUID(1, 2);
+
+    assertThat(VersionGate.versionOf(VersionGate.startName(process)))
+        .contains(ProgramVersion.CURRENT.toString());
+    assertThat(VersionGate.versionOf(process.toString())).isEmpty();
+  }
+
+  @Test
+  void apis_haveTheCurrentOne() {
+    assertThat(VersionGate.APIS)
+        .as("add the API's version with the program's to VersionGate.APIS")
+        .containsKey(Component.API_VERSION);
+  }
+
+  private static byte[] publication(Path temp, String api) throws IOException {
+    Path prepared = temp.resolve("prepared");
+    PreparedBundle.read(Path.of("../components/word-count-wasm/bundle")).write(prepared);
+    Path declaration = prepared.resolve(PreparedBundle.DECLARATION);
+    Files.writeString(
+        declaration,
+        Files.readString(declaration).replaceFirst("\"api\": \"[^\"]+", "\"api\": \"" + api));
+    SigningKey key = SigningKey.generate(new SecureRandom());
+    Path file = temp.resolve("a.bundle");
+    var _ = PreparedBundle.read(prepared).sign(key, file);
+    try (BundleReader bundle = BundleReader.open(file)) {
+      var manifest = ComponentSignatureVerifier.verify(bundle.envelope(), key.publicKeys());
+      return SignedStatement.sign(ReleaseStatement.Publish.of(manifest), key.id(), key).cose();
+    }
+  }
+}

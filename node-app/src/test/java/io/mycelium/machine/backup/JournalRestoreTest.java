@@ -1,0 +1,44 @@
+package io.mycelium.machine.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.persistence.cassandra.CassandraServer;
+import io.mycelium.persistence.cassandra.CassandraSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class JournalRestoreTest {
+  @Test
+  void accept_setsAsideWhatTheNodeKnewOfTheLostJournal_andKeepsItsData(@TempDir Path root)
+      throws IOException {
+    SecureRandom random = new SecureRandom();
+    FleetDirectory fleet = FleetDirectory.openOrFound(root, InstantSource.system(), random);
+    fleet.admit("node-1", InstantSource.system(), random);
+    Path node = fleet.node("node-1");
+    List<String> lost = List.of("releases.seen", "witnesses", "checkpoints.events", "members.json");
+    for (String name : lost) {
+      Files.writeString(node.resolve(name), "later");
+    }
+    Path volume =
+        Files.writeString(Files.createDirectory(node.resolve("data")).resolve("volume"), "kept");
+    CassandraSettings keyspace = CassandraServer.settings("cassandra://127.0.0.1:9042/restored");
+
+    JournalRestore.accept(fleet, keyspace);
+
+    Path aside = ComponentArchives.list(node.resolve("before-restore")).getFirst();
+    for (String name : lost) {
+      assertThat(node.resolve(name)).doesNotExist();
+      assertThat(aside.resolve(name)).hasContent("later");
+    }
+    assertThat(volume).hasContent("kept");
+    assertThat(CassandraSetup.current(root)).contains(keyspace);
+  }
+}

@@ -1,0 +1,91 @@
+package io.mycelium.machine.join;
+
+import io.mycelium.cluster.IdentityFiles;
+import io.mycelium.cluster.MutualTls;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.machine.settings.TlsListener;
+import io.mycelium.node.api.http.HttpApi;
+import io.mycelium.node.api.http.HttpSettings;
+import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.join.JoinRoutes;
+import io.mycelium.persistence.SharedRecords;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+
+/** A node's API over TLS with the routes for joining, and without a cluster. */
+final class AdmittingNode implements AutoCloseable {
+
+  private final FleetDirectory fleet;
+  private final HttpApi api;
+  private final URI url;
+  private final Admission admission;
+  private final ServerSocket otherPorts;
+
+  /** Serves the only node of the directory, and lists it in the roster. */
+  AdmittingNode(FleetDirectory fleet, SharedRecords store, Roster roster, InstantSource clock)
+      throws IOException {
+    this.fleet = fleet;
+    String name = fleet.nodeNames().getFirst();
+    NodeIdentity identity = fleet.identity(name);
+    otherPorts = new ServerSocket(0, 500, InetAddress.getLoopbackAddress());
+    int port = otherPorts.getLocalPort();
+    admission =
+        new Admission(
+            fleet,
+            new NodeAddress("localhost", "127.0.0.1", "127.0.0.1", 1, port, port),
+            store,
+            roster,
+            clock);
+    api =
+        HttpApi.start(
+            HttpSettings.loopback(0)
+                .withTls(
+                    new TlsListener(
+                        "127.0.0.1",
+                        "127.0.0.1",
+                        0,
+                        Set.of(),
+                        new MutualTls(identity, _ -> true).context())),
+            new Tokens(List::of),
+            JoinRoutes.over(admission, _ -> false));
+    url = api.address();
+    roster.register(
+        new FleetMember(
+            name,
+            identity.nodeId(),
+            url.toString(),
+            name,
+            IdentityFiles.hasAuthority(fleet.authority()),
+            false));
+  }
+
+  FleetDirectory fleet() {
+    return fleet;
+  }
+
+  URI url() {
+    return url;
+  }
+
+  Admission admission() {
+    return admission;
+  }
+
+  void closeClusterPort() throws IOException {
+    otherPorts.close();
+  }
+
+  @Override
+  public void close() throws IOException {
+    api.close();
+    otherPorts.close();
+  }
+}

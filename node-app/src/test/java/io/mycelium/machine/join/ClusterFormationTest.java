@@ -1,0 +1,133 @@
+package io.mycelium.machine.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.warden.MemberAddress;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class ClusterFormationTest {
+  private static final Optional<List<MemberAddress>> FORMS = Optional.of(List.of());
+
+  private final MemoryRecords store = new MemoryRecords();
+  private long now;
+
+  private static ClusterRecord.Seed start(int machine, long uid) {
+    return new ClusterRecord.Seed(
+        "id-" + machine, new MemberAddress("10.0.0." + machine, 7481, uid));
+  }
+
+  private static Optional<List<MemberAddress>> joins(int... machines) {
+    return Optional.of(
+        IntStream.of(machines)
+            .mapToObj(each -> new MemberAddress("10.0.0." + each, 7481))
+            .toList());
+  }
+
+  private ClusterFormation node(ClusterRecord.Seed self) {
+    return new ClusterFormation(store, self, () -> now);
+  }
+
+  private void pass(Duration time) {
+    now += time.toNanos();
+  }
+
+  /** Machines 1 to 3 are a cluster; returns the first. */
+  private ClusterFormation cluster() {
+    ClusterFormation first = node(start(1, 1));
+    assertThat(first.asCandidate()).isEqualTo(FORMS);
+    assertThat(first.asMember(List.of(start(1, 1), start(2, 2), start(3, 3)))).isTrue();
+    return first;
+  }
+
+  @Test
+  void candidate_whileAnyMemberRuns_neverFormsACluster() {
+    cluster();
+    ClusterFormation survivor = node(start(2, 2));
+    ClusterFormation restarted = node(start(3, 30));
+    for (int beat = 0; beat < 50; beat++) {
+      assertThat(restarted.asCandidate()).isEqualTo(joins(1, 2));
+      assertThat(survivor.asMember(List.of(start(1, 1), start(2, 2), start(3, 3)))).isTrue();
+      pass(ClusterFormation.BEAT);
+    }
+  }
+
+  @Test
+  void candidates_afterAllLostPower_formOneClusterAndJoinIt() {
+    cluster();
+    ClusterFormation third = node(start(3, 30));
+    ClusterFormation second = node(start(2, 20));
+    assertThat(third.asCandidate()).isEqualTo(joins(1, 2));
+    assertThat(second.asCandidate()).isEqualTo(joins(1, 3));
+    pass(ClusterFormation.SILENCE.minusMillis(1));
+    assertThat(third.asCandidate()).isEqualTo(joins(1, 2));
+    pass(Duration.ofMillis(1));
+
+    assertThat(third.asCandidate()).isEqualTo(FORMS);
+    assertThat(second.asCandidate()).isEqualTo(joins(3));
+  }
+
+  @Test
+  void candidate_afterAnOutageOfTheStore_waitsAnew() {
+    cluster();
+    ClusterFormation restarted = node(start(3, 30));
+    assertThat(restarted.asCandidate()).isEqualTo(joins(1, 2));
+    store.setDown(true);
+    assertThatThrownBy(restarted::asCandidate).isInstanceOf(JournalUnavailableException.class);
+    pass(Duration.ofMinutes(5));
+    store.setDown(false);
+
+    assertThat(restarted.asCandidate()).isEqualTo(joins(1, 2));
+  }
+
+  @Test
+  void candidate_thatWasTheOnlyMember_formsAtOnce() {
+    assertThat(node(start(1, 1)).asCandidate()).isEqualTo(FORMS);
+    assertThat(node(start(1, 10)).asCandidate()).isEqualTo(FORMS);
+  }
+
+  @Test
+  void member_ofAClusterThatWasReplaced_endsAndLeavesTheRecord() {
+    ClusterFormation cutOff = cluster();
+    ClusterFormation restarted = node(start(3, 30));
+    var _ = restarted.asCandidate();
+    pass(ClusterFormation.SILENCE);
+    assertThat(restarted.asCandidate()).isEqualTo(FORMS);
+
+    List<ClusterRecord.Seed> old = List.of(start(1, 1), start(2, 2));
+    assertThat(cutOff.asMember(old)).isTrue();
+    assertThat(cutOff.asMember(old)).isFalse();
+    assertThat(node(start(1, 10)).asCandidate()).isEqualTo(joins(3));
+  }
+
+  @Test
+  void copyOfTheOnlyMember_atAnotherAddress_joinsIt() {
+    assertThat(node(start(1, 1)).asCandidate()).isEqualTo(FORMS);
+
+    assertThat(node(new ClusterRecord.Seed("id-1", start(2, 2).address())).asCandidate())
+        .isEqualTo(joins(1));
+  }
+
+  @Test
+  void member_whoseKeyspaceWasEmptied_endsAndWritesNothing() {
+    assertThat(node(start(1, 1)).asMember(List.of(start(1, 1)))).isFalse();
+    assertThat(store.all("cluster")).isEmpty();
+  }
+
+  @Test
+  void roster_withoutANodeThatItHad_isOfAnotherKeyspace() {
+    Roster roster = new Roster(store, _ -> false);
+    FleetMember self = new FleetMember("node-1", "id-1", "", "", false, false);
+
+    assertThat(roster.hasForgotten("node-1", List.of())).isFalse();
+    assertThat(roster.hasForgotten("node-1", List.of(self))).isTrue();
+    roster.register(self);
+    assertThat(roster.hasForgotten("node-1", List.of(self))).isFalse();
+  }
+}
