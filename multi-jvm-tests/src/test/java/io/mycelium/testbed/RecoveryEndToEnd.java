@@ -74,6 +74,7 @@ final class RecoveryEndToEnd {
 
     done(2, "mycelium token create bob --role operator >bob");
     lose(1);
+    awaitOutput(2, "mycelium status", said -> assertThat(said).contains("node-1 is lost"));
     done(2, "MYCELIUM_TOKEN=$(cat bob) " + SAMPLE);
     run("The only authority is lost");
     awaitHealthy(3);

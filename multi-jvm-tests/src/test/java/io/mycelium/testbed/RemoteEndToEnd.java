@@ -1,14 +1,25 @@
 package io.mycelium.testbed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.client.Contexts;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.api.TaskJson;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.ProgramVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -121,6 +132,34 @@ final class RemoteEndToEnd {
         .containsPattern("version: +" + ProgramVersion.CURRENT);
     assertThat(run(0, "status")).contains("healthy", "context");
     assertThat(run(0, "audit", "verify")).contains("intact");
+  }
+
+  @Test
+  @Order(3)
+  void javaClient_ofTheContext_runsListsAndFollows() {
+    FleetClient client = FleetClient.ofContext(Contexts.ofUser().current());
+    byte[] input = "{\"intervalMs\": 2000, \"samples\": 18}".getBytes(UTF_8);
+    TaskSubmission watch =
+        TaskSubmission.of(new TaskId("from-java"), SERVICES, "monitor.watch", input);
+
+    // Longer than the server's limit for an idle connection.
+    Task waited =
+        new Task(
+            client
+                .api()
+                .postIdempotent("/v1/tasks?wait=55s", TaskJson.write(watch).getBytes(UTF_8)));
+
+    assertThat(waited.state()).isEqualTo("succeeded");
+    assertThat(client.run(watch, Waiting.LIMIT).result()).isNotEmpty().isEqualTo(waited.result());
+    assertThat(client.list(ResourceKind.TASKS, Map.of("limit", "1")).map(Resource::name))
+        .containsOnlyOnce("from-java")
+        .hasSizeGreaterThan(1);
+    List<String> lines = new ArrayList<>();
+    client.followLog(watch.id(), lines::add);
+    assertThat(lines).isEqualTo(run(0, "task", "logs", "from-java").lines().toList());
+    List<Resource> events = new ArrayList<>();
+    client.followEvents(0, event -> events.add(event) && events.size() < 3);
+    assertThat(events).hasSize(3).doesNotHaveDuplicates();
   }
 
   @Test

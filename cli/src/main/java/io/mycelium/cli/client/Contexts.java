@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.TextFile;
+import io.mycelium.fleet.client.ContextFiles;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.PrivateFiles;
@@ -32,11 +33,7 @@ public record Contexts(Path folder) {
 
   /** The contexts of this process's user. */
   public static Contexts ofUser() {
-    String set = System.getProperty("MYCELIUM_CONFIG", System.getenv("MYCELIUM_CONFIG"));
-    return new Contexts(
-        set == null || set.isBlank()
-            ? Path.of(System.getProperty("user.home"), ".config", "mycelium")
-            : Path.of(set));
+    return new Contexts(ContextFiles.folder());
   }
 
   /** All, by name. */

@@ -103,7 +103,7 @@ public final class NodeRemoveCommand implements Callable<Integer> {
     try {
       last = fleet.client().get("/v1/nodes/%s/last-copies".formatted(id.value())).path("facts");
     } catch (RefusedException e) {
-      if (String.valueOf(e.getMessage()).endsWith("(%s)".formatted(ApiError.NOT_FOUND.code()))) {
+      if (ApiError.NOT_FOUND.caused(e)) {
         spec.commandLine()
             .getErr()
             .println(

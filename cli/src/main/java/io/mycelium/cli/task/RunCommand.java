@@ -12,7 +12,6 @@ import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
-import io.mycelium.fleet.api.TaskJson;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
@@ -78,9 +77,7 @@ public final class RunCommand implements Callable<Integer> {
     ApiClient client = fleet.client();
     TaskSubmission task = task(client);
     ConsensusResident.ensureFor(component, operation, client, spec.commandLine().getErr());
-    var _ = client.postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
-    JsonNode ended =
-        new TaskWaiting(limit, spec).await(client, task.id(), spec.commandLine().getErr());
+    JsonNode ended = new TaskWaiting(limit, spec).run(client, task, spec.commandLine().getErr());
     boolean succeeded = Names.fact(ended, "state").equals("succeeded");
     if (output.isForPrograms()) {
       spec.commandLine().getOut().println(output.one(ended));

@@ -102,11 +102,11 @@ final class TaskSubmitCommand implements Callable<Integer> {
     if (!task.options().containsKey("node") && !output.isForPrograms()) {
       fleet.nodeHint("run the task there").ifPresent(spec.commandLine().getErr()::println);
     }
-    byte[] body = TaskJson.write(task).getBytes(StandardCharsets.UTF_8);
-    JsonNode answer = client.postIdempotent("/v1/tasks", body);
-    if (waiting.isWanted()) {
-      answer = waiting.await(client, task.id(), spec.commandLine().getErr());
-    }
+    JsonNode answer =
+        waiting.isWanted()
+            ? waiting.run(client, task, spec.commandLine().getErr())
+            : client.postIdempotent(
+                "/v1/tasks", TaskJson.write(task).getBytes(StandardCharsets.UTF_8));
     spec.commandLine().getOut().println(output.one(answer, trace));
     boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("succeeded");
     return good ? ExitCodes.DONE : ExitCodes.FAILED;

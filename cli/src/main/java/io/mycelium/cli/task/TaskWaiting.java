@@ -8,15 +8,14 @@ import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ProgressBar;
 import io.mycelium.cli.output.Table;
 import io.mycelium.cli.output.TerminalText;
-import io.mycelium.fleet.api.Protocol;
-import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -24,8 +23,8 @@ import picocli.CommandLine.Spec;
 
 /** Waits until a task is over. */
 public final class TaskWaiting {
-  private static final Set<String> OVER = Set.of("succeeded", "failed", "cancelled");
-  private static final long POLL_MS = 150;
+  /** A wait ends at once with its task, and otherwise after this time, to show progress. */
+  private static final Duration PROGRESS_EVERY = Duration.ofSeconds(1);
 
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
@@ -58,31 +57,43 @@ public final class TaskWaiting {
     return limit;
   }
 
-  /** Shows how far it is while it waits; refused when the time is over. */
+  /** Submits a task, and waits for it as {@link #await} does. */
+  public JsonNode run(ApiClient client, TaskSubmission task, PrintWriter err) {
+    FleetClient fleet = new FleetClient(client);
+    return follow(wait -> fleet.run(task, wait), fleet, task.id(), err);
+  }
+
+  /** Shows the task's progress until it ends; refused when the time is over. */
   public JsonNode await(ApiClient client, TaskId task, PrintWriter err)
       throws InterruptedException {
+    FleetClient fleet = new FleetClient(client);
+    return follow(wait -> fleet.await(task, wait), fleet, task, err);
+  }
+
+  private JsonNode follow(
+      Function<Duration, Task> first, FleetClient fleet, TaskId id, PrintWriter err) {
     long end = System.nanoTime() + limit.toNanos();
-    CountDownLatch never = new CountDownLatch(1);
     String shown = "";
-    while (true) {
-      JsonNode seen =
-          client.get(Names.path(ResourceKind.TASKS) + "/" + Protocol.encode(task.value()));
-      String state = Names.fact(seen, "state");
-      if (OVER.contains(state)) {
-        return seen;
-      }
-      String line = progress(state, seen);
+    Task task = first.apply(turn(end));
+    while (!task.hasEnded()) {
+      String line = progress(task.state(), task.json());
       if (!line.equals(shown)) {
         err.println(line);
         err.flush();
         shown = line;
       }
-      if (System.nanoTime() > end || never.await(POLL_MS, TimeUnit.MILLISECONDS)) {
+      if (System.nanoTime() - end > 0) {
         throw new RefusedException(
             "task %s is %s after %d s: %s"
-                .formatted(task, state, limit.toSeconds(), Names.fact(seen, "reason")));
+                .formatted(id, task.state(), limit.toSeconds(), task.reason()));
       }
+      task = fleet.await(id, turn(end));
     }
+    return task.json();
+  }
+
+  private static Duration turn(long endNanos) {
+    return Duration.ofNanos(Math.clamp(endNanos - System.nanoTime(), 0, PROGRESS_EVERY.toNanos()));
   }
 
   private String progress(String state, JsonNode task) {

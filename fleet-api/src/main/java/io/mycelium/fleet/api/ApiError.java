@@ -1,5 +1,6 @@
 package io.mycelium.fleet.api;
 
+import io.mycelium.fleet.operator.RefusedException;
 import java.util.Locale;
 
 /** The errors of the API with their HTTP status; the names are stable. */
@@ -52,5 +53,10 @@ public enum ApiError {
       case OVERLOADED -> OVERLOADED;
       case UNAVAILABLE -> UNAVAILABLE;
     };
+  }
+
+  /** Whether a node has answered with this error. */
+  public boolean caused(RefusedException refusal) {
+    return refusal.code().equals(code());
   }
 }

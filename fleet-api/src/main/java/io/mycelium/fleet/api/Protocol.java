@@ -3,6 +3,7 @@ package io.mycelium.fleet.api;
 import io.mycelium.api.ComponentId;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /** Names and limits of the HTTP API that both the server and its clients need. */
 public final class Protocol {
@@ -11,6 +12,12 @@ public final class Protocol {
 
   /** The route that gives the owner of a token a one-time code for the dashboard. */
   public static final String DASHBOARD_CODES = "/dashboard/codes";
+
+  /** The query parameter by which a request for a task waits for its end. */
+  public static final String WAIT = "wait";
+
+  /** The longest such wait. */
+  public static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
   /** The largest part of an upload. */
   public static final int MAX_PART_BYTES = 1 << 20;

@@ -58,6 +58,11 @@ public record TaskSubmission(
     this(id, kind, component, versions, operation, input, options, "");
   }
 
+  /** An operation of any version of a component, on any node. */
+  public static TaskSubmission of(TaskId id, String component, String operation, byte[] input) {
+    return new TaskSubmission(id, "run-component", component, "*", operation, input, Map.of());
+  }
+
   /** The same task in a trace. */
   public TaskSubmission traced(String context) {
     return new TaskSubmission(id, kind, component, versions, operation, input, options, context);

@@ -423,12 +423,12 @@ public final class ApiClient {
         throw new NotReadyException(error.path("message").asText());
       }
       if (error.has("message")) {
-        String message =
-            "%s (%s)".formatted(error.path("message").asText(), error.path("code").asText());
-        // A fault of the node: what it was told may be under way.
+        String code = error.path("code").asText();
+        String message = "%s (%s)".formatted(error.path("message").asText(), code);
+        // After a fault of the node, the request may still take effect.
         return status >= FIRST_FAULT
-            ? new UndecidedException(message)
-            : new RefusedException(message);
+            ? new UndecidedException(message, code)
+            : new RefusedException(message, code);
       }
     } catch (JsonProcessingException e) {
       return new UndecidedException("the node answered with status %d".formatted(status), e);

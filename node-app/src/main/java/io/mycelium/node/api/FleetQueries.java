@@ -1,6 +1,7 @@
 package io.mycelium.node.api;
 
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.fleet.api.Readiness;
@@ -8,6 +9,7 @@ import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +25,9 @@ public interface FleetQueries {
 
   /** One of a kind with everything that is known of it, the reason for its state included. */
   Optional<Resource> describe(ResourceKind kind, String name);
+
+  /** Returns when the task has ended or does not exist, or at the latest after the limit. */
+  void awaitEnd(TaskId task, Duration limit);
 
   /**
    * Some signed statements of the release log, in its order; none when there are no more.

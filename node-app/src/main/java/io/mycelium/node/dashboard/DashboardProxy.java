@@ -115,7 +115,7 @@ public final class DashboardProxy implements DashboardServer {
               ? fleet.get(path + query)
               : fleet.post(path + query, "application/json", request.body()));
     } catch (RefusedException e) {
-      throw error(String.valueOf(e.getMessage()));
+      throw error(e);
     }
   }
 
@@ -128,15 +128,18 @@ public final class DashboardProxy implements DashboardServer {
     }
     JsonNode error = ends.getFirst().path("error");
     if (error.isObject()) {
-      throw error("%s (%s)".formatted(error.path("message").asText(), error.path("code").asText()));
+      String code = error.path("code").asText();
+      throw error(
+          new RefusedException("%s (%s)".formatted(error.path("message").asText(), code), code));
     }
     return ApiResponse.ok(ends.getFirst().path("result"));
   }
 
   /** The client ends the message of a node's refusal with its code in parentheses. */
-  private static ApiException error(String message) {
+  private static ApiException error(RefusedException refusal) {
+    String message = String.valueOf(refusal.getMessage());
     return Stream.of(ApiError.values())
-        .filter(error -> message.endsWith(" (" + error.code() + ")"))
+        .filter(error -> error.caused(refusal))
         .map(error -> new ApiException(error, message.substring(0, message.lastIndexOf(" ("))))
         .findFirst()
         .orElseGet(() -> new ApiException(ApiError.UNAVAILABLE, message));

@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -42,6 +43,7 @@ public final class FakeFleet
   /** The operation of a task that succeeds before its cancel takes effect. */
   public static final String ENDS_BEFORE_ITS_CANCEL = "ends-before-its-cancel";
 
+  private volatile BiConsumer<TaskId, Duration> waiting = (_, _) -> {};
   private final Set<TaskId> cancelled = ConcurrentHashMap.newKeySet();
   private final Map<TaskId, TaskSubmission> tasks = new ConcurrentHashMap<>();
   private final BlockingQueue<Resource> events = new LinkedBlockingQueue<>();
@@ -391,5 +393,15 @@ public final class FakeFleet
     return force
         ? Outcome.done(bundle, Map.of("freed-bytes", 7))
         : new Outcome.Refused(Outcome.Reason.CONFLICT, bundle + " is kept: it is pinned");
+  }
+
+  /** Decides how long a wait for the end of a task takes. */
+  public void waits(BiConsumer<TaskId, Duration> how) {
+    waiting = how;
+  }
+
+  @Override
+  public void awaitEnd(TaskId task, Duration limit) {
+    waiting.accept(task, limit);
   }
 }

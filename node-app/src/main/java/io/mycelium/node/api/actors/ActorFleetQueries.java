@@ -47,6 +47,7 @@ import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.api.FleetQueries;
 import io.mycelium.node.api.ListFilter;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -176,6 +177,11 @@ final class ActorFleetQueries implements FleetQueries {
           named(kind, name).map(node -> CapabilityView.with(node, sources.spores().capabilities()));
       case RELEASES, STATEMENTS, KEYS, SWARMS, UPDATES -> named(kind, name);
     };
+  }
+
+  @Override
+  public void awaitEnd(TaskId task, Duration limit) {
+    var _ = sources.asking().within(limit, TaskActor.KEY, task.value(), TaskCommand.AwaitEnd::new);
   }
 
   private Optional<Resource> named(ResourceKind kind, String name) {

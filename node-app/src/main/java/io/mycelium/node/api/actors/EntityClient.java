@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -58,6 +59,25 @@ final class EntityClient {
               .formatted(PersistenceId.of(key.name(), id).id(), e.getMessage()),
           e);
     }
+  }
+
+  /**
+   * A question that may be answered late. It is repeated, since an entity that moves forgets it.
+   */
+  <M, R> Optional<R> within(
+      Duration limit, EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question) {
+    long end = System.nanoTime() + limit.toNanos();
+    for (long left = limit.toNanos(); left > 0; left = end - System.nanoTime()) {
+      Duration turn = Duration.ofNanos(Math.min(left, ANSWER_LIMIT.toNanos()));
+      try {
+        return Optional.of(entities.ask(key, id, question, turn).toCompletableFuture().join());
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof TimeoutException)) {
+          break;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Refuses an order before anything of it is sent. */

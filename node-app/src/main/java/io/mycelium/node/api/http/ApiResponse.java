@@ -2,6 +2,7 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.audit.proof.FleetProof;
 import java.io.IOException;
+import java.util.function.Supplier;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -19,6 +20,13 @@ public sealed interface ApiResponse {
 
   /** A file that is sent while it is written. */
   record Download(String contentType, FleetProof.Content content) implements ApiResponse {}
+
+  /**
+   * An answer for which the caller waits.
+   *
+   * @param pause blocks until the answer is due; it is left out while too many requests wait
+   */
+  record Later(Runnable pause, Supplier<ApiResponse> answer) implements ApiResponse {}
 
   /** Leaves the request's body and the whole response to a handler, which may block. */
   record Raw(RawHandler handler) implements ApiResponse {}

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class Gatekeeper extends Handler.Abstract {
   private static final Logger LOG = LoggerFactory.getLogger(Gatekeeper.class);
   private static final int MAX_DISCARDED_BYTES = 4 << 20;
+  private static final int MAX_WAITS = 1_024;
   private static final String BEARER = "Bearer ";
   private static final Principal ANONYMOUS = new Principal("anonymous", Role.VIEWER);
 
@@ -41,6 +42,7 @@ final class Gatekeeper extends Handler.Abstract {
   private final HttpSettings settings;
   private final Semaphore requests;
   private final Semaphore streams;
+  private final Semaphore waits = new Semaphore(MAX_WAITS);
   private final Consumer<RefusedLogin> refusals;
 
   Gatekeeper(
@@ -69,6 +71,10 @@ final class Gatekeeper extends Handler.Abstract {
     ApiResponse result;
     try {
       result = passGates(request);
+      if (result instanceof ApiResponse.Later(var pause, var due)) {
+        waitWithoutPermit(request, pause);
+        result = due.get();
+      }
     } catch (ApiException e) {
       if (e.error() == ApiError.METHOD_NOT_ALLOWED) {
         response.getHeaders().put(HttpHeader.ALLOW, allowed(request.getHttpURI().getPath()));
@@ -103,6 +109,20 @@ final class Gatekeeper extends Handler.Abstract {
         : callback;
   }
 
+  /** Requests that wait have their own limit, so that they keep no other request out. */
+  private void waitWithoutPermit(Request request, Runnable pause) {
+    if (waits.tryAcquire()) {
+      request.addIdleTimeoutListener(_ -> false);
+      requests.release();
+      try {
+        pause.run();
+      } finally {
+        requests.acquireUninterruptibly();
+        waits.release();
+      }
+    }
+  }
+
   private void send(ApiResponse result, Answer answer) {
     switch (result) {
       case ApiResponse.Json(int status, Object value) ->
@@ -110,6 +130,7 @@ final class Gatekeeper extends Handler.Abstract {
       case ApiResponse.Text(int status, String type, String text) ->
           answer.text(status, type, text);
       case ApiResponse.Stream(var source) -> stream(() -> answer.stream(source), answer);
+      case ApiResponse.Later later -> send(later.answer().get(), answer);
       case ApiResponse.Raw(var handler) -> answer.raw(handler);
       case ApiResponse.Download file -> stream(() -> answer.download(file), answer);
     }

@@ -13,10 +13,12 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskJson;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.operator.Durations;
 import io.mycelium.node.api.FleetApi;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -24,9 +26,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The route table: the API's methods and paths, each with its required access and handler. */
@@ -136,6 +140,32 @@ public final class Routes {
   private static ApiResponse describe(FleetApi fleet, ApiRequest request) {
     ResourceKind kind = kind(request);
     String name = request.path("name");
+    return waitOf(request)
+        .filter(_ -> kind == ResourceKind.TASKS)
+        .map(limit -> afterItsEnd(fleet, new TaskId(name), limit))
+        .orElseGet(() -> describe(fleet, kind, name));
+  }
+
+  private static Optional<Duration> waitOf(ApiRequest request) {
+    Optional<Duration> limit =
+        Optional.ofNullable(request.query().get(Protocol.WAIT)).map(Durations::parse);
+    if (limit
+        .filter(each -> each.isNegative() || each.compareTo(Protocol.MAX_WAIT) > 0)
+        .isPresent()) {
+      throw new IllegalArgumentException(
+          "wait is '%s'; give 0s to %s, and repeat the request to wait longer"
+              .formatted(request.query(Protocol.WAIT, ""), Durations.text(Protocol.MAX_WAIT)));
+    }
+    return limit;
+  }
+
+  private static ApiResponse afterItsEnd(FleetApi fleet, TaskId task, Duration limit) {
+    return new ApiResponse.Later(
+        () -> fleet.queries().awaitEnd(task, limit),
+        () -> describe(fleet, ResourceKind.TASKS, task.value()));
+  }
+
+  private static ApiResponse describe(FleetApi fleet, ResourceKind kind, String name) {
     return fleet
         .queries()
         .describe(kind, name)
@@ -181,7 +211,9 @@ public final class Routes {
 
   private static ApiResponse submit(FleetApi fleet, ApiRequest request) {
     TaskSubmission task = TaskJson.read(request.body()).traced(request.traceparent());
-    return outcome(fleet.commands().submit(task, request.who()));
+    Optional<Duration> wait = waitOf(request);
+    ApiResponse accepted = outcome(fleet.commands().submit(task, request.who()));
+    return wait.map(limit -> afterItsEnd(fleet, task.id(), limit)).orElse(accepted);
   }
 
   private static ApiResponse cancel(FleetApi fleet, ApiRequest request) {

@@ -48,6 +48,7 @@ final class ResourceOperations {
             .fails(NOT_FOUND));
     all.add(
         get(ONE, "getResource", "The details of one resource")
+            .query("wait", TEXT, "For tasks. " + TaskOperations.WAIT)
             .query("target", TEXT, OF_SWARMS)
             .answers(ANY_RESOURCE)
             .fails(NOT_FOUND));

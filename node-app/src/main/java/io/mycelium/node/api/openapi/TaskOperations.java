@@ -23,6 +23,8 @@ import java.util.List;
 
 /** The operations that change tasks and residents, and the log of a task. */
 final class TaskOperations {
+  static final String WAIT =
+      "Answers with the task's details when it has ended, or after this time, such as 30s; at most 5min. A busy node may answer earlier";
   private static final Parameter TRACEPARENT =
       new Parameter(
           "header",
@@ -79,6 +81,7 @@ final class TaskOperations {
                 "submitTask",
                 "Submits a task; repeating the same id with the same body is idempotent")
             .parameter(TRACEPARENT)
+            .query("wait", TEXT, WAIT)
             .takes(TASK)
             .answers(FleetSchemas.TASK),
         order("/v1/tasks/{task}/cancel", "cancelTask", "Cancels a task").answers(FleetSchemas.TASK),

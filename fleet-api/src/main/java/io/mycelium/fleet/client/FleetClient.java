@@ -1,0 +1,209 @@
+package io.mycelium.fleet.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.api.TaskJson;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.UndecidedException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Submits tasks to a fleet, waits for them, and reads its lists, logs and events. It changes to
+ * another node when one fails. Calls block, and may be made from several threads.
+ *
+ * <p>A refusal is a {@link RefusedException} with the API's error code. An {@link
+ * UndecidedException} means that the request may have taken effect; a submission can be repeated,
+ * because the task's id makes it the same task.
+ */
+public final class FleetClient {
+  /** One request waits no longer, so that proxies keep it open. */
+  private static final Duration WAIT_PER_REQUEST = Duration.ofSeconds(20);
+
+  /** After a failure, or an answer of a node that could not wait. */
+  private static final Duration PAUSE = Duration.ofMillis(150);
+
+  private static final int PAGE = 500;
+
+  private final ApiClient api;
+
+  /** A client that sends its requests through this one. */
+  public FleetClient(ApiClient api) {
+    this.api = api;
+  }
+
+  /**
+   * A client of these nodes. It sends nothing yet.
+   *
+   * @param caDigest the digest of the fleet's certificate authority, as {@code mycelium status}
+   *     shows it; empty for plain HTTP, or for a proxy that the JDK trusts
+   */
+  public static FleetClient of(List<URI> nodes, String token, String caDigest) {
+    if (nodes.isEmpty()) {
+      throw new IllegalArgumentException("give the URL of at least one node");
+    }
+    return new FleetClient(ApiClient.ofAny(nodes, token.strip(), caDigest));
+  }
+
+  /** A client of a context that {@code mycelium login} has stored. */
+  public static FleetClient ofContext(String name) {
+    return new FleetClient(ContextFiles.client(ContextFiles.folder(), name));
+  }
+
+  /** For the routes that this class has no method for. */
+  public ApiClient api() {
+    return api;
+  }
+
+  /** Submits a task, and returns its present state. */
+  public Task submit(TaskSubmission task) {
+    return post(task, Duration.ZERO);
+  }
+
+  /**
+   * Submits a task and waits for its end. Until the limit, it also repeats a request that no node
+   * could take.
+   *
+   * @return the task, which goes on if it has not ended within the limit
+   */
+  public Task run(TaskSubmission task, Duration limit) {
+    AtomicBoolean accepted = new AtomicBoolean();
+    return untilEnded(
+        limit,
+        wait -> {
+          Task now = accepted.get() ? get(task.id(), wait) : post(task, wait);
+          accepted.set(true);
+          return now;
+        });
+  }
+
+  /** Waits for a task that was submitted before, as {@link #run} does. */
+  public Task await(TaskId task, Duration limit) {
+    return untilEnded(limit, wait -> get(task, wait));
+  }
+
+  /** The task, unless the fleet has none of this id. */
+  public Optional<Task> task(TaskId task) {
+    try {
+      return Optional.of(get(task, Duration.ZERO));
+    } catch (RefusedException e) {
+      if (ApiError.NOT_FOUND.caused(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Asks a task to stop; refused with {@code conflict} if it has ended. */
+  public void cancel(TaskId task) {
+    var _ = api.post(path(task) + "/cancel", "application/json", new byte[0]);
+  }
+
+  /** Passes on each line of a task's log, and returns when the task has ended. */
+  public void followLog(TaskId task, Consumer<String> lines) {
+    api.follow(
+        path(task) + "/log",
+        line -> {
+          lines.accept(line.at("/facts/line").asText());
+          return true;
+        });
+  }
+
+  /**
+   * Passes on the fleet's events until {@code goOn} answers false. An event's name is its index.
+   *
+   * @param after the index of the last event that is known; 0 for none
+   */
+  public void followEvents(long after, Predicate<Resource> goOn) {
+    api.follow("/v1/events?after=" + after, event -> goOn.test(resource(event)));
+  }
+
+  /**
+   * The resources of a kind. Pages are fetched as the stream is read.
+   *
+   * @param filters query parameters of the list, such as {@code state} and {@code component}
+   */
+  public Stream<Resource> list(ResourceKind kind, Map<String, String> filters) {
+    Map<String, String> query = new TreeMap<>(filters);
+    query.putIfAbsent("limit", Integer.toString(PAGE));
+    String first =
+        query.entrySet().stream()
+            .map(each -> Protocol.encode(each.getKey()) + "=" + Protocol.encode(each.getValue()))
+            .collect(Collectors.joining("&", "/v1/" + kind.path() + "?", ""));
+    return Stream.iterate(
+            Optional.of(api.get(first)),
+            Optional::isPresent,
+            page ->
+                page.map(each -> each.path("next").asText())
+                    .filter(next -> !next.isEmpty())
+                    .map(next -> api.get(first + "&cursor=" + Protocol.encode(next))))
+        .flatMap(page -> page.orElseThrow().path("items").valueStream())
+        .map(FleetClient::resource);
+  }
+
+  private static Resource resource(JsonNode item) {
+    return Json.MAPPER.convertValue(item, Resource.class);
+  }
+
+  private static Task untilEnded(Duration limit, Function<Duration, Task> request) {
+    long end = System.nanoTime() + limit.toNanos();
+    while (true) {
+      long start = System.nanoTime();
+      Duration wait = Duration.ofNanos(Math.clamp(end - start, 0, WAIT_PER_REQUEST.toNanos()));
+      try {
+        Task task = request.apply(wait);
+        if (task.hasEnded() || System.nanoTime() - end >= 0) {
+          return task;
+        }
+      } catch (RefusedException e) {
+        if (!mayPass(e) || System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+      }
+      if (System.nanoTime() - start < PAUSE.toNanos()) {
+        Polling.pause(PAUSE);
+      }
+    }
+  }
+
+  private static boolean mayPass(RefusedException refusal) {
+    return refusal instanceof UndecidedException || refusal.getCause() instanceof ConnectException;
+  }
+
+  private Task post(TaskSubmission task, Duration wait) {
+    byte[] body = TaskJson.write(task).getBytes(StandardCharsets.UTF_8);
+    JsonNode answer = api.postIdempotent("/v1/tasks" + waiting(wait), body);
+    // A node of version 0.1.0 does not wait, and answers without the details.
+    return answer.path("facts").has("operation") ? new Task(answer) : get(task.id(), Duration.ZERO);
+  }
+
+  private Task get(TaskId task, Duration wait) {
+    return new Task(api.get(path(task) + waiting(wait)));
+  }
+
+  private static String path(TaskId task) {
+    return "/v1/tasks/" + Protocol.encode(task.value());
+  }
+
+  private static String waiting(Duration wait) {
+    return "?%s=%sms".formatted(Protocol.WAIT, wait.toMillis());
+  }
+}

@@ -1,0 +1,57 @@
+package io.mycelium.fleet.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.operator.RefusedException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Set;
+
+/**
+ * A task as a node has described it.
+ *
+ * @param json the whole answer, with the facts that this record has no method for
+ */
+public record Task(JsonNode json) {
+  private static final Set<String> ENDED = Set.of("succeeded", "failed", "cancelled");
+
+  /** Its id. */
+  public TaskId id() {
+    return new TaskId(json.path("name").asText());
+  }
+
+  /** Its state in lower case, such as {@code running} or {@code failed}. */
+  public String state() {
+    return json.at("/facts/state").asText();
+  }
+
+  /** Why it waits or has failed, or its latest progress message. */
+  public String reason() {
+    return json.at("/facts/reason").asText();
+  }
+
+  /** Whether it has succeeded, has failed or was cancelled. */
+  public boolean hasEnded() {
+    return ENDED.contains(state());
+  }
+
+  /** Whether it has a result. */
+  public boolean hasSucceeded() {
+    return state().equals("succeeded");
+  }
+
+  /**
+   * The bytes that its operation returned.
+   *
+   * @throws RefusedException with the state and the reason, unless the task has succeeded
+   */
+  public byte[] result() {
+    if (!hasSucceeded()) {
+      throw new RefusedException("task %s is %s: %s".formatted(id(), state(), reason()));
+    }
+    JsonNode encoded = json.at("/facts/result-base64");
+    return encoded.isMissingNode()
+        ? json.at("/facts/result").asText().getBytes(StandardCharsets.UTF_8)
+        : Base64.getDecoder().decode(encoded.asText());
+  }
+}

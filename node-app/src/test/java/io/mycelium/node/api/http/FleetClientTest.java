@@ -1,0 +1,107 @@
+package io.mycelium.node.api.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.api.TaskJson;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.node.api.FakeFleet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The Java client against the real routes. */
+final class FleetClientTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final TaskId ID = new TaskId("t1");
+  private static final TaskSubmission TASK =
+      TaskSubmission.of(ID, "text-search", "search", new byte[0]);
+  private static final Tokens TOKENS =
+      new Tokens(
+          () ->
+              List.of(new ApiToken(new Principal("ada", Role.OPERATOR), ApiToken.hash("secret"))));
+
+  private final FakeFleet fleet = new FakeFleet();
+  private final HttpApi api =
+      HttpApi.start(
+          new HttpSettings("127.0.0.1", 0, Set.of(), 1, 1), TOKENS, Routes.over(fleet.api()));
+  private final FleetClient client = FleetClient.of(List.of(api.address()), "secret\n", "");
+
+  @AfterEach
+  void stop() {
+    api.close();
+  }
+
+  @Test
+  void wait_ofOneRequest_keepsNoOtherOut() {
+    CompletableFuture<Duration> waiting = new CompletableFuture<>();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    fleet.waits(
+        (_, limit) -> {
+          waiting.complete(limit);
+          ended.join();
+        });
+    CompletableFuture<JsonNode> answer =
+        CompletableFuture.supplyAsync(
+            () ->
+                client
+                    .api()
+                    .postIdempotent("/v1/tasks?wait=1min", TaskJson.write(TASK).getBytes(UTF_8)),
+            Thread::startVirtualThread);
+
+    assertThat(waiting).succeedsWithin(LIMIT).isEqualTo(Duration.ofMinutes(1));
+    assertThat(client.list(ResourceKind.NODES, Map.of())).hasSize(1);
+    assertThat(answer).isNotDone();
+    ended.complete(null);
+    assertThat(answer)
+        .succeedsWithin(LIMIT)
+        .satisfies(task -> assertThat(new Task(task).id()).isEqualTo(ID));
+  }
+
+  @Test
+  void wait_thatIsNoneOrTooLong_isRefusedBeforeTheSubmission() {
+    for (String wrong : List.of("soon", "6min", "-PT1S")) {
+      assertThatThrownBy(
+              () ->
+                  client
+                      .api()
+                      .postIdempotent(
+                          "/v1/tasks?wait=" + wrong, TaskJson.write(TASK).getBytes(UTF_8)))
+          .isInstanceOfSatisfying(
+              RefusedException.class, e -> assertThat(e.code()).isEqualTo("invalid"))
+          .hasMessageContaining(wrong);
+    }
+    assertThat(client.task(ID)).isEmpty();
+  }
+
+  @Test
+  void list_ofSeveralPages_hasEachResourceOnce() {
+    List<String> names = List.of("a", "b", "c", "d", "e");
+    fleet.has(
+        ResourceKind.KEYS, () -> names.stream().map(name -> new Resource(name, Map.of())).toList());
+
+    assertThat(client.list(ResourceKind.KEYS, Map.of("limit", "2")).map(Resource::name))
+        .isEqualTo(names);
+  }
+
+  @Test
+  void context_thatIsMissing_namesTheLogin() {
+    assertThatThrownBy(() -> FleetClient.ofContext("no-such-context"))
+        .hasMessageContaining("mycelium login");
+  }
+}
