@@ -85,7 +85,7 @@ final class GuardedReleaseEndToEnd {
     fleet.done("keys", "submit", file("root.statement"));
     assertThat(
             fleet.done("release", "publish", file("empty.bundle"), "--key", file("publisher.key")))
-        .containsPattern("known\\W+false");
+        .contains("does not follow it yet");
     assertThat(fleet.refused("doctor")).contains("NO_WITNESSES");
 
     fleet.done("release", "witness", file("auditor.head"), "--key", file("auditor.key"));

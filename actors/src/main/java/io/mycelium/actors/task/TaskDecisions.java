@@ -185,7 +185,7 @@ final class TaskDecisions {
             && !(running.order().body() instanceof NetworkTask.HostVirtualMachine)
             && fold(state, lost) instanceof TaskState.Waiting;
     List<TaskEvent> events = isSuspect ? List.of(lost.getFirst(), isolationRaised(lease)) : lost;
-    return andPlaced(state, CutOffDecisions.andHeld(state, events), withoutItsNode(state, view));
+    return andPlaced(state, CutOffDecisions.andHeld(state, events), view);
   }
 
   /** Ends an attempt whose node was stopped on purpose; the attempt does not count. */

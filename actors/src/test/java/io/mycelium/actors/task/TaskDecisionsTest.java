@@ -160,15 +160,6 @@ class TaskDecisionsTest {
     assertThat(((TaskState.Placed) next).losses().counted()).isZero();
   }
 
-  @Test
-  void nodeLost_whileItsCardIsTheOnlyOne_placesNothingOnThatStart() {
-    TaskState.Running running = running();
-    FleetView stale = fleet(List.of(Tasks.facts(running.node())), SEARCH);
-
-    assertThat(TaskDecisions.nodeLost(running, running.leases().getFirst(), "lost", stale))
-        .containsExactly(new TaskEvent.AttemptLost(1, "lost", false));
-  }
-
   private static Lease leaseOf(TaskState.Placed placed) {
     return lease(placed.attempt(), placed.node(), SEARCH);
   }

@@ -69,7 +69,7 @@ class TaskDrainTest {
             new LeaseReply.Refused(asked, "drained", false, LeaseReply.Kind.DRAINED)));
     task.runCommand(new TaskCommand.TryPlace());
     assertThat(task.getState().state()).as("in the backoff").isInstanceOf(TaskState.Waiting.class);
-    nanos.addAndGet(TaskDecisions.MIN_BACKOFF.toNanos());
+    nanos.addAndGet(TaskDecisions.MAX_BACKOFF.toNanos());
     task.runCommand(new TaskCommand.TryPlace());
   }
 

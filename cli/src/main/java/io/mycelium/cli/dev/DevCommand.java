@@ -70,7 +70,7 @@ public final class DevCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() {
     Path folder = module.toAbsolutePath().normalize();
     if (!Files.isRegularFile(folder.resolve("pom.xml"))) {
       throw new RefusedException(
@@ -89,8 +89,7 @@ public final class DevCommand implements Callable<Integer> {
     }
   }
 
-  private void watchOnce(MavenBuild build, DevFleet fleet, SourceFiles built)
-      throws InterruptedException {
+  private void watchOnce(MavenBuild build, DevFleet fleet, SourceFiles built) {
     try {
       PreparedBundle bundle = build.run();
       if (built.changed()) {
@@ -105,7 +104,7 @@ public final class DevCommand implements Callable<Integer> {
     built.awaitChange();
   }
 
-  private void publish(PreparedBundle bundle, DevFleet fleet) throws InterruptedException {
+  private void publish(PreparedBundle bundle, DevFleet fleet) {
     try {
       fleet.publish(bundle, replace);
     } catch (IOException e) {

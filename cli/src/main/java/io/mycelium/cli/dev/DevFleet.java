@@ -15,6 +15,7 @@ import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.source.FleetSource;
@@ -23,9 +24,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The local fleet that development builds are published to. */
@@ -53,7 +53,7 @@ final class DevFleet {
    *
    * @param replace whether a component of other publishers may be taken over
    */
-  void publish(PreparedBundle build, boolean replace) throws IOException, InterruptedException {
+  void publish(PreparedBundle build, boolean replace) throws IOException {
     startUnlessRunning();
     ComponentId component = build.declaration().component();
     ReleaseLog log = Statements.log(fleet);
@@ -140,8 +140,7 @@ final class DevFleet {
   }
 
   private static void awaitKnown(
-      String name, ApiClient node, ComponentId component, Version version)
-      throws InterruptedException {
+      String name, ApiClient node, ComponentId component, Version version) {
     for (int poll = 0; poll < MAX_POLLS; poll++) {
       for (JsonNode item : node.get("/v1/components").path("items")) {
         JsonNode facts = item.path("facts");
@@ -150,7 +149,7 @@ final class DevFleet {
           return;
         }
       }
-      var _ = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
+      Polling.pause(Duration.ofMillis(POLL_MS));
     }
     throw new RefusedException(
         "%s %s is published, but %s does not use it after %d s: see 'mycelium describe component %s'"

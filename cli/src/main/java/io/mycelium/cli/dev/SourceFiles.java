@@ -1,5 +1,6 @@
 package io.mycelium.cli.dev;
 
+import io.mycelium.fleet.client.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -8,12 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
@@ -70,10 +70,10 @@ record SourceFiles(Path module, Map<Path, String> stamps) {
   }
 
   /** Returns once the files have changed and then stayed the same for one poll. */
-  void awaitChange() throws InterruptedException {
+  void awaitChange() {
     SourceFiles before = this;
     while (true) {
-      var _ = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
+      Polling.pause(Duration.ofMillis(POLL_MS));
       SourceFiles now = read(module);
       if (now.equals(before) && !now.equals(this)) {
         return;

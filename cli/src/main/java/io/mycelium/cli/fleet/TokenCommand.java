@@ -106,7 +106,12 @@ public final class TokenCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME") String name) {
-    file(fleet).ifPresentOrElse(file -> file.revoke(name), () -> post(fleet, name, "revoke"));
+    Optional<FleetTokens> file = file(fleet);
+    if (file.isEmpty()) {
+      post(fleet, name, "revoke");
+    } else if (!file.get().isBeingRevoked(name) || !mayHaveOtherMachines(fleet)) {
+      file.get().revoke(name);
+    }
     Optional<String> unshared = whyNotShared(fleet);
     if (unshared.isPresent()) {
       throw new UndecidedException(

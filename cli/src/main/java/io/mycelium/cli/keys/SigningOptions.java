@@ -96,7 +96,9 @@ public final class SigningOptions {
             + (answer.at("/facts/known").asBoolean(true)
                 ? ""
                 : "\nThe node that answered does not follow it yet: "
-                    + answer.at("/facts/waits-for").asText()));
+                    + answer.at("/facts/waits-for").asText())
+            + (answer.path("facts").has("policy") ? "\n" : "")
+            + answer.at("/facts/policy").asText());
   }
 
   /** The refusal of one signature, in words that help where that one could not be enough. */

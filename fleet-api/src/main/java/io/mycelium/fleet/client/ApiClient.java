@@ -256,7 +256,8 @@ public final class ApiClient {
                   || e instanceof HttpConnectTimeoutException);
           if ((sent && !idempotent) || !nodes.giveUp(node)) {
             if (e instanceof NotReadyException) {
-              throw new UndecidedException("%s (not-ready)".formatted(e.getMessage()), e);
+              String code = ApiError.NOT_READY.code();
+              throw new UndecidedException("%s (%s)".formatted(e.getMessage(), code), code);
             }
             String message =
                 e instanceof SSLHandshakeException

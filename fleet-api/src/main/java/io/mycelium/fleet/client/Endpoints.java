@@ -5,12 +5,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -26,7 +26,10 @@ final class Endpoints {
   private final HttpClient http;
   private final List<URI> all;
   private final Duration patience;
-  private final Set<URI> failed = ConcurrentHashMap.newKeySet();
+
+  /** The nodes that the calling thread has given up on in its current request. */
+  private final ThreadLocal<Set<URI>> failed = ThreadLocal.withInitial(HashSet::new);
+
   private volatile URI current;
 
   /**
@@ -49,12 +52,12 @@ final class Endpoints {
 
   /** Begins a request: every node may be tried again. */
   void reset() {
-    failed.clear();
+    failed.remove();
   }
 
   /** Gives up on a node for this request, and moves on; false if no other node is left. */
   boolean giveUp(URI node) {
-    failed.add(node);
+    failed.get().add(node);
     List<URI> left = candidates();
     if (!left.isEmpty()) {
       current = left.getFirst();
@@ -65,7 +68,7 @@ final class Endpoints {
   private List<URI> candidates() {
     return Stream.concat(Stream.of(current), all.stream())
         .distinct()
-        .filter(node -> !failed.contains(node))
+        .filter(node -> !failed.get().contains(node))
         .toList();
   }
 

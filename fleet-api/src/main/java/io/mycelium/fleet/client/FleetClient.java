@@ -86,13 +86,32 @@ public final class FleetClient {
    */
   public Task run(TaskSubmission task, Duration limit) {
     AtomicBoolean accepted = new AtomicBoolean();
-    return untilEnded(
-        limit,
-        wait -> {
-          Task now = accepted.get() ? get(task.id(), wait) : post(task, wait);
-          accepted.set(true);
-          return now;
-        });
+    AtomicBoolean mayExist = new AtomicBoolean();
+    try {
+      return untilEnded(
+          limit,
+          wait -> {
+            try {
+              Task now = accepted.get() ? get(task.id(), wait) : post(task, wait);
+              accepted.set(true);
+              return now;
+            } catch (UndecidedException e) {
+              mayExist.set(true);
+              throw e;
+            } catch (RefusedException e) {
+              throw accepted.get() && ApiError.OVERLOADED.caused(e)
+                  ? new UndecidedException(String.valueOf(e.getMessage()), e)
+                  : e;
+            }
+          });
+    } catch (UndecidedException e) {
+      throw e;
+    } catch (RefusedException e) {
+      throw accepted.get() || (mayExist.get() && e.code().isEmpty())
+          ? new UndecidedException(
+              "task %s may be running: %s".formatted(task.id(), e.getMessage()), e)
+          : e;
+    }
   }
 
   /** Waits for a task that was submitted before, as {@link #run} does. */

@@ -23,7 +23,7 @@ public sealed class RefusedException extends RuntimeException permits UndecidedE
 
   public RefusedException(String message, Throwable cause) {
     super(message, cause);
-    this.code = "";
+    this.code = cause instanceof RefusedException refusal ? refusal.code : "";
   }
 
   /** The code of the API's error, such as {@code not-found}; empty if no node has sent one. */

@@ -117,14 +117,17 @@ public final class FleetTokens {
     }
   }
 
-  /** Revokes a token, unless that waits for a merge already; refuses the last admin token. */
+  /** Whether no token has this name, but the revocation of one waits for a merge. */
+  public boolean isBeingRevoked(String name) {
+    Copy copy = copy();
+    return copy.entries().stream().anyMatch(each -> each.principal().name().equals(name))
+        && copy.valid().stream().noneMatch(each -> each.principal().name().equals(name));
+  }
+
+  /** Revokes a token; refuses the last one with the role admin. */
   public void revoke(String name) {
     try (LockFile _ = lock()) {
       Copy copy = copy();
-      if (copy.entries().stream().anyMatch(each -> each.principal().name().equals(name))
-          && copy.valid().stream().noneMatch(each -> each.principal().name().equals(name))) {
-        return;
-      }
       ApiToken token = revocable(copy.valid(), name);
       List<ApiToken> entries = new ArrayList<>(copy.entries());
       entries.remove(token);

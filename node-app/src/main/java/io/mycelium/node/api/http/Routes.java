@@ -210,8 +210,8 @@ public final class Routes {
   }
 
   private static ApiResponse submit(FleetApi fleet, ApiRequest request) {
-    TaskSubmission task = TaskJson.read(request.body()).traced(request.traceparent());
     Optional<Duration> wait = waitOf(request);
+    TaskSubmission task = TaskJson.read(request.body()).traced(request.traceparent());
     ApiResponse accepted = outcome(fleet.commands().submit(task, request.who()));
     return wait.map(limit -> afterItsEnd(fleet, task.id(), limit)).orElse(accepted);
   }

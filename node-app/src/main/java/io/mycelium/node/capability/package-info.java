@@ -1,3 +1,4 @@
+/** Detects the capabilities of a node's machine. */
 @NullMarked
 package io.mycelium.node.capability;
 
