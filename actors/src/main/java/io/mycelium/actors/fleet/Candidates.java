@@ -26,7 +26,7 @@ record Candidates(FleetState state, Observation seen, PromotionSettings settings
   /** Why a node is not ready; empty if it is. */
   Optional<String> whyNotReady(NodeId node) {
     if (state.node(node).filter(is -> is.standing() == FleetState.Standing.PRESENT).isEmpty()) {
-      return Optional.of("it is lost; start it again");
+      return Optional.of("it is lost; start it again, unless it was removed");
     }
     if (!seen.hears(node)) {
       return Optional.of("the fleet supervisor has no recent report from it; try again");

@@ -68,7 +68,7 @@ final class FleetStatus {
       JsonNode known = item.path("facts");
       String state = known.path("state").asText();
       // A lost node without a name was replaced.
-      if (state.equals("lost") && !known.has("name")) {
+      if (state.equals("lost") && (!known.has("name") || known.path("removed").asBoolean())) {
         continue;
       }
       String name = known.path("name").asText(Table.shortened(item.path("name").asText()));

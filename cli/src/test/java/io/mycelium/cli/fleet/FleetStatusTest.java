@@ -17,6 +17,7 @@ final class FleetStatusTest {
             {"items": [
               {"name": "a", "facts": {"name": "node-1", "state": "up", "version": "0.1.0"}},
               {"name": "b", "facts": {"state": "lost", "removed": true}},
+              {"name": "d", "facts": {"name": "node-4", "state": "lost", "removed": true}},
               {"name": "c", "facts": {"state": "up"}}]}
             """);
     FleetStatus status = new FleetStatus();

@@ -29,6 +29,7 @@ export function fleetView() {
   const measured = new Map(memory?.map((item) => [item.name, item.facts.answer?.facts]));
   const reserved = reservation(releases);
   const up = nodes.filter((node) => node.state === 'up').length;
+  const members = nodes.filter((node) => !node.removed || node.state !== 'lost').length;
   const shown = nodes.filter((node) => passes(node, loaded));
   const total = (fact) => bytes(sum([...measured.values()], (node) => node?.[fact] ?? 0));
   const inStates = (...states) => count(sum(states, (state) => tasks[state] ?? 0));
@@ -36,7 +37,7 @@ export function fleetView() {
     header('Fleet', `${plural(nodes.length, 'node')} in ${plural(options(nodes, 'zone').length, 'zone')}`),
     !listed.data && el('.notice.warn', `What the nodes have loaded is unknown: ${named(listed.error.message)}.`),
     el('.tiles',
-      tile('Nodes up', `${up} of ${nodes.length}`, up === nodes.length ? 'all healthy' : `${nodes.length - up} drained, unreachable or lost`),
+      tile('Nodes up', `${up} of ${members}`, up === members ? 'all healthy' : `${members - up} drained, unreachable or lost`),
       tile('Tasks running', tasks && inStates('running', 'cancelling'),
         tasks ? `${inStates('submitted', 'placed')} waiting, ${inStates('failed')} failed` : 'counting', '#/tasks'),
       tile('Instances loaded', count(loaded.length), plural(sum(loaded, (is) => is.leases), 'lease'), '#/components'),
