@@ -2,6 +2,7 @@ package io.mycelium.cli.output;
 
 import java.io.Console;
 import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Prints the progress of long work. Without a terminal, a line is printed only when it changes. */
@@ -26,7 +27,6 @@ public final class ProgressLines implements Consumer<String> {
   }
 
   private static boolean isTerminal() {
-    Console console = System.console();
-    return console != null && console.isTerminal();
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 }
