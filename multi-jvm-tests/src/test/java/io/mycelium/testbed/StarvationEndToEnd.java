@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class StarvationEndToEnd {
   private static final int TASKS = 900;
   private static final int CLIENTS = 16;
-  private static final Duration STARVED = Duration.ofSeconds(120);
+  private static final Duration STARVED = Duration.ofMinutes(2);
   private static final Duration LIMIT = Duration.ofMinutes(6);
 
   /** Linux may share the processors by session, and the fleet is one. */
