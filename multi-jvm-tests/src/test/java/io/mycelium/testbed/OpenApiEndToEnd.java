@@ -127,7 +127,8 @@ final class OpenApiEndToEnd {
     check("diffFleet", api.get("/v1/audit/diff?from=-1s"));
     call("listResources", "tasks");
     call("getResource", "nodes", node);
-    Stream.of("getPromotionReadiness", "explainNode").forEach(id -> call(id, node));
+    Stream.of("getPromotionReadiness", "explainNode", "getLastCopies")
+        .forEach(id -> call(id, node));
     call("explainInstance", node, NETWORK);
     call("explainResident", "agent");
   }
