@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Who asks: the name that the log records.
+ * The caller of a request, under the name that the log records.
  *
  * @param name the name of the token
  * @param role what the token allows

@@ -161,7 +161,7 @@ public final class CopyHealer {
     return CopyPlacement.missing(release.root(), places(holders), places(candidates), copies);
   }
 
-  /** What has at most one copy that counts: a machine, or a node. */
+  /** The machine or node of a card; several copies on it count as one. */
   private String unit(NodeCard card) {
     return acrossMachines ? card.facts().host() : card.node().value();
   }
