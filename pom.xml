@@ -48,7 +48,9 @@
 
     <!-- A module with a version of its own has another project.version; see docs/internals/compatibility.md. -->
     <program.version>0.2.0</program.version>
-    <component-api.version>0.1.0</component-api.version>
+    <component-api.version>0.1.1</component-api.version>
+    <!-- The API that a first-party component declares. One that uses a later addition overrides it. -->
+    <component-api.range>^0.1.0</component-api.range>
 
     <aircompressor.version>3.3</aircompressor.version>
     <archunit.version>1.5.0</archunit.version>
@@ -292,6 +294,14 @@
           <groupId>io.mycelium</groupId>
           <artifactId>component-kit</artifactId>
           <version>${component-api.version}</version>
+          <configuration>
+            <api>${component-api.range}</api>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>3.1.4</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

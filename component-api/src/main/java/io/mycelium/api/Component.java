@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public interface Component {
   /** The version of this API; the API range in a component's manifest must contain it. */
-  Version API_VERSION = Version.parse("0.1.0");
+  Version API_VERSION = Version.parse("0.1.1");
 
   /** The longest time by which one call of {@link #defer} can postpone an update. */
   Duration MAX_DEFER = Duration.ofSeconds(60);
@@ -36,7 +36,8 @@ public interface Component {
    * TaskContext#cancelled} or for an interrupt.
    *
    * @return the result, at most {@link TaskContext#MAX_RESULT_BYTES} bytes
-   * @throws Exception if the task has failed; the message becomes its outcome
+   * @throws TaskFailedException if the task has failed for a reason that has a code
+   * @throws Exception if the task has failed otherwise; the message becomes its outcome
    */
   byte[] run(TaskContext task) throws Exception;
 

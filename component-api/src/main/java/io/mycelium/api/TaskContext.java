@@ -1,6 +1,7 @@
 package io.mycelium.api;
 
 import java.time.Duration;
+import java.util.Map;
 
 /** One attempt at one task, as the component sees it. Safe for use by several threads. */
 public interface TaskContext {
@@ -9,6 +10,9 @@ public interface TaskContext {
 
   /** The most bytes that an input may have. */
   int MAX_INPUT_BYTES = 64 * 1024;
+
+  /** The most bytes that a status may have as JSON. Since API 0.1.1. */
+  int MAX_STATUS_BYTES = 4 * 1024;
 
   /** The task. */
   TaskId task();
@@ -33,6 +37,16 @@ public interface TaskContext {
    * @param message human-readable, cut at 256 characters
    */
   void progress(double fraction, String message);
+
+  /**
+   * Replaces the task's structured status, which callers read as a JSON object while the attempt
+   * runs. It is throttled like progress and is not stored; an empty map clears it. Since API 0.1.1.
+   * The default implementation, which only test doubles use, discards the status.
+   *
+   * @param status each value is a string, a finite number, a boolean or a list of strings
+   * @throws IllegalArgumentException for any other value, or above {@link #MAX_STATUS_BYTES}
+   */
+  default void status(Map<String, ?> status) {}
 
   /** Appends a line to the log of the task, cut at 4,096 characters. */
   void log(String line);

@@ -1,5 +1,6 @@
 package io.mycelium.runtime;
 
+import io.mycelium.api.TaskFailedException;
 import org.jspecify.annotations.Nullable;
 
 /** Renders an exception of a component to text at once, trusting none of its methods. */
@@ -16,6 +17,10 @@ public final class FailureText {
     String message = message(failure);
     if (failure instanceof PlainException && message != null) {
       return cut(message);
+    }
+    if (failure instanceof TaskFailedException coded) {
+      // INVARIANT: stored reasons keep this form; the code of a failed task is read from it.
+      return cut("[%s] %s".formatted(coded.code(), message == null ? "" : message));
     }
     String name = failure.getClass().getName();
     return cut(message == null || message.isBlank() ? name : name + ": " + message);

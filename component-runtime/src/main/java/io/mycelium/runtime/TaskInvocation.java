@@ -19,6 +19,9 @@ public record TaskInvocation(
     /** How far it is; thinned out. */
     void progress(double fraction, String message);
 
+    /** The task's status as JSON text, or empty; throttled like progress. */
+    default void status(String json) {}
+
     /** A line for the task's log. */
     void log(String line);
   }

@@ -3,6 +3,7 @@ package io.mycelium.actors.instance;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
 import java.util.List;
+import java.util.Objects;
 
 /** What a runner says of an attempt: core types and bytes only, errors as rendered text. */
 public sealed interface RunnerReport extends WireMessage {
@@ -16,9 +17,20 @@ public sealed interface RunnerReport extends WireMessage {
    * The attempt has come this far.
    *
    * @param fraction from 0 to 1
+   * @param status the structured status as JSON text, or empty
    */
-  record Progress(TaskId task, long attempt, double fraction, String message)
-      implements RunnerReport {}
+  record Progress(TaskId task, long attempt, double fraction, String message, String status)
+      implements RunnerReport {
+    /** Supplies the status that a node of an earlier build omits. */
+    public Progress {
+      status = Objects.requireNonNullElse(status, "");
+    }
+
+    /** Progress without a status. */
+    public Progress(TaskId task, long attempt, double fraction, String message) {
+      this(task, attempt, fraction, message, "");
+    }
+  }
 
   /** The attempt wrote these lines to its log. */
   record LogLines(TaskId task, long attempt, List<String> lines) implements RunnerReport {

@@ -3,6 +3,7 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.ComponentId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,6 +35,7 @@ final class AttemptProgress {
   private long sinceNanos;
   private boolean answered;
   private String detail = "";
+  private String status = "";
   private double fraction;
 
   AttemptProgress(long attempt, long nowNanos) {
@@ -121,6 +123,16 @@ final class AttemptProgress {
   void progress(double reached, String message) {
     fraction = Double.isNaN(reached) ? fraction : Math.clamp(reached, 0.0, 1.0);
     detail = message;
+  }
+
+  /** Takes a runner's report. */
+  void progress(RunnerReport.Progress report) {
+    progress(report.fraction(), report.message());
+    status = report.status();
+  }
+
+  String status() {
+    return status;
   }
 
   void log(List<String> lines) {

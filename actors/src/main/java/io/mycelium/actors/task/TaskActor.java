@@ -47,7 +47,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           .withUpcast("task.placed", 1, placed -> placed.set("besides", placed.arrayNode()))
           .withUpcast("task.attempt-lost", 1, lost -> lost.put("orderly", false));
 
-  /** The most callers that await one task's end; one more, and the oldest is answered early. */
+  /** The most callers that await one task's end; one more, and one is answered early. */
   static final int MAX_AWAITING = 64;
 
   private final TaskId task;
@@ -361,8 +361,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           : Decision.persistAll(stale);
     }
     switch (report) {
-      case RunnerReport.Progress progress ->
-          memory.progress(progress.fraction(), progress.message());
+      case RunnerReport.Progress progress -> memory.progress(progress);
       case RunnerReport.LogLines(var ignored, var attempt, var lines) -> memory.log(lines);
       case RunnerReport.Succeeded _, RunnerReport.Failed _ -> {}
       case RunnerReport.Cancelled _, RunnerReport.NotRunning _ -> {}

@@ -28,7 +28,8 @@ final class TaskDescriptions {
               List.of(),
               memory.log(),
               memory.linesBefore(),
-              null);
+              null,
+              memory.status());
       case TaskState.Ended ended ->
           new Description(
               task,

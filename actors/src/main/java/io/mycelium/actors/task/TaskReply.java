@@ -4,6 +4,7 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The replies of {@link TaskActor}. */
@@ -29,6 +30,7 @@ public sealed interface TaskReply extends WireMessage {
    * @param log the last lines of the current attempt
    * @param linesBefore how many lines of the attempt came before these
    * @param result the result of a success, null otherwise; must not be modified
+   * @param status the running attempt's structured status as JSON text, or empty
    */
   record Description(
       TaskId task,
@@ -41,12 +43,30 @@ public sealed interface TaskReply extends WireMessage {
       List<Placement.NotHere> nodes,
       List<String> log,
       long linesBefore,
-      byte @Nullable [] result)
+      byte @Nullable [] result,
+      String status)
       implements TaskReply {
-    /** Copies the lists. */
+    /** Copies the lists, and supplies the status that a node of an earlier build omits. */
     public Description {
       nodes = List.copyOf(nodes);
       log = List.copyOf(log);
+      status = Objects.requireNonNullElse(status, "");
+    }
+
+    /** A description without a status. */
+    public Description(
+        TaskId task,
+        NetworkTask body,
+        Phase phase,
+        long attempt,
+        @Nullable NodeId node,
+        String detail,
+        double fraction,
+        List<Placement.NotHere> nodes,
+        List<String> log,
+        long linesBefore,
+        byte @Nullable [] result) {
+      this(task, body, phase, attempt, node, detail, fraction, nodes, log, linesBefore, result, "");
     }
   }
 

@@ -216,9 +216,10 @@ class TaskActorTest {
   void report_ofAnotherAttempt_isIgnored() {
     RunnerCommand.Start start = start();
     start.replyTo().tell(new RunnerReport.Succeeded(TASK, 2, new byte[0]));
-    start.replyTo().tell(new RunnerReport.Progress(TASK, 1, 0.25, "quarter"));
+    start.replyTo().tell(new RunnerReport.Progress(TASK, 1, 0.25, "quarter", "{\"a\":1}"));
 
     await().atMost(PATIENCE).until(() -> describe().fraction() == 0.25);
+    assertThat(describe().status()).isEqualTo("{\"a\":1}");
     assertThat(describe().phase()).isEqualTo(Phase.RUNNING);
   }
 
@@ -390,15 +391,14 @@ class TaskActorTest {
   void end_whenItComes_isToldToAllWhoAwaitIt() {
     RunnerCommand.Start start = start();
     TestProbe<TaskReply> waiting = ACTORS.createTestProbe();
+    TestProbe<TaskReply> other = ACTORS.createTestProbe();
     task.runCommand(new TaskCommand.AwaitEnd(waiting.ref()));
-    task.runCommand(new TaskCommand.AwaitEnd(waiting.ref()));
+    task.runCommand(new TaskCommand.AwaitEnd(other.ref()));
     waiting.expectNoMessage(Duration.ZERO);
     start.replyTo().tell(new RunnerReport.Succeeded(TASK, 1, new byte[] {7}));
 
-    for (int i = 0; i < 2; i++) {
-      assertThat(((TaskReply.Description) waiting.receiveMessage()).phase())
-          .isEqualTo(Phase.SUCCEEDED);
-    }
+    assertThat(((TaskReply.Description) waiting.receiveMessage()).result()).containsExactly(7);
+    assertThat(((TaskReply.Description) other.receiveMessage()).result()).containsExactly(7);
     task.runCommand(new TaskCommand.AwaitEnd(waiting.ref()));
     assertThat(((TaskReply.Description) waiting.receiveMessage()).phase())
         .as("it has ended already")

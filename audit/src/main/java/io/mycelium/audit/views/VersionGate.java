@@ -29,7 +29,8 @@ public final class VersionGate {
   public static final Version FIRST = Version.parse("0.1.0");
 
   /** For each version of the component API, the first version of the program that has it. */
-  static final Map<Version, Version> APIS = Map.of(Version.parse("0.1.0"), FIRST);
+  static final Map<Version, Version> APIS =
+      Map.of(Version.parse("0.1.0"), FIRST, Version.parse("0.1.1"), Version.parse("0.2.0"));
 
   private final Supplier<List<Resource>> nodes;
   private final Supplier<NodeNames> names;

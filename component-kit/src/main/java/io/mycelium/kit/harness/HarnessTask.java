@@ -1,5 +1,6 @@
 package io.mycelium.kit.harness;
 
+import io.mycelium.api.json.Json;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
@@ -7,16 +8,22 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A task that was submitted to a slot, with its progress, log and outcome. */
 public final class HarnessTask {
   /** The timeout of every wait for a task. */
   public static final Duration WAIT_LIMIT = Duration.ofSeconds(30);
+
+  private static final Pattern CODE = Pattern.compile("\\[([a-z][a-z0-9-]*)] ");
 
   private final String name;
   private final Reports reports;
@@ -41,10 +48,17 @@ public final class HarnessTask {
   static final class Reports implements TaskInvocation.Listener {
     private final List<Report> progress = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
+    private String status = "";
 
     @Override
     public synchronized void progress(double fraction, String message) {
       progress.add(new Report(fraction, message));
+      notifyAll();
+    }
+
+    @Override
+    public synchronized void status(String json) {
+      status = json;
       notifyAll();
     }
 
@@ -77,6 +91,20 @@ public final class HarnessTask {
     synchronized (reports) {
       return List.copyOf(reports.progress);
     }
+  }
+
+  /** The last status that the task published, as {@link Json} reads it; empty if there is none. */
+  public Map<String, @Nullable Object> status() {
+    synchronized (reports) {
+      return Json.object(reports.status.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  /** Waits until the task's status has this value under the key. */
+  public void awaitStatus(String key, Object value) {
+    Object wanted = Json.object(Json.bytes(Map.of(key, value))).get(key);
+    await(
+        "the status %s=%s".formatted(key, value), () -> Objects.equals(status().get(key), wanted));
   }
 
   /** The lines of the task's log. */
@@ -151,6 +179,16 @@ public final class HarnessTask {
       case TaskOutcome.Failed(String reason) -> reason;
       case TaskOutcome other -> throw new AssertionError(name + " did not fail: " + text(other));
     };
+  }
+
+  /** Waits for the task to fail with a code of its own and returns it; fails the test otherwise. */
+  public String failureCode() {
+    String reason = failure();
+    Matcher code = CODE.matcher(reason);
+    if (!code.lookingAt()) {
+      throw new AssertionError(name + " failed without a code of its own: " + reason);
+    }
+    return code.group(1);
   }
 
   private static @Nullable String text(TaskOutcome outcome) {

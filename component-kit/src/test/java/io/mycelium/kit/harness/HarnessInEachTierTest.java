@@ -14,6 +14,8 @@ import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -56,6 +58,24 @@ class HarnessInEachTierTest {
     assertThat(node.submit("dance", "").failure()).contains("unknown: dance");
     assertThatThrownBy(() -> node.submit("echo", "x").failure())
         .hasMessageContaining("did not fail: succeeded: x");
+  }
+
+  @Test
+  void status_ofARunningTask_isTheLastThatItPublished() {
+    HarnessTask task = node.submit("wait", "");
+    task.awaitStatus("steps", 2);
+    assertThat(task.status())
+        .isEqualTo(Map.of("state", "waiting", "steps", 2L, "peers", List.of("a")));
+    task.cancel();
+  }
+
+  @Test
+  void failure_withACodeOfTheComponent_startsWithIt() {
+    HarnessTask task = node.submit("refuse", "");
+    assertThat(task.failureCode()).isEqualTo("no-luck");
+    assertThat(task.failure()).startsWith("[no-luck] not today\n  at ");
+    assertThatThrownBy(() -> node.submit("dance", "").failureCode())
+        .hasMessageContaining("without a code of its own");
   }
 
   @Test

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes on the first report of progress at once and of those in an interval only the last. */
+/** Throttles progress and status: the first report at once, then the last of each interval. */
 final class ProgressThinner {
   static final int MAX_MESSAGE_LENGTH = 256;
 
@@ -19,6 +19,7 @@ final class ProgressThinner {
   private final LongSupplier nanos;
   private final long intervalNanos;
   private @Nullable Report waiting;
+  private @Nullable String status;
   private boolean scheduled;
   private boolean seen;
   private long lastNanos;
@@ -37,6 +38,15 @@ final class ProgressThinner {
   synchronized void report(double fraction, String message) {
     double kept = Double.isNaN(fraction) ? 0 : Math.clamp(fraction, 0, 1);
     waiting = new Report(kept, FailureText.cut(message, MAX_MESSAGE_LENGTH));
+    passOrSchedule();
+  }
+
+  synchronized void status(String json) {
+    status = json;
+    passOrSchedule();
+  }
+
+  private void passOrSchedule() {
     long since = nanos.getAsLong() - lastNanos;
     if (!seen || since >= intervalNanos) {
       pass();
@@ -58,10 +68,18 @@ final class ProgressThinner {
 
   private void pass() {
     Report report = waiting;
+    String json = status;
+    if (report == null && json == null) {
+      return;
+    }
+    waiting = null;
+    status = null;
+    seen = true;
+    lastNanos = nanos.getAsLong();
+    if (json != null) {
+      listener.status(json);
+    }
     if (report != null) {
-      waiting = null;
-      seen = true;
-      lastNanos = nanos.getAsLong();
       listener.progress(report.fraction(), report.message());
     }
   }

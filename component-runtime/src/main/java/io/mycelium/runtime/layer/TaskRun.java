@@ -6,9 +6,11 @@ import io.mycelium.api.TaskId;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.LineBudget;
 import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.StatusText;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -133,6 +135,11 @@ final class TaskRun implements TaskContext, RunningTask {
   @Override
   public void progress(double fraction, String message) {
     progress.report(fraction, message);
+  }
+
+  @Override
+  public void status(Map<String, ?> status) {
+    progress.status(StatusText.of(status));
   }
 
   @Override

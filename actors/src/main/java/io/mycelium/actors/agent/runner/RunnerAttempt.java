@@ -20,6 +20,7 @@ final class RunnerAttempt {
   private SlotTasks.Running running = () -> {};
   private double fraction;
   private String message = "";
+  private String status = "";
   private boolean progressChanged;
   private boolean cancelled;
   private @Nullable RunnerReport outcome;
@@ -73,6 +74,11 @@ final class RunnerAttempt {
     progressChanged = true;
   }
 
+  void status(String json) {
+    status = json;
+    progressChanged = true;
+  }
+
   void logged(String line) {
     lines.add(line);
     if (lines.size() >= MAX_LINES_PER_REPORT) {
@@ -102,6 +108,6 @@ final class RunnerAttempt {
 
   private RunnerReport progress() {
     LeaseHolder holder = lease.holder();
-    return new RunnerReport.Progress(holder.task(), holder.attempt(), fraction, message);
+    return new RunnerReport.Progress(holder.task(), holder.attempt(), fraction, message, status);
   }
 }

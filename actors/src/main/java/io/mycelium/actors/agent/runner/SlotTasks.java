@@ -21,6 +21,9 @@ public interface SlotTasks {
     /** How far it is, from 0 to 1. */
     void progress(double fraction, String message);
 
+    /** Its structured status as JSON text, or empty. */
+    default void status(String json) {}
+
     /** A line of its log. */
     void log(String line);
 

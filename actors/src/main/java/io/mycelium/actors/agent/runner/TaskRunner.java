@@ -83,6 +83,8 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private sealed interface Say {
     record Progress(double fraction, String message) implements Say {}
 
+    record Status(String json) implements Say {}
+
     record Line(String text) implements Say {}
 
     record End(RunnerReport report) implements Say {}
@@ -265,6 +267,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     }
     switch (say) {
       case Say.Progress(double fraction, String message) -> attempt.progressed(fraction, message);
+      case Say.Status(String json) -> attempt.status(json);
       case Say.Line(String text) -> attempt.logged(text);
       case Say.End(RunnerReport report) -> {
         if (report instanceof RunnerReport.Failed failed && !attempt.isCancelled()) {
@@ -296,6 +299,11 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     @Override
     public void progress(double fraction, String message) {
       say(new Say.Progress(fraction, message));
+    }
+
+    @Override
+    public void status(String json) {
+      say(new Say.Status(json));
     }
 
     @Override

@@ -304,6 +304,11 @@ public final class RuntimeSlots implements Slots {
             }
 
             @Override
+            public void status(String json) {
+              listener.status(json);
+            }
+
+            @Override
             public void log(String line) {
               listener.log(line);
             }

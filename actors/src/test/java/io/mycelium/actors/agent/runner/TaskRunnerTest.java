@@ -122,6 +122,18 @@ class TaskRunnerTest {
   }
 
   @Test
+  void status_isReportedWithTheProgress_andAgainToAHolderThatMoved() {
+    start(1);
+    slot.listener(1).status("{\"a\":1}");
+    slot.listener(1).progress(0.5, "half");
+    RunnerReport report = new RunnerReport.Progress(TASK, 1, 0.5, "half", "{\"a\":1}");
+    runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
+    holder.expectMessage(report);
+    TIME.timePasses(Duration.ofMillis(100));
+    holder.expectMessage(report);
+  }
+
+  @Test
   void progress_reportedOften_isThinnedToTheLast() {
     start(1);
     for (int i = 1; i <= 50; i++) {

@@ -7,11 +7,13 @@ import io.mycelium.api.ComponentContext;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.KeyValueStore.WriteResult;
 import io.mycelium.api.TaskContext;
+import io.mycelium.api.TaskFailedException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,7 @@ public final class Sample implements Component {
           case "kept" -> Boolean.toString(Files.exists(context().data().path().resolve("kept")));
           case "wait" -> await(task);
           case "process" -> Long.toString(ProcessHandle.current().pid());
+          case "refuse" -> throw new TaskFailedException("no-luck", "not today");
           case "halt" -> halt();
           default -> throw new IllegalArgumentException("unknown: " + task.operation());
         };
@@ -74,6 +77,8 @@ public final class Sample implements Component {
   }
 
   private static String await(TaskContext task) throws InterruptedException {
+    task.status(Map.of("state", "starting"));
+    task.status(Map.of("state", "waiting", "steps", 2, "peers", List.of("a")));
     task.progress(0.5, "half");
     task.log("waits");
     while (!task.awaitCancelled(Duration.ofHours(1))) {

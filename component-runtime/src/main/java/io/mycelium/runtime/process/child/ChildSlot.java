@@ -199,6 +199,11 @@ final class ChildSlot {
     }
 
     @Override
+    public void status(String json) {
+      tell(new ToNode.Status(run, json));
+    }
+
+    @Override
     public void log(String line) {
       tell(new ToNode.Line(run, line));
     }

@@ -158,6 +158,12 @@ final class ProcessSlot implements LoadedSlot {
           known.invocation.listener().progress(fraction, message);
         }
       }
+      case ToNode.Status(long run, String json) -> {
+        ChildRun known = runs.get(run);
+        if (known != null && known.statuses.take()) {
+          known.invocation.listener().status(json);
+        }
+      }
       case ToNode.Line(long run, String text) -> line(run, text);
       case ToNode.Ended(long run, TaskOutcome how) -> {
         ChildRun known = runs.remove(run);
@@ -463,6 +469,9 @@ final class ProcessSlot implements LoadedSlot {
     private final long number;
     private final TaskInvocation invocation;
     private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
+
+    /** One budget for each run, so that no other run can make it lose its last status. */
+    private final LineBudget statuses = new LineBudget(parts.settings().nanos());
 
     ChildRun(long number, TaskInvocation invocation) {
       this.number = number;

@@ -38,6 +38,9 @@ public sealed interface ToNode {
   /** How far an attempt is. */
   record Progress(long run, double fraction, String message) implements ToNode {}
 
+  /** The structured status of an attempt, as JSON text. */
+  record Status(long run, String json) implements ToNode {}
+
   /** A line for the log of a task. */
   record Line(long run, String text) implements ToNode {}
 

@@ -3,8 +3,10 @@ package io.mycelium.runtime.process.protocol;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Processes;
+import io.mycelium.api.TaskContext;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.NodeFacilities;
+import io.mycelium.runtime.StatusText;
 import io.mycelium.runtime.process.protocol.ToNode.Ask;
 import java.nio.ByteBuffer;
 
@@ -38,6 +40,7 @@ public final class ToNodeCodec {
   private static final int MAY_DEFER = 20;
   private static final int DEFERRED = 21;
   private static final int INVOKE = 22;
+  private static final int STATUS = 23;
 
   private static final int GET = 1;
   private static final int LIST = 2;
@@ -73,6 +76,8 @@ public final class ToNodeCodec {
               new FrameWriter(REFUSED).choice(reason).text(text);
           case ToNode.Progress(long run, double fraction, String message) ->
               new FrameWriter(PROGRESS).number(run).decimal(fraction).text(message);
+          case ToNode.Status(long run, String json) ->
+              new FrameWriter(STATUS).number(run).text(json);
           case ToNode.Line(long run, String text) -> new FrameWriter(LINE).number(run).text(text);
           case ToNode.Ended(long run, var outcome) -> {
             FrameWriter ended = new FrameWriter(ENDED).number(run);
@@ -129,6 +134,9 @@ public final class ToNodeCodec {
           case PROGRESS ->
               new ToNode.Progress(
                   in.number(), fraction(in.decimal()), in.cleanText(MAX_MESSAGE_BYTES));
+          case STATUS ->
+              new ToNode.Status(
+                  in.number(), StatusText.checked(in.text(TaskContext.MAX_STATUS_BYTES)));
           case LINE -> new ToNode.Line(in.number(), in.cleanText(Parts.MAX_TEXT_BYTES));
           case ENDED -> new ToNode.Ended(in.number(), Parts.outcome(in));
           case LOG ->

@@ -84,6 +84,7 @@ class FrameTest {
           new ToNode.Deferred(3, 60_000),
           new ToNode.Refused(LoadException.Reason.START_FAILED, "no\n  at demo"),
           new ToNode.Progress(1, 0.5, "half"),
+          new ToNode.Status(1, "{\"a\":1}"),
           new ToNode.Line(1, "line"),
           new ToNode.Ended(1, new TaskOutcome.Succeeded(new byte[] {1})),
           new ToNode.Ended(1, new TaskOutcome.Failed("no")),
