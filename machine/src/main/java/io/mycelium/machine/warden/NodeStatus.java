@@ -32,6 +32,8 @@ record NodeStatus(
     STARTING,
     /** It takes requests. */
     READY,
+    /** Its process was told to stop, and is started again after its exit. */
+    STOPPING,
     /** It stays down until it is let go. */
     HELD
   }
@@ -69,7 +71,7 @@ record NodeStatus(
   }
 
   NodeStatus ready(ControlLine.Ready report) {
-    Phase next = phase == Phase.HELD ? Phase.HELD : Phase.READY;
+    Phase next = phase == Phase.HELD || phase == Phase.STOPPING ? phase : Phase.READY;
     return new NodeStatus(name, next, process, report, "", failures, notBeforeNanos);
   }
 
@@ -91,12 +93,22 @@ record NodeStatus(
     return new NodeStatus(name, Phase.HELD, process, ready, problem, failures, notBeforeNanos);
   }
 
+  /** Its process was told to stop, so it must not count as ready until another one has started. */
+  NodeStatus stopping() {
+    return new NodeStatus(name, Phase.STOPPING, process, ready, problem, failures, notBeforeNanos);
+  }
+
   NodeStatus letGo() {
     if (process.equals(ProcessMark.NONE)) {
       return waiting(name);
     }
     Phase running = ready == null ? Phase.STARTING : Phase.READY;
     return new NodeStatus(name, running, process, ready, problem, failures, notBeforeNanos);
+  }
+
+  /** Whether its process may be about to found or join the cluster. */
+  boolean isStarting() {
+    return ready == null && !process.equals(ProcessMark.NONE);
   }
 
   boolean mayStart(long nowNanos) {

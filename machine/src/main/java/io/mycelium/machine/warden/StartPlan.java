@@ -27,8 +27,7 @@ final class StartPlan {
    * @param atOnce how many may start at the same time
    */
   static List<Start> next(Collection<NodeStatus> nodes, long nowNanos, int atOnce) {
-    long starting =
-        nodes.stream().filter(node -> node.phase() == NodeStatus.Phase.STARTING).count();
+    long starting = nodes.stream().filter(NodeStatus::isStarting).count();
     List<String> candidates =
         nodes.stream()
             .filter(node -> node.mayStart(nowNanos))

@@ -61,6 +61,7 @@ public final class Warden implements AutoCloseable {
   private final Map<String, Duration> startsTook = new HashMap<>();
   private final Set<String> seeded = new HashSet<>();
   private final Set<String> toReplace = new HashSet<>();
+  private final Set<String> toldToStop = new HashSet<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private boolean stopping;
   private boolean unpublished;
@@ -336,6 +337,7 @@ public final class Warden implements AutoCloseable {
     startedAt.remove(name);
     boolean steady = since != null && nanos.getAsLong() - since > STEADY_NANOS;
     LOG.warn("{} (process {}) has ended with {}", name, process.mark().pid(), how);
+    toldToStop.remove(name);
     change(before.ended(nanos.getAsLong(), steady));
     seeded.remove(name);
     if (!stopping) {
@@ -382,7 +384,9 @@ public final class Warden implements AutoCloseable {
 
   /** Lets a node that was held start again. */
   void release(String name) {
-    if (node(name).phase() == Phase.HELD) {
+    if (toldToStop.contains(name)) {
+      change(node(name).stopping());
+    } else if (node(name).phase() == Phase.HELD) {
       change(node(name).letGo());
     }
   }
@@ -463,6 +467,7 @@ public final class Warden implements AutoCloseable {
   }
 
   private void stop(String name, NodeProcess process) {
+    toldToStop.add(name);
     NodeLine line = lines.get(name);
     // A node that still waits for other machines, possibly for long, reads no commands yet.
     if (line == null

@@ -70,7 +70,7 @@ public record WardenState(
    * One node.
    *
    * @param name its name on this machine
-   * @param phase {@code waiting}, {@code starting}, {@code ready} or {@code held}
+   * @param phase {@code waiting}, {@code starting}, {@code ready}, {@code stopping} or {@code held}
    * @param process its process, or none
    * @param ready what it reported when it became ready, null while it is not
    * @param problem why it could not run when it was tried last, or empty

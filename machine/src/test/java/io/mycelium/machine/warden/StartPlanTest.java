@@ -114,4 +114,19 @@ final class StartPlanTest {
         .containsExactly("node-2");
     assertThat(StartPlan.stranded(List.of(ONE, joining), Set.of())).isEmpty();
   }
+
+  @Test
+  void stopping_isNotReady_andStartsAgainAfterItsExit() {
+    NodeStatus stopping = ONE.started(PROCESS).ready(READY).held().stopping();
+
+    assertThat(stopping.state(Duration.ZERO).isReady()).isFalse();
+    assertThat(stopping.ready(READY).state(Duration.ZERO).phase()).isEqualTo("stopping");
+    assertThat(StartPlan.next(List.of(stopping), 0, 2)).isEmpty();
+    assertThat(StartPlan.next(List.of(stopping.ended(0, true)), Long.MAX_VALUE / 2, 2)).hasSize(1);
+  }
+
+  @Test
+  void next_besideAHeldProcessThatHasNotReported_foundsNoSecondCluster() {
+    assertThat(StartPlan.next(List.of(ONE.started(PROCESS).held(), TWO), 0, 2)).isEmpty();
+  }
 }
