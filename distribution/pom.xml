@@ -24,6 +24,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- For BundledExtensions. -->
+      <resource>
+        <directory>../components</directory>
+        <includes><include>*/src/main/extension.json</include></includes>
+        <excludes><exclude>template/**</exclude></excludes>
+        <targetPath>io/mycelium/distribution/extension</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>

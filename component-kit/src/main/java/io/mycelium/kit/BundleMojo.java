@@ -1,5 +1,6 @@
 package io.mycelium.kit;
 
+import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
@@ -124,6 +125,10 @@ public final class BundleMojo extends AbstractMojo {
   /** The inputs of operations: {@code <greet>name:text times?:number}. */
   @Parameter Properties inputs = new Properties();
 
+  /** The file with the component's commands, tables and residents. It need not exist. */
+  @Parameter(defaultValue = "${project.basedir}/src/main/extension.json", readonly = true)
+  @Nullable File extension;
+
   /** The quota of the data directory: {@code 20 GiB}; 0 for the node's default. */
   @Parameter(defaultValue = "0")
   String dataQuota = "0";
@@ -188,7 +193,7 @@ public final class BundleMojo extends AbstractMojo {
 
   private PreparedBundle prepared() throws IOException {
     ComponentJars jars = ComponentJars.of(ownJar(), libraries());
-    Declaration declaration = description().declaration(jars).withExtras(extras());
+    Declaration declaration = extended(description().declaration(jars).withExtras(extras()));
     PinReport pins = new ComponentPins(acceptedPins).report(jars);
     ComponentLinking.check(jars, mainClass).forEach(getLog()::warn);
     Map<String, Path> files = new TreeMap<>(jars.files());
@@ -226,6 +231,17 @@ public final class BundleMojo extends AbstractMojo {
         restricted,
         new Links(texts(dependencies), texts(provides), texts(requires)),
         texts(operations));
+  }
+
+  private Declaration extended(Declaration declaration) throws IOException {
+    if (extension == null || !extension.exists()) {
+      return declaration;
+    }
+    try {
+      return declaration.withExtension(TextFile.read(extension.toPath()));
+    } catch (IllegalArgumentException e) {
+      throw new KitException("%s: %s".formatted(extension, e.getMessage()), e);
+    }
   }
 
   private Extras extras() {

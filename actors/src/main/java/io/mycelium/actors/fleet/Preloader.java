@@ -11,22 +11,23 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.extension.BundledExtensions;
+import io.mycelium.distribution.extension.Extension;
+import io.mycelium.distribution.release.Extensions;
 import io.mycelium.distribution.release.Release;
-import io.mycelium.distribution.release.ReleaseLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the components of the role on a candidate by taking a lease on each. The leases end with
- * the promotion, and the slots then stay loaded like any idle slot.
+ * Loads the components that declare {@code preload} on a candidate, by taking a lease on each. The
+ * leases end with the promotion, and the slots then stay loaded like any idle slot.
  */
 final class Preloader {
-  private static final List<ComponentId> COMPONENTS =
-      List.of(new ComponentId("advanced-consensus"), new ComponentId("network-services"));
   private static final Cause CAUSE = Cause.of("core:fleet", "preload");
 
   private final FleetPorts ports;
@@ -77,7 +78,13 @@ final class Preloader {
   }
 
   List<ComponentId> skipped() {
-    return COMPONENTS.stream().filter(component -> !leases.containsKey(component)).toList();
+    return Stream.concat(
+            BundledExtensions.all().stream().filter(each -> !isReleased(each.component())),
+            Extensions.all(ports.roles().used().get()).stream())
+        .filter(Extension::preload)
+        .map(Extension::component)
+        .filter(component -> !leases.containsKey(component))
+        .toList();
   }
 
   /** Gives all leases back. */
@@ -87,10 +94,11 @@ final class Preloader {
   }
 
   private List<ComponentId> missing() {
-    ReleaseLog log = ports.roles().used().get();
-    return skipped().stream()
-        .filter(component -> log.releases(component).stream().anyMatch(Release::isUsable))
-        .toList();
+    return skipped().stream().filter(this::isReleased).toList();
+  }
+
+  private boolean isReleased(ComponentId component) {
+    return ports.roles().used().get().releases(component).stream().anyMatch(Release::isUsable);
   }
 
   private void release(Lease lease) {

@@ -3,6 +3,7 @@ package io.mycelium.audit.views;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.distribution.trust.VerificationException;
@@ -10,6 +11,7 @@ import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.ProgramVersion;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,9 @@ import java.util.function.Supplier;
 public final class VersionGate {
   /** The version of the nodes that record none. */
   public static final Version FIRST = Version.parse("0.1.0");
+
+  /** The first version that reads a manifest with an extension. */
+  private static final Version EXTENSIONS = Version.parse("0.2.0");
 
   /** For each version of the component API, the first version of the program that has it. */
   static final Map<Version, Version> APIS =
@@ -91,7 +96,7 @@ public final class VersionGate {
   private Version since(ReleaseStatement statement) {
     return switch (statement) {
       case ReleaseStatement.Publish publish ->
-          since(ComponentSignatureVerifier.claim(publish.envelope()).api());
+          since(ComponentSignatureVerifier.claim(publish.envelope()));
       case ReleaseStatement.Delegate _,
           ReleaseStatement.Rotate _,
           ReleaseStatement.Bound _,
@@ -102,6 +107,11 @@ public final class VersionGate {
           ReleaseStatement.AppointWitnesses _ ->
           FIRST;
     };
+  }
+
+  private Version since(Manifest manifest) {
+    Version form = manifest.declaration().extras().extension().isEmpty() ? FIRST : EXTENSIONS;
+    return Collections.max(List.of(form, since(manifest.api())));
   }
 
   /** The first program version with this API. An unknown API passes, as no upgrade would help. */

@@ -3,6 +3,7 @@ package io.mycelium.distribution.bundle;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.extension.Extension;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.distribution.trust.VerificationException.Reason;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import java.util.regex.Pattern;
  *     may be empty
  * @param isolation how far it must be kept from the node at least
  * @param restricted whether nodes give its bundle only to nodes that an operator has entitled
- * @param extras quotas, permissions and the inputs of operations
+ * @param extras quotas, permissions, the inputs of operations, and the extension
  */
 public record Declaration(
     ComponentId component,
@@ -228,6 +229,29 @@ public record Declaration(
         isolation,
         restricted,
         other);
+  }
+
+  /**
+   * The same with an extension, which is checked against the operations.
+   *
+   * @throws IllegalArgumentException with the field that is wrong
+   */
+  public Declaration withExtension(String json) {
+    String compact = Extension.compact(json);
+    for (String operation : Extension.parse(component, compact).operations()) {
+      if (!operations.containsKey(operation)) {
+        throw new IllegalArgumentException(
+            "'%s' is none of the declared operations %s"
+                .formatted(Names.shorten(operation), operations.keySet()));
+      }
+    }
+    return withExtras(
+        new Extras(
+            extras.dataBytes(),
+            extras.scratchBytes(),
+            extras.permissions(),
+            extras.inputs(),
+            compact));
   }
 
   /** The same for entitled nodes alone. */

@@ -1,18 +1,18 @@
 package io.mycelium.distribution.bundle;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.api.json.Json;
+import io.mycelium.distribution.extension.JsonFields;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.distribution.trust.VerificationException.Reason;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +35,7 @@ final class DeclarationJson {
   private static final String SCRATCH = "scratchBytes";
   private static final String PERMISSIONS = "permissions";
   private static final String INPUTS = "inputs";
+  private static final String EXTENSION = "extension";
 
   private DeclarationJson() {}
 
@@ -70,6 +71,9 @@ final class DeclarationJson {
       fields.put(PERMISSIONS, extras.permissions());
       fields.put(INPUTS, extras.inputs());
     }
+    if (!extras.extension().isEmpty()) {
+      fields.put(EXTENSION, Json.object(extras.extension().getBytes(UTF_8)));
+    }
     return Json.indented(fields);
   }
 
@@ -91,128 +95,53 @@ final class DeclarationJson {
    */
   static Declaration read(byte[] json) {
     try {
-      Fields fields = new Fields(new TreeMap<>(Json.object(json)));
-      long form = fields.number(FORM);
-      if (form != VERSION) {
-        throw new VerificationException(
-            Reason.UNSUPPORTED_VERSION,
-            "prepared form %d; this program reads form %d".formatted(form, VERSION));
-      }
-      Declaration declaration =
-          new Declaration(
-              new ComponentId(fields.text(COMPONENT)),
-              Version.parse(fields.text("version")),
-              fields.text("mainClass"),
-              fields.text("moduleName"),
-              VersionRange.parse(fields.text("api")),
-              Platform.require(fields.text("platform")),
-              fields.links(
-                  "dependencies",
-                  COMPONENT,
-                  (name, range) -> new Dependency(new ComponentId(name), range)),
-              fields.links("provides", CONTRACT, Service::new),
-              fields.links("requires", CONTRACT, Service::new),
-              Duration.ofSeconds(fields.number("retentionSeconds")),
-              fields.number("memoryBytes"),
-              fields.texts("operations"),
-              fields.has(ISOLATION) ? Isolation.parse(fields.text(ISOLATION)) : Isolation.LAYER,
-              fields.has(RESTRICTED) && fields.flag(RESTRICTED),
-              new Extras(
-                  fields.has(DATA) ? fields.number(DATA) : 0,
-                  fields.has(SCRATCH) ? fields.number(SCRATCH) : 0,
-                  fields.has(PERMISSIONS) ? fields.list(PERMISSIONS) : List.of(),
-                  fields.has(INPUTS) ? fields.texts(INPUTS) : Map.of()));
-      fields.end();
-      return declaration;
+      return new JsonFields(Json.object(json)).whole(DeclarationJson::read);
     } catch (IllegalArgumentException e) {
       throw new VerificationException(Reason.MALFORMED_MANIFEST, String.valueOf(e.getMessage()), e);
     }
   }
 
-  /** The fields of an object, each of which is taken once. */
-  private record Fields(Map<String, @Nullable Object> left) {
-    boolean has(String name) {
-      return left.containsKey(name);
+  private static Declaration read(JsonFields fields) {
+    long form = fields.number(FORM);
+    if (form != VERSION) {
+      throw new VerificationException(
+          Reason.UNSUPPORTED_VERSION,
+          "prepared form %d; this program reads form %d".formatted(form, VERSION));
     }
+    Declaration declaration =
+        new Declaration(
+            new ComponentId(fields.text(COMPONENT)),
+            Version.parse(fields.text("version")),
+            fields.text("mainClass"),
+            fields.text("moduleName"),
+            VersionRange.parse(fields.text("api")),
+            Platform.require(fields.text("platform")),
+            links(
+                fields,
+                "dependencies",
+                COMPONENT,
+                (name, range) -> new Dependency(new ComponentId(name), range)),
+            links(fields, "provides", CONTRACT, Service::new),
+            links(fields, "requires", CONTRACT, Service::new),
+            Duration.ofSeconds(fields.number("retentionSeconds")),
+            fields.number("memoryBytes"),
+            fields.texts("operations"),
+            fields.has(ISOLATION) ? Isolation.parse(fields.text(ISOLATION)) : Isolation.LAYER,
+            fields.flag(RESTRICTED),
+            new Extras(
+                fields.has(DATA) ? fields.number(DATA) : 0,
+                fields.has(SCRATCH) ? fields.number(SCRATCH) : 0,
+                fields.list(PERMISSIONS),
+                fields.has(INPUTS) ? fields.texts(INPUTS) : Map.of()));
 
-    String text(String name) {
-      Object value = left.remove(name);
-      if (value instanceof String text) {
-        return text;
-      }
-      throw refused(name, "a text", value);
-    }
+    return fields.has(EXTENSION)
+        ? declaration.withExtension(new String(Json.bytes(fields.object(EXTENSION)), UTF_8))
+        : declaration;
+  }
 
-    boolean flag(String name) {
-      Object value = left.remove(name);
-      if (value instanceof Boolean flag) {
-        return flag;
-      }
-      throw refused(name, "true or false", value);
-    }
-
-    long number(String name) {
-      Object value = left.remove(name);
-      if (value instanceof Long number) {
-        return number;
-      }
-      throw refused(name, "a whole number", value);
-    }
-
-    List<String> list(String name) {
-      Object value = left.remove(name);
-      if (value instanceof List<?> list) {
-        return list.stream().map(String::valueOf).toList();
-      }
-      throw refused(name, "a list", value);
-    }
-
-    Map<String, String> texts(String name) {
-      Object value = left.remove(name);
-      if (value instanceof Map<?, ?> map) {
-        Map<String, String> texts = new LinkedHashMap<>();
-        map.forEach(
-            (key, each) -> {
-              if (!(each instanceof String text)) {
-                throw refused(name + "." + key, "a text", each);
-              }
-              texts.put(String.valueOf(key), text);
-            });
-        return texts;
-      }
-      throw refused(name, "an object", value);
-    }
-
-    <L> List<L> links(String name, String kind, BiFunction<String, VersionRange, L> make) {
-      Object value = left.remove(name);
-      if (!(value instanceof List<?> list)) {
-        throw refused(name, "a list", value);
-      }
-      List<L> links = new ArrayList<>();
-      for (Object each : list) {
-        if (!(each instanceof Map<?, ?> map)) {
-          throw refused(name, "a list of objects", each);
-        }
-        Map<String, @Nullable Object> parts = new TreeMap<>();
-        map.forEach((key, part) -> parts.put(String.valueOf(key), part));
-        Fields link = new Fields(parts);
-        links.add(make.apply(link.text(kind), VersionRange.parse(link.text(RANGE))));
-        link.end();
-      }
-      return links;
-    }
-
-    void end() {
-      if (!left.isEmpty()) {
-        throw new IllegalArgumentException("unknown fields " + new TreeSet<>(left.keySet()));
-      }
-    }
-
-    private static IllegalArgumentException refused(
-        String name, String wanted, @Nullable Object value) {
-      return new IllegalArgumentException(
-          "field '%s' must be %s, it is %s"
-              .formatted(name, wanted, Names.shorten(String.valueOf(value))));
-    }
+  private static <L> List<L> links(
+      JsonFields fields, String name, String kind, BiFunction<String, VersionRange, L> make) {
+    return fields.objects(
+        name, link -> make.apply(link.text(kind), VersionRange.parse(link.text(RANGE))));
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.distribution.bundle;
 
+import io.mycelium.distribution.extension.Extension;
 import io.mycelium.distribution.trust.VerificationException;
 import java.util.Collections;
 import java.util.List;
@@ -14,9 +15,14 @@ import java.util.TreeSet;
  * @param scratchBytes the same for its scratch directory
  * @param permissions some of {@link #PERMISSIONS}; sorted, each once
  * @param inputs for each operation that says so, its inputs as {@link OperationInput} reads them
+ * @param extension the {@link Extension} as JSON; empty for none
  */
 public record Extras(
-    long dataBytes, long scratchBytes, List<String> permissions, Map<String, String> inputs) {
+    long dataBytes,
+    long scratchBytes,
+    List<String> permissions,
+    Map<String, String> inputs,
+    String extension) {
   /** Allows {@code tasks()}. */
   public static final String SUBMIT_TASKS = "submit-tasks";
 
@@ -55,6 +61,12 @@ public record Extras(
         });
     permissions = List.copyOf(new TreeSet<>(permissions));
     inputs = Collections.unmodifiableMap(new TreeMap<>(inputs));
+  }
+
+  /** Extras without an extension. */
+  public Extras(
+      long dataBytes, long scratchBytes, List<String> permissions, Map<String, String> inputs) {
+    this(dataBytes, scratchBytes, permissions, inputs, "");
   }
 
   static VerificationException malformed(String message) {

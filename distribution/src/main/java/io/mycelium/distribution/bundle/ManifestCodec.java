@@ -7,6 +7,7 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.cbor.CborReader;
 import io.mycelium.distribution.cbor.CborWriter;
+import io.mycelium.distribution.extension.Extension;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.distribution.trust.VerificationException.Reason;
@@ -165,21 +166,31 @@ public final class ManifestCodec {
   }
 
   private static void writeExtras(CborWriter out, Extras extras) {
-    out.array(4).integer(extras.dataBytes()).integer(extras.scratchBytes());
+    boolean extended = !extras.extension().isEmpty();
+    out.array(extended ? 5 : 4).integer(extras.dataBytes()).integer(extras.scratchBytes());
     out.array(extras.permissions().size());
     extras.permissions().forEach(out::text);
     writeOperations(out, extras.inputs());
+    if (extended) {
+      out.text(extras.extension());
+    }
   }
 
   private static Extras readExtras(CborReader in) {
-    exactly(in.array(4), 4, "parts of the extras");
+    int parts = in.array(5);
+    exactly(Math.min(parts, 4), 4, "parts of the extras");
     long data = in.integer(0, Long.MAX_VALUE);
     long scratch = in.integer(0, Long.MAX_VALUE);
     List<String> permissions = new ArrayList<>();
     for (int left = in.array(Extras.PERMISSIONS.size()); left > 0; left--) {
       permissions.add(in.text(MAX_TEXT_BYTES));
     }
-    Extras extras = new Extras(data, scratch, permissions, readTexts(in));
+    Map<String, String> inputs = readTexts(in);
+    String extension = parts == 4 ? "" : in.text(Extension.MAX_BYTES);
+    if (parts > 4 && extension.isEmpty()) {
+      throw malformed("an empty extension is written by leaving it out", null);
+    }
+    Extras extras = new Extras(data, scratch, permissions, inputs, extension);
     if (extras.equals(Extras.NONE) || !extras.permissions().equals(permissions)) {
       throw malformed("the extras are empty, or their permissions are not sorted", null);
     }

@@ -1,0 +1,91 @@
+package io.mycelium.distribution.extension;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.api.ComponentId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The extensions of the first-party components, which the installation carries. They stand in for
+ * releases that declare none, and give their commands a help without a fleet.
+ */
+public final class BundledExtensions {
+  private static final ComponentId MACHINES = new ComponentId("vm-manager");
+  private static final ComponentId VOLUMES = new ComponentId("storage-management");
+  private static final List<ComponentId> COMPONENTS =
+      List.of(
+          new ComponentId("advanced-consensus"),
+          new ComponentId("network-services"),
+          VOLUMES,
+          MACHINES);
+
+  /** The verbs that were released before a verb was its component's name. */
+  private static final Map<String, ComponentId> VERBS = Map.of("vm", MACHINES, "volume", VOLUMES);
+
+  /** The stored kinds of tasks, each with the component that runs it. */
+  private static final Map<String, ComponentId> KINDS =
+      Map.of("host-virtual-machine", MACHINES, "manage-storage", VOLUMES);
+
+  private static final Map<ComponentId, Extension> READ = new ConcurrentHashMap<>();
+
+  private BundledExtensions() {}
+
+  /** All of them, by the name of the component. */
+  public static List<Extension> all() {
+    return COMPONENTS.stream().flatMap(component -> of(component).stream()).toList();
+  }
+
+  /** That of one component. */
+  public static Optional<Extension> of(ComponentId component) {
+    return COMPONENTS.contains(component)
+        ? Optional.of(READ.computeIfAbsent(component, BundledExtensions::read))
+        : Optional.empty();
+  }
+
+  private static Extension read(ComponentId component) {
+    String name = component + "/src/main/extension.json";
+    try (InputStream in = BundledExtensions.class.getResourceAsStream(name)) {
+      String json = new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
+      return Extension.parse(component, Extension.compact(json));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The component whose commands have this verb, if that is not its name. */
+  public static Optional<ComponentId> ownerOf(String verb) {
+    return Optional.ofNullable(VERBS.get(verb));
+  }
+
+  /** Refuses an extension that takes another component's verb, tasks or rows. */
+  static void checkPrivileges(Extension extension) {
+    ComponentId component = extension.component();
+    Extension.require(
+        extension.verb().equals(component.value()) || component.equals(VERBS.get(extension.verb())),
+        "the verb of its commands is the component's name; remove the field 'verb'");
+    Extension.require(
+        extension
+            .runs()
+            .allMatch(
+                run ->
+                    run.kind().equals(Extension.USUAL_KIND)
+                        || component.equals(KINDS.get(run.kind()))),
+        "its tasks have the kind %s; remove the field 'kind'".formatted(Extension.USUAL_KIND));
+    Extension.require(
+        component.equals(VOLUMES)
+            || extension.tables().stream().noneMatch(is -> is.source() instanceof Table.Volumes),
+        "a table has 'store' or 'tasks'; remove the field 'volumes'");
+    // A node must not run a stranger's regular expression.
+    Extension.require(
+        component.equals(MACHINES)
+            || extension.taskSources().allMatch(is -> is.progress().isEmpty()),
+        "a row has the fields of its task's status; remove the field 'progress'");
+  }
+}

@@ -1,0 +1,147 @@
+package io.mycelium.distribution.extension;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * One step of a declared command. Texts are templates of a {@link Scope}.
+ *
+ * @param when the condition under which the step runs; empty for always
+ * @param hint appended to the message if the step fails
+ */
+public record Step(String when, Action action, String hint) {
+  private static final Pattern ROUTE = Pattern.compile("(/[\\w{}-][\\w.{}-]{0,200}){1,16}");
+
+  /** The kinds of steps. In JSON, a step has one field with the name of its kind. */
+  public sealed interface Action {}
+
+  /**
+   * Runs an operation of the component as a task, and waits for its result.
+   *
+   * @param kind the kind of the task
+   * @param options the task's options, such as {@code node} and {@code requires}
+   * @param as the name of the result in the scope
+   * @param paged whether to repeat it with {@code after} while the result has {@code more}
+   */
+  public record Run(
+      String operation,
+      String kind,
+      Map<String, String> input,
+      Map<String, String> options,
+      String as,
+      boolean paged)
+      implements Action {
+    static Run read(JsonFields fields, String operation, Map<String, String> usualInput) {
+      return new Run(
+          operation,
+          fields.text("kind", Extension.USUAL_KIND),
+          fields.has("input") ? fields.texts("input") : usualInput,
+          fields.has("options") ? fields.texts("options") : Map.of(),
+          fields.text("as", "result"),
+          fields.flag("paged"));
+    }
+  }
+
+  /** Submits the task of a new row of a table of tasks, and sets {@code row}. */
+  public record Start(String table, String name, Run task) implements Action {}
+
+  /** Sets {@code row} to the row of this name whose task has not ended, or fails. */
+  public record Find(String table, String name) implements Action {}
+
+  /** Reads {@code row} again until the condition holds, its task ends, or the time is over. */
+  public record Await(String condition) implements Action {}
+
+  /** Cancels the task of {@code row}. */
+  public record Cancel() implements Action {}
+
+  /** Replaces the name of a node in an option by the node's id. */
+  public record Node(String option) implements Action {}
+
+  /**
+   * Sets {@code opened} to the {@code size} and the {@code head} of the file that an option names.
+   *
+   * @param trailer a last block that begins with this text is not content; empty for none
+   */
+  public record Open(String option, String trailer) implements Action {}
+
+  /** Sends the opened file to a route of the component on a node, and sets {@code result}. */
+  public record Upload(String route, String node, Map<String, String> query) implements Action {}
+
+  /** Saves a stream of blocks from a route of the component in the file that an option names. */
+  public record Download(String route, String node, String option, String size) implements Action {}
+
+  /** Ends the command with exit code 1. */
+  public record Fail(String message) implements Action {}
+
+  /**
+   * Ends the command with a sentence, or in JSON and YAML with a resource.
+   *
+   * @param item the fact that repeats the resource's name; empty for none
+   * @param of the objects of the scope whose fields are the facts
+   * @param facts further facts
+   */
+  public record Print(String sentence, String item, List<String> of, Map<String, String> facts)
+      implements Action {}
+
+  /** Ends the command with the list {@code items} of the result, as a table. */
+  public record PrintItems(String item, List<String> columns) implements Action {}
+
+  /**
+   * Ends the command with a declared table.
+   *
+   * @param all the condition under which rows of ended tasks are included
+   */
+  public record PrintTable(String table, String all) implements Action {}
+
+  static Step read(JsonFields fields, Map<String, String> usualInput) {
+    return new Step(
+        Scope.checked(fields.text("when", "")),
+        action(fields, usualInput),
+        fields.text("hint", ""));
+  }
+
+  private static Action action(JsonFields in, Map<String, String> usualInput) {
+    if (in.has("start")) {
+      return new Start(in.text("start"), in.text("name"), Run.read(in, in.text("run"), usualInput));
+    } else if (in.has("run")) {
+      return Run.read(in, in.text("run"), usualInput);
+    } else if (in.has("find")) {
+      return new Find(in.text("find"), in.text("name"));
+    } else if (in.has("await")) {
+      return new Await(Scope.checked(in.text("await")));
+    } else if (in.flag("cancel")) {
+      return new Cancel();
+    } else if (in.has("open")) {
+      return new Open(in.text("open"), in.text("trailer", ""));
+    } else if (in.has("upload")) {
+      return new Upload(
+          route(in, "upload"), in.text("node"), in.has("query") ? in.texts("query") : Map.of());
+    } else if (in.has("download")) {
+      return new Download(route(in, "download"), in.text("node"), in.text("to"), in.text("size"));
+    } else if (in.has("node")) {
+      return new Node(in.text("node"));
+    } else if (in.has("fail")) {
+      return new Fail(in.text("fail"));
+    } else if (in.has("print")) {
+      return new Print(
+          in.text("print"),
+          in.text("item", ""),
+          in.has("of") ? in.list("of") : List.of("result"),
+          in.has("facts") ? in.texts("facts") : Map.of());
+    } else if (in.has("columns")) {
+      List<String> columns = in.list("columns");
+      Extension.require(!columns.isEmpty(), "field 'columns' is empty");
+      return new PrintItems(in.text("item", ""), columns);
+    }
+    Extension.require(
+        in.has("table"),
+        "a step has one of the fields run, start, find, await, cancel, node, open, upload,"
+            + " download, fail, print, columns and table");
+    return new PrintTable(in.text("table"), Scope.checked(in.text("all", "{all}")));
+  }
+
+  private static String route(JsonFields fields, String name) {
+    return fields.matching(name, ROUTE, "/files/{name}");
+  }
+}
