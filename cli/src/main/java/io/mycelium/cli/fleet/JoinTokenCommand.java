@@ -6,7 +6,8 @@ import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Json;
-import io.mycelium.machine.join.JoinMessages;
+import io.mycelium.fleet.routes.MachinesApi;
+import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -69,12 +70,14 @@ public final class JoinTokenCommand implements Runnable {
       mixinStandardHelpOptions = true)
   int create(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Mixin Limits limits) {
     var order =
-        new JoinMessages.TokenOrder(
-            limits.ttl.toSeconds(), limits.uses, limits.zone, limits.authority);
+        new JoinTokenOrder(limits.ttl.toSeconds(), limits.uses, limits.zone, limits.authority);
     JsonNode token =
         fleet
             .client()
-            .post(JoinMessages.TOKENS, JSON, Json.write(order).getBytes(StandardCharsets.UTF_8));
+            .post(
+                MachinesApi.LIST_JOIN_TOKENS.name().path(),
+                JSON,
+                Json.write(order).getBytes(StandardCharsets.UTF_8));
     return print(output.done(token, Names.fact(token, "token")));
   }
 
@@ -83,7 +86,9 @@ public final class JoinTokenCommand implements Runnable {
       description = "Lists the join tokens, without their secrets.",
       mixinStandardHelpOptions = true)
   int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    return print(output.list(fleet.client().get(JoinMessages.TOKENS).path("items"), COLUMNS));
+    return print(
+        output.list(
+            fleet.client().get(MachinesApi.LIST_JOIN_TOKENS.name().path()).path("items"), COLUMNS));
   }
 
   @Command(
@@ -97,7 +102,11 @@ public final class JoinTokenCommand implements Runnable {
     JsonNode token =
         fleet
             .client()
-            .post("%s/%s/revoke".formatted(JoinMessages.TOKENS, Names.part(id)), JSON, new byte[0]);
+            .post(
+                "%s/%s/revoke"
+                    .formatted(MachinesApi.LIST_JOIN_TOKENS.name().path(), Names.part(id)),
+                JSON,
+                new byte[0]);
     return print(output.done(token, "revoked join token " + id));
   }
 

@@ -13,6 +13,7 @@ import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.FleetTokens;
@@ -91,7 +92,7 @@ public final class TokenCommand implements Runnable {
   int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     JsonNode items =
         file(fleet)
-            .map(file -> file.all().stream().map(each -> each.principal().shown()))
+            .map(file -> file.all().stream().map(each -> SecurityApi.shown(each.principal())))
             .<JsonNode>map(tokens -> Json.MAPPER.valueToTree(tokens.toList()))
             .orElseGet(() -> fleet.client().get("/v1/tokens").path("items"));
     spec.commandLine().getOut().println(output.list(items, List.of("name", "role")));

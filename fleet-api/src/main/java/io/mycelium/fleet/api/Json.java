@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** The one JSON mapper of API and command line; it reads strictly. */
@@ -71,5 +72,13 @@ public final class Json {
               .formatted(what, node.getNodeType().name().toLowerCase(Locale.ROOT)));
     }
     return node;
+  }
+
+  /** Parses JSON that the source code holds; empty text is the missing node. */
+  public static JsonNode literal(String json) {
+    return readObject(
+            ("{" + (json.isEmpty() ? "" : "\"v\":" + json) + "}").getBytes(StandardCharsets.UTF_8),
+            json)
+        .path("v");
   }
 }

@@ -14,4 +14,9 @@ public record ListPage(
   public ListPage {
     items = List.copyOf(items);
   }
+
+  /** A whole list. */
+  public static ListPage of(List<Resource> items) {
+    return new ListPage(items, "");
+  }
 }

@@ -30,4 +30,18 @@ public sealed interface Outcome {
   static Done done(String name, Map<String, Object> facts) {
     return new Done(new Resource(name, facts));
   }
+
+  /** A result with the facts of a record. */
+  static Done done(String name, ApiRecord facts) {
+    return new Done(Resource.of(name, facts));
+  }
+
+  /** The result; a refusal is thrown as an {@link ApiException}. */
+  default Resource orThrow() {
+    return switch (this) {
+      case Done(var result) -> result;
+      case Refused(var reason, String message) ->
+          throw new ApiException(ApiError.of(reason), message);
+    };
+  }
 }

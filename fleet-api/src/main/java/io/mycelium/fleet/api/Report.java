@@ -1,5 +1,6 @@
 package io.mycelium.fleet.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 
@@ -8,10 +9,19 @@ import java.util.Map;
  *
  * @param facts of all of them together
  * @param items one resource for each
+ * @param next as in {@link ListPage}
  */
-public record Report(Map<String, Object> facts, List<Resource> items) {
+public record Report(
+    Map<String, Object> facts,
+    List<Resource> items,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String next) {
   /** Copies the list. */
   public Report {
     items = List.copyOf(items);
+  }
+
+  /** A report without pages. */
+  public Report(Map<String, Object> facts, List<Resource> items) {
+    this(facts, items, "");
   }
 }

@@ -22,4 +22,21 @@ public record Resource(String name, Map<String, Object> facts) {
     Object value = facts.get(key);
     return value == null ? "" : value.toString();
   }
+
+  /** A resource with the fields of a record as its facts. */
+  public static Resource of(String name, ApiRecord facts) {
+    return new Resource(name, facts.fields());
+  }
+
+  /** The same resource with more facts; one that it has keeps its position. */
+  public Resource with(ApiRecord more) {
+    Map<String, Object> all = new LinkedHashMap<>(facts);
+    all.putAll(more.fields());
+    return new Resource(name, all);
+  }
+
+  /** Its facts as a record; see {@link Records#read}. */
+  public <T extends ApiRecord> T as(Class<T> type) {
+    return Records.read(Json.MAPPER.valueToTree(facts), type);
+  }
 }

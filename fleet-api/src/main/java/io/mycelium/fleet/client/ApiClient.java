@@ -7,6 +7,10 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.Detail;
+import io.mycelium.fleet.routes.Operation;
+import io.mycelium.fleet.routes.SecurityApi;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -111,7 +115,7 @@ public final class ApiClient {
   public ApiClient ofOneNode() {
     if (nodes.size() > 1) {
       // A node that starts or stops answers probes, but not this.
-      var _ = get("/v1/whoami");
+      var _ = json(SecurityApi.GET_PRINCIPAL.at());
     }
     URI live = nodes.current();
     return new ApiClient(this, new Endpoints(http, List.of(live), PATIENCE), target);
@@ -146,6 +150,24 @@ public final class ApiClient {
     return pinned && "https".equalsIgnoreCase(address().getScheme());
   }
 
+  /** Sends a call, and reads its answer into the declared type. */
+  public <A> A send(Call<?, A> call) {
+    return call.operation().answer().read(json(call));
+  }
+
+  /** Sends a call, and returns its answer with all fields, also those of a later version. */
+  public JsonNode json(Call<?, ?> call) {
+    Operation<?, ?> operation = call.operation();
+    String type = operation.request().contentType();
+    if (operation.name().method().equals("GET")) {
+      return get(call.target());
+    }
+    return operation.details().contains(Detail.IDEMPOTENT)
+        ? postIdempotent(call.target(), type, call.bytes())
+        : post(call.target(), type, call.bytes());
+  }
+
+  /** Sends a GET to any path. */
   public JsonNode get(String path) {
     return call(true, node -> answer(node, request(node, path).timeout(REQUEST_LIMIT), true));
   }

@@ -1,5 +1,6 @@
 package io.mycelium.fleet.client;
 
+import io.mycelium.fleet.routes.NodesApi;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -97,7 +98,9 @@ final class Endpoints {
   // Any status counts: an overloaded node that answers 429 is alive.
   private void probe(URI node, BlockingQueue<Optional<URI>> answers) {
     HttpRequest request =
-        HttpRequest.newBuilder(node.resolve("/health/live")).timeout(patience).build();
+        HttpRequest.newBuilder(node.resolve(NodesApi.GET_LIVENESS.name().path()))
+            .timeout(patience)
+            .build();
     var _ =
         http.sendAsync(
                 request,

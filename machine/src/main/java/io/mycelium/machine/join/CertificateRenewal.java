@@ -79,7 +79,7 @@ public record CertificateRenewal(
     PinnedPost.Answer answer =
         new PinnedPost(AuthorityPin.digestOf(identity.authority()))
             .send(
-                URI.create(authority + JoinMessages.RENEW),
+                URI.create(authority + JoinMessages.RENEW.name().path()),
                 new JoinMessages.Renewal(
                     NodeCertificates.encoded(identity.certificate()), host, now, signature));
     if (!answer.isOk()) {

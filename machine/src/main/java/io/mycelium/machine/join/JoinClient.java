@@ -233,7 +233,8 @@ public final class JoinClient {
       throws NoAnswerException {
     try {
       PinnedPost.Answer answer =
-          new PinnedPost(token.authority()).send(server.resolve(JoinMessages.JOIN), request);
+          new PinnedPost(token.authority())
+              .send(server.resolve(JoinMessages.JOIN.name().path()), request);
       if (answer.isOk()) {
         return answer.as(type);
       }

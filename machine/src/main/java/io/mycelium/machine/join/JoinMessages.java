@@ -1,5 +1,16 @@
 package io.mycelium.machine.join;
 
+import static io.mycelium.fleet.api.ApiError.CONFLICT;
+import static io.mycelium.fleet.api.ApiError.FORBIDDEN;
+import static io.mycelium.fleet.api.ApiError.INVALID;
+import static io.mycelium.fleet.api.ApiError.OVERLOADED;
+import static io.mycelium.fleet.api.ApiError.UNAVAILABLE;
+
+import io.mycelium.fleet.api.Access;
+import io.mycelium.fleet.api.Field;
+import io.mycelium.fleet.routes.Body;
+import io.mycelium.fleet.routes.MachinesApi;
+import io.mycelium.fleet.routes.Operation;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -13,18 +24,31 @@ import java.util.Optional;
 
 /** The JSON bodies of joining and renewal. Byte arrays are written in base64. */
 public final class JoinMessages {
-  public static final String JOIN = "/v1/join";
-  public static final String RENEW = "/v1/certificates";
+  public static final Operation<Request, Object> JOIN =
+      MachinesApi.API
+          .post(
+              "/v1/join",
+              "join",
+              Body.json(Object.class, Checked.class, Grant.class),
+              "Checks or admits a machine; sent by 'mycelium join'")
+          .needs(Access.PUBLIC)
+          .takes(Body.json(Request.class), MachinesApi.MAX_BYTES)
+          .fails(INVALID, FORBIDDEN, CONFLICT, OVERLOADED, UNAVAILABLE);
 
-  /** The route of the join tokens. */
-  public static final String TOKENS = "/v1/join-tokens";
+  public static final Operation<Renewal, Renewed> RENEW =
+      MachinesApi.API
+          .post(
+              "/v1/certificates",
+              "renewCertificate",
+              Body.json(Renewed.class),
+              "Renews a node's certificate; sent by the node, and signed with its key")
+          .needs(Access.PUBLIC)
+          .takes(Body.json(Renewal.class), MachinesApi.MAX_BYTES)
+          .fails(INVALID, FORBIDDEN, CONFLICT, OVERLOADED, UNAVAILABLE);
 
   private static final String ALGORITHM = "Ed25519";
 
   private JoinMessages() {}
-
-  /** Asks for a join token. */
-  public record TokenOrder(long ttlSeconds, int uses, String zone, boolean authority) {}
 
   /**
    * Asks for admission.
@@ -36,6 +60,7 @@ public final class JoinMessages {
    * @param nonce what the machine answers on its ports during the check
    * @param commit false to check only
    */
+  @Field(schema = "JoinRequest")
   public record Request(
       String version,
       long timeMs,
@@ -61,6 +86,7 @@ public final class JoinMessages {
    * @param cassandra the contact points, of which the machine must reach one
    * @param ports the node's cluster and data ports as HOST:PORT, which the machine must reach
    */
+  @Field(schema = "JoinCheck")
   public record Checked(List<String> authorities, List<String> cassandra, List<String> ports) {}
 
   /**
@@ -69,6 +95,7 @@ public final class JoinMessages {
    * @param authorityKey in PKCS #8; empty unless the token grants it
    * @param revoked the reason for each revoked node id
    */
+  @Field(schema = "JoinGrant")
   public record Grant(
       String fleet,
       String name,

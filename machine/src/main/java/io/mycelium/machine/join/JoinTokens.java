@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ApiToken;
+import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.persistence.SharedRecords;
 import java.time.Duration;
@@ -69,7 +70,7 @@ public final class JoinTokens {
   }
 
   /** Stores a new token. At the limit, expired ones make room. */
-  public Entry create(String secret, JoinMessages.TokenOrder order, String creator) {
+  public Entry create(String secret, JoinTokenOrder order, String creator) {
     Duration ttl = Duration.ofSeconds(order.ttlSeconds());
     if (!ttl.isPositive() || ttl.compareTo(MAX_TTL) > 0) {
       throw new ApiException(

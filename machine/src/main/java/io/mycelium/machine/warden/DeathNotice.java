@@ -2,6 +2,12 @@ package io.mycelium.machine.warden;
 
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.fleet.api.Access;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.routes.Body;
+import io.mycelium.fleet.routes.MachinesApi;
+import io.mycelium.fleet.routes.Operation;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.WardenKey;
 import java.util.List;
@@ -13,7 +19,19 @@ import java.util.List;
  */
 public record DeathNotice(ControlLine.Dead dead, byte[] wardenKey) {
   /** The route that takes it. */
-  public static final String PATH = "/v1/deaths";
+  public static final Operation<DeathNotice, DeathAccepted> REPORT =
+      MachinesApi.API
+          .post(
+              "/v1/deaths",
+              "reportDeath",
+              Body.json(DeathAccepted.class),
+              "Takes the notice of a node's death; sent and signed by that node's warden")
+          .needs(Access.PUBLIC)
+          .takes(Body.json(DeathNotice.class), MachinesApi.MAX_BYTES)
+          .fails(ApiError.INVALID, ApiError.FORBIDDEN);
+
+  /** The answer to a valid notice. */
+  public record DeathAccepted(boolean accepted) implements ApiRecord {}
 
   /** Whether it is signed by the warden that the roster lists for the dead node. */
   public boolean isValid(String fleet, List<FleetMember> roster) {

@@ -50,7 +50,7 @@ record DeathRelay(FleetDirectory fleet) implements Consumer<ControlLine.Dead> {
       PinnedPost.Answer answer =
           new PinnedPost(authority)
               .send(
-                  URI.create(api + DeathNotice.PATH),
+                  URI.create(api + DeathNotice.REPORT.name().path()),
                   new DeathNotice(dead, fleet.wardenPublicKey().encoded()));
       if (!answer.isOk()) {
         LOG.warn("{} refused a death notice: {}", api, answer.message());

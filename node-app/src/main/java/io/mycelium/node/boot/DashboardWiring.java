@@ -33,7 +33,7 @@ final class DashboardWiring {
     return remote.tokens().with(login);
   }
 
-  /** Returns the routes, which must come before {@code /v1/{kind}}. */
+  /** Returns the routes. */
   List<Route> start(ProofWiring proof, TaskBoard tasks) {
     Timeline timeline =
         new Timeline(proof.journal(), proof.audit(), InstantSource.system(), Timeline.CAPACITY);

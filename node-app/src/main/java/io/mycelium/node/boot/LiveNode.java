@@ -31,7 +31,6 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.openapi.OpenApi;
-import io.mycelium.node.join.JoinOperations;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.plugin.SystemStore;
@@ -107,8 +106,7 @@ final class LiveNode implements AutoCloseable {
                 Stream.concat(
                         setup.machineRoutes().stream(),
                         StartGate.over(routes, this::started).stream())
-                    .toList(),
-                JoinOperations::all),
+                    .toList()),
             security::refused);
     long incarnation = join(agent, observations);
     OrderlyStop.install(context, incarnation, agent);

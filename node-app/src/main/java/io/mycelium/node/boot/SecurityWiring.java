@@ -133,11 +133,7 @@ final class SecurityWiring {
 
   /** The route of components, which now loads {@code security-services} when it is called. */
   Route loadingEngine(Route components) {
-    return new Route(
-        components.method(),
-        components.template(),
-        components.access(),
-        components.maxBodyBytes(),
+    return components.with(
         request -> {
           if (request.path("component").equals(Protocol.POLICY_ENGINE.value())) {
             load();

@@ -2,28 +2,27 @@ package io.mycelium.node.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.dashboard.DashboardServer;
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Protocol;
-import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.node.api.http.Access;
+import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Route;
-import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.api.http.Tokens;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,9 +57,7 @@ public final class DashboardProxy implements DashboardServer {
   }
 
   private static DashboardProxy start(ApiClient fleet, int port) {
-    JsonNode who = fleet.get("/v1/whoami");
-    Role role = Role.valueOf(who.path("role").asText().toUpperCase(Locale.ROOT));
-    Principal user = new Principal(who.path("name").asText(), role);
+    Principal user = fleet.send(SecurityApi.GET_PRINCIPAL.at());
     // No text has this hash, so only logins are accepted.
     Tokens tokens = new Tokens(() -> List.of(new ApiToken(user, "proxy")));
     LoginRoutes login =
@@ -77,7 +74,7 @@ public final class DashboardProxy implements DashboardServer {
                 method,
                 path,
                 Access.VIEWER,
-                Routes.MAX_TASK_BYTES,
+                TasksApi.MAX_TASK_BYTES,
                 request -> forward(fleet, method, request)));
       }
     }

@@ -1,11 +1,11 @@
 package io.mycelium.node.dashboard;
 
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Protocol;
-import io.mycelium.node.api.http.Access;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
 import io.mycelium.node.api.http.BrowserLogins;

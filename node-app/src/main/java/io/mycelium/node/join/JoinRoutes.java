@@ -3,43 +3,42 @@ package io.mycelium.node.join;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.fleet.routes.MachinesApi;
+import io.mycelium.fleet.routes.MachinesApi.JoinTokenFacts;
+import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
+import io.mycelium.fleet.routes.Operation;
 import io.mycelium.machine.join.Admission;
 import io.mycelium.machine.join.JoinMessages;
 import io.mycelium.machine.join.JoinRules;
 import io.mycelium.machine.join.JoinToken;
 import io.mycelium.machine.join.JoinTokens;
 import io.mycelium.machine.warden.DeathNotice;
-import io.mycelium.node.api.http.Access;
 import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.ApiResponse;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The routes between machines. The public ones are authorized by what their bodies prove. */
 public final class JoinRoutes {
-  private static final int MAX_BYTES = 16 * 1024;
-  private static final Duration DEFAULT_TTL = Duration.ofDays(1);
-
   private final Supplier<Admission> admission;
 
   @FunctionalInterface
-  private interface Handler {
-    Object handle(ApiRequest request) throws IOException;
+  private interface Handler<A> {
+    A handle(ApiRequest request) throws IOException;
   }
 
   private JoinRoutes(Supplier<Admission> admission) {
@@ -68,27 +67,21 @@ public final class JoinRoutes {
 
   private List<Route> all(Predicate<DeathNotice> deaths) {
     return List.of(
-        route("GET", JoinMessages.TOKENS, Access.ADMIN, 0, _ -> list()),
-        route("POST", JoinMessages.TOKENS, Access.ADMIN, MAX_BYTES, this::create),
-        route("POST", JoinMessages.TOKENS + "/{id}/revoke", Access.ADMIN, 0, this::revoke),
-        route("POST", JoinMessages.JOIN, Access.PUBLIC, MAX_BYTES, this::join),
+        route(MachinesApi.LIST_JOIN_TOKENS, _ -> list()),
+        route(MachinesApi.CREATE_JOIN_TOKEN, this::create),
         route(
-            "POST",
+            MachinesApi.REVOKE_JOIN_TOKEN,
+            request -> resource(admission.get().tokens().revoke(request.path("id")), null)),
+        route(JoinMessages.JOIN, this::join),
+        route(
             JoinMessages.RENEW,
-            Access.PUBLIC,
-            MAX_BYTES,
             request -> admission.get().renew(read(body(request), JoinMessages.Renewal.class))),
-        route(
-            "POST", DeathNotice.PATH, Access.PUBLIC, MAX_BYTES, request -> death(request, deaths)));
+        route(DeathNotice.REPORT, request -> death(request, deaths)));
   }
 
-  private static Route route(
-      String method, String path, Access access, int maxBytes, Handler handler) {
-    return new Route(
-        method,
-        path,
-        access,
-        maxBytes,
+  private static <A> Route route(Operation<?, A> operation, Handler<A> handler) {
+    return Route.responding(
+        operation,
         request -> {
           try {
             return ApiResponse.ok(handler.handle(request));
@@ -104,47 +97,31 @@ public final class JoinRoutes {
         });
   }
 
-  private Object list() {
-    return Map.of(
-        "items",
-        admission.get().tokens().all().stream().map(token -> resource(token, Map.of())).toList());
+  private ListPage list() {
+    return ListPage.of(
+        admission.get().tokens().all().stream().map(token -> resource(token, null)).toList());
   }
 
-  private Object create(ApiRequest request) throws IOException {
+  private Resource create(ApiRequest request) throws IOException {
     Admission desk = admission.get();
-    ObjectNode order =
-        Json.MAPPER.valueToTree(new JoinMessages.TokenOrder(DEFAULT_TTL.toSeconds(), 1, "", false));
-    for (Map.Entry<String, JsonNode> field : body(request).properties()) {
-      if (order.replace(field.getKey(), field.getValue()) == null) {
-        throw new ApiException(
-            ApiError.INVALID,
-            "there is no field '%s'; possible are ttlSeconds, uses, zone and authority"
-                .formatted(field.getKey()));
-      }
-    }
+    JoinTokenOrder order = MachinesApi.CREATE_JOIN_TOKEN.request().read(request.body());
     JoinToken token = desk.newToken();
-    JoinTokens.Entry entry =
-        desk.tokens()
-            .create(
-                token.secret(), read(order, JoinMessages.TokenOrder.class), request.who().name());
-    return resource(entry, Map.of("token", token.text()));
+    return resource(
+        desk.tokens().create(token.secret(), order, request.who().name()), token.text());
   }
 
-  private Object revoke(ApiRequest request) {
-    String id = request.path("id");
-    return resource(admission.get().tokens().revoke(id), Map.of());
-  }
-
-  private static Resource resource(JoinTokens.Entry token, Map<String, Object> more) {
-    Map<String, Object> facts = new LinkedHashMap<>(more);
-    facts.put("id", token.id());
-    facts.put("expires", token.expires());
-    facts.put("uses", token.uses());
-    facts.put("used", token.usedBy().size());
-    facts.put("zone", token.zone());
-    facts.put("authority", token.authority());
-    facts.put("creator", token.creator());
-    return new Resource(token.id(), facts);
+  private static Resource resource(JoinTokens.Entry token, @Nullable String text) {
+    return Resource.of(
+        token.id(),
+        new JoinTokenFacts(
+            text,
+            token.id(),
+            Instant.parse(token.expires()),
+            token.uses(),
+            token.usedBy().size(),
+            token.zone(),
+            token.authority(),
+            token.creator()));
   }
 
   private Object join(ApiRequest request) throws IOException {
@@ -156,12 +133,13 @@ public final class JoinRoutes {
     return asked.commit() ? desk.admit(asked) : desk.check(asked);
   }
 
-  private static Object death(ApiRequest request, Predicate<DeathNotice> deaths) {
+  private static DeathNotice.DeathAccepted death(
+      ApiRequest request, Predicate<DeathNotice> deaths) {
     if (!deaths.test(read(body(request), DeathNotice.class))) {
       throw new ApiException(
           ApiError.FORBIDDEN, "the notice is not signed by the warden of that node");
     }
-    return Map.of("accepted", true);
+    return new DeathNotice.DeathAccepted(true);
   }
 
   private static JsonNode body(ApiRequest request) {

@@ -15,6 +15,7 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.fleet.routes.MachinesApi;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.JoinedDirectory;
@@ -117,7 +118,8 @@ final class JoinTest {
   }
 
   private JoinToken token(String order) {
-    return JoinToken.parse(post(JoinMessages.TOKENS, order).at("/facts/token").asText());
+    return JoinToken.parse(
+        post(MachinesApi.LIST_JOIN_TOKENS.name().path(), order).at("/facts/token").asText());
   }
 
   /** A directory whose settings name free ports. */
@@ -239,7 +241,8 @@ final class JoinTest {
     cassandra.close();
     assertThat(refusal(root -> join(root, token, "", founder)))
         .contains("can't reach the fleet's Cassandra");
-    assertThatThrownBy(() -> post(JoinMessages.JOIN, "{\"version\":\"7.0.0\",\"new\":1}"))
+    assertThatThrownBy(
+            () -> post(JoinMessages.JOIN.name().path(), "{\"version\":\"7.0.0\",\"new\":1}"))
         .hasMessageContaining("runs version '7.0.0' and the fleet " + ProgramVersion.CURRENT);
   }
 
@@ -374,7 +377,9 @@ final class JoinTest {
         new ApiRequest(Map.of(), Map.of(), new byte[0], false, new Principal("admin", Role.ADMIN));
     assertThat(JoinRoutes.refusing(true))
         .filteredOn(
-            route -> Set.of(JoinMessages.JOIN, JoinMessages.TOKENS).contains(route.template()))
+            route ->
+                Set.of(JoinMessages.JOIN.name().path(), MachinesApi.LIST_JOIN_TOKENS.name().path())
+                    .contains(route.template()))
         .hasSize(3)
         .allSatisfy(
             route ->

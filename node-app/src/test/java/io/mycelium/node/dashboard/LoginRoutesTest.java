@@ -3,11 +3,11 @@ package io.mycelium.node.dashboard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
-import io.mycelium.node.api.http.Access;
 import io.mycelium.node.api.http.ApiResponse;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;

@@ -1,5 +1,8 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Principal;
@@ -58,5 +61,17 @@ public record ApiRequest(
       throw new ApiException(
           ApiError.INVALID, "query parameter %s='%s' is not a number".formatted(name, text));
     }
+  }
+
+  ComponentId component() {
+    return new ComponentId(path("component"));
+  }
+
+  NodeId node() {
+    return new NodeId(path("node"));
+  }
+
+  TaskId task() {
+    return new TaskId(path("task"));
   }
 }

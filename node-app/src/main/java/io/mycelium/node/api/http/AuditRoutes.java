@@ -1,14 +1,13 @@
 package io.mycelium.node.api.http;
 
 import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.api.ComponentId;
-import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.fleet.api.ApiError;
-import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Times;
+import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.Operation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -32,13 +31,13 @@ final class AuditRoutes {
 
   static List<Route> over(FleetAudit audit) {
     return List.of(
-        query("/v1/audit/at", audit, AuditRoutes::at),
-        query("/v1/audit/diff", audit, AuditRoutes::diff),
-        query("/v1/audit/why/tasks/{task}", audit, AuditRoutes::whyTask),
-        query("/v1/audit/why/nodes/{node}", audit, AuditRoutes::whyNode),
-        query("/v1/audit/why/instances/{node}/{component}", audit, AuditRoutes::whyInstance),
-        query("/v1/audit/why/residents/{resident}", audit, AuditRoutes::whyResident),
-        query("/v1/audit/what-if", audit, AuditRoutes::whatIf));
+        query(AuditApi.GET_FLEET_AT, audit, AuditRoutes::at),
+        query(AuditApi.DIFF_FLEET, audit, AuditRoutes::diff),
+        query(AuditApi.EXPLAIN_TASK, audit, AuditRoutes::whyTask),
+        query(AuditApi.EXPLAIN_NODE, audit, AuditRoutes::whyNode),
+        query(AuditApi.EXPLAIN_INSTANCE, audit, AuditRoutes::whyInstance),
+        query(AuditApi.EXPLAIN_RESIDENT, audit, AuditRoutes::whyResident),
+        query(AuditApi.REPLAY_WHAT_IF, audit, AuditRoutes::whatIf));
   }
 
   private static AuditQuery at(ApiRequest request) {
@@ -53,7 +52,7 @@ final class AuditRoutes {
   }
 
   private static AuditQuery whyTask(ApiRequest request) {
-    return new AuditQuery.WhyTask(new TaskId(request.path("task")), time(request, "at"));
+    return new AuditQuery.WhyTask(request.task(), time(request, "at"));
   }
 
   private static AuditQuery whyNode(ApiRequest request) {
@@ -62,7 +61,7 @@ final class AuditRoutes {
 
   private static AuditQuery whyInstance(ApiRequest request) {
     return new AuditQuery.WhyInstance(
-        request.path("node"), new ComponentId(request.path("component")), time(request, "at"));
+        request.path("node"), request.component(), time(request, "at"));
   }
 
   private static AuditQuery whyResident(ApiRequest request) {
@@ -88,12 +87,9 @@ final class AuditRoutes {
   }
 
   private static Route query(
-      String template, FleetAudit audit, Function<ApiRequest, AuditQuery> reader) {
-    return new Route(
-        "GET",
-        template,
-        Access.VIEWER,
-        0,
+      Operation<Void, ?> operation, FleetAudit audit, Function<ApiRequest, AuditQuery> reader) {
+    return Route.responding(
+        operation,
         request -> {
           AuditQuery query = reader.apply(request);
           return withProgress(request, progress -> audit.answer(query, progress));
@@ -102,14 +98,9 @@ final class AuditRoutes {
 
   /** Runs long work that reports how many events it has read. */
   static ApiResponse withProgress(ApiRequest request, Function<LongConsumer, Object> work) {
-    if (request.streaming()) {
-      return new ApiResponse.Stream(sink -> stream(sink, work));
-    }
-    try {
-      return ApiResponse.ok(work.apply(_ -> {}));
-    } catch (AuditException e) {
-      throw new ApiException(ApiError.of(e.reason()), String.valueOf(e.getMessage()));
-    }
+    return request.streaming()
+        ? new ApiResponse.Stream(sink -> stream(sink, work))
+        : ApiResponse.ok(work.apply(_ -> {}));
   }
 
   private static void stream(ApiResponse.EventSink sink, Function<LongConsumer, Object> work)

@@ -3,22 +3,31 @@ package io.mycelium.node.api.http;
 import io.mycelium.api.ComponentId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Report;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.node.api.CacheControl;
+import java.util.List;
 import java.util.Optional;
 
 /** What the API does with the disk cache of its own node. */
 final class CacheRoutes {
-  private final CacheControl cache;
+  private CacheRoutes() {}
 
-  CacheRoutes(CacheControl cache) {
-    this.cache = cache;
+  static List<Route> over(CacheControl cache) {
+    return List.of(
+        Route.of(NodesApi.GET_CACHE, _ -> cache.list()),
+        Route.of(NodesApi.PLAN_CACHE, request -> plan(cache, request)),
+        Route.of(
+            NodesApi.PIN_BUNDLE,
+            request -> cache.pin(request.path("bundle"), true, request.who()).orThrow()),
+        Route.of(
+            NodesApi.UNPIN_BUNDLE,
+            request -> cache.pin(request.path("bundle"), false, request.who()).orThrow()),
+        Route.of(NodesApi.REMOVE_BUNDLE, request -> remove(cache, request)));
   }
 
-  ApiResponse list(ApiRequest request) {
-    return ApiResponse.ok(cache.list());
-  }
-
-  ApiResponse plan(ApiRequest request) {
+  private static Report plan(CacheControl cache, ApiRequest request) {
     long need = request.number("need", 0);
     if (need < 0) {
       throw new ApiException(
@@ -28,19 +37,11 @@ final class CacheRoutes {
         Optional.of(request.query("component", ""))
             .filter(name -> !name.isEmpty())
             .map(ComponentId::new);
-    return ApiResponse.ok(cache.plan(component, need));
+    return cache.plan(component, need);
   }
 
-  ApiResponse pin(ApiRequest request) {
-    return Routes.outcome(cache.pin(request.path("bundle"), true, request.who()));
-  }
-
-  ApiResponse unpin(ApiRequest request) {
-    return Routes.outcome(cache.pin(request.path("bundle"), false, request.who()));
-  }
-
-  ApiResponse remove(ApiRequest request) {
+  private static Resource remove(CacheControl cache, ApiRequest request) {
     boolean force = request.query("force", "false").equals("true");
-    return Routes.outcome(cache.remove(request.path("bundle"), force, request.who()));
+    return cache.remove(request.path("bundle"), force, request.who()).orThrow();
   }
 }

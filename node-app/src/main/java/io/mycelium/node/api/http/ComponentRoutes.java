@@ -2,6 +2,7 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.HttpRoutes;
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.runtime.port.HttpHeads;

@@ -46,7 +46,7 @@ final class FeedRoutes {
   }
 
   ApiResponse log(ApiRequest request) {
-    TaskId task = new TaskId(request.path("task"));
+    TaskId task = request.task();
     long after = request.number("after", 0);
     FeedPage first = page(task, after, Duration.ZERO);
     if (!request.streaming()) {

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
@@ -9,6 +10,7 @@ import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.machine.settings.TlsListener;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +52,11 @@ final class Gatekeeper extends Handler.Abstract {
     this.refusals = refusals;
     this.settings = settings;
     this.tokens = tokens;
-    this.routes = List.copyOf(routes);
+    // Paths such as /v1/{kind} come last, because they match those of other routes too.
+    this.routes =
+        routes.stream()
+            .sorted(Comparator.comparing(route -> route.template().startsWith("/v1/{")))
+            .toList();
     TlsListener tls = settings.tls();
     hosts = new HostAllowList(settings.allowedHosts());
     tlsHosts = tls == null ? hosts : new HostAllowList(tls.allowedHosts());

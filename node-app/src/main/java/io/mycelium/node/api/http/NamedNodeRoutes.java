@@ -11,8 +11,10 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.ResourceKind;
-import io.mycelium.fleet.api.TaskJson;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.routes.NodeFacts;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -45,14 +47,7 @@ public final class NamedNodeRoutes {
       List<Route> routes, Supplier<NodeNames> names, CreationTimes created) {
     NamedNodeRoutes named = new NamedNodeRoutes(names, created);
     return routes.stream()
-        .map(
-            route ->
-                new Route(
-                    route.method(),
-                    route.template(),
-                    route.access(),
-                    route.maxBodyBytes(),
-                    request -> named.handle(route, request)))
+        .map(route -> route.with(request -> named.handle(route, request)))
         .toList();
   }
 
@@ -61,8 +56,8 @@ public final class NamedNodeRoutes {
     Map<String, String> path = withIds(request.path());
 
     boolean json =
-        route.template().equals("/v1/tasks")
-            || route.template().equals(ResidentRoutes.PATH)
+        TasksApi.SUBMIT_TASK.equals(route.operation())
+            || TasksApi.ADD_RESIDENT.equals(route.operation())
             || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();
     ApiResponse response =
@@ -111,7 +106,7 @@ public final class NamedNodeRoutes {
       }
     }
     if (fields.path("options") instanceof ObjectNode options && options.hasNonNull("not-on")) {
-      Map<String, String> typed = Map.of("not-on", TaskJson.option(options.get("not-on")));
+      Map<String, String> typed = Map.of("not-on", TaskBody.option(options.get("not-on")));
       List<String> ids = TaskSubmission.items(typed, "not-on").stream().map(this::id).toList();
       options.put("not-on", String.join(",", ids));
     }
@@ -146,8 +141,9 @@ public final class NamedNodeRoutes {
     for (JsonNode item : items) {
       if (item.path("facts") instanceof ObjectNode facts) {
         String id = item.path("name").asText();
-        Optional.ofNullable(known.get(id)).ifPresent(name -> facts.put("name", name));
-        Optional.ofNullable(times.get(id)).ifPresent(at -> facts.put("created", at.toString()));
+        new NodeFacts.Origin(known.get(id), times.get(id))
+            .fields()
+            .forEach((name, fact) -> facts.put(name, fact.toString()));
       }
     }
     return new ApiResponse.Json(status, answer);

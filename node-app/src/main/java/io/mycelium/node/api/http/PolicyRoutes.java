@@ -1,13 +1,11 @@
 package io.mycelium.node.api.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.node.api.PolicyControl;
 import java.util.List;
-import java.util.Map;
 
-/** The routes of the security policy. They must come before {@code /v1/{kind}}. */
+/** The routes of the security policy. */
 public final class PolicyRoutes {
 
   private PolicyRoutes() {}
@@ -15,24 +13,11 @@ public final class PolicyRoutes {
   /** The routes over a policy. */
   public static List<Route> over(PolicyControl policy) {
     return List.of(
-        new Route(
-            "GET",
-            "/v1/policy",
-            Access.VIEWER,
-            0,
-            _ -> ApiResponse.ok(Map.of("items", policy.versions()))),
-        new Route(
-            "POST",
-            "/v1/policy",
-            Access.ADMIN,
-            Protocol.MAX_POLICY_BYTES,
-            request ->
-                Routes.outcome(policy.set(new String(request.body(), UTF_8), request.who()))),
-        new Route(
-            "POST",
-            "/v1/policy/clear",
-            Access.ADMIN,
-            0,
-            request -> Routes.outcome(policy.clear(request.who()))));
+        Route.of(SecurityApi.LIST_SECURITY_POLICIES, _ -> ListPage.of(policy.versions())),
+        Route.of(
+            SecurityApi.SET_SECURITY_POLICY,
+            (request, rules) -> policy.set(rules, request.who()).orThrow()),
+        Route.of(
+            SecurityApi.CLEAR_SECURITY_POLICY, request -> policy.clear(request.who()).orThrow()));
   }
 }

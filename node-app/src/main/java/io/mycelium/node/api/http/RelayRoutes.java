@@ -49,14 +49,7 @@ public final class RelayRoutes {
     return routes.stream()
         .map(
             route ->
-                isOfOneNode(route)
-                    ? new Route(
-                        route.method(),
-                        route.template(),
-                        route.access(),
-                        route.maxBodyBytes(),
-                        request -> send(route, request, carrier))
-                    : route)
+                isOfOneNode(route) ? route.with(request -> send(route, request, carrier)) : route)
         .toList();
   }
 

@@ -6,20 +6,20 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
-import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.node.api.RemoteApi;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The routes for tokens, bundles and moving tasks. */
 public final class RemoteRoutes {
-
-  private static final String RELEASE = "/v1/releases/{component}/{version}";
 
   private final RemoteApi api;
 
@@ -27,39 +27,30 @@ public final class RemoteRoutes {
     this.api = api;
   }
 
-  /** These routes before the others, among which {@code /v1/{kind}} would match their paths. */
+  /** These routes and the others. */
   public static List<Route> before(RemoteApi api, List<Route> others) {
     return Stream.concat(new RemoteRoutes(api).all().stream(), others.stream()).toList();
   }
 
   private List<Route> all() {
     return List.of(
-        new Route("GET", "/v1/identity", Access.VIEWER, 0, _ -> ApiResponse.ok(api.identity())),
-        new Route("GET", "/v1/tokens", Access.ADMIN, 0, _ -> tokens()),
-        post("/v1/tokens/{token}/create", Access.ADMIN, 0, this::create),
-        post("/v1/tokens/{token}/revoke", Access.ADMIN, 0, this::revoke),
-        post(
-            "/v1/uploads/{upload}/parts/{offset}",
-            Access.OPERATOR,
-            Protocol.MAX_PART_BYTES,
-            this::upload),
-        post("/v1/uploads/{upload}/discard", Access.OPERATOR, 0, this::discard),
-        post(RELEASE + "/store/{upload}", Access.OPERATOR, 0, this::store),
-        post(RELEASE + "/copy", Access.OPERATOR, 0, this::copy),
-        new Route("GET", RELEASE + "/chunks/{chunk}", Access.OPERATOR, 0, this::chunk),
-        new Route("GET", "/v1/nodes/{node}/last-copies", Access.VIEWER, 0, this::lastCopies),
-        post("/v1/nodes/{node}/move/{task}", Access.OPERATOR, 0, this::move));
-  }
-
-  private static Route post(
-      String template, Access access, int maxBodyBytes, Function<ApiRequest, Outcome> handler) {
-    return new Route(
-        "POST", template, access, maxBodyBytes, request -> Routes.outcome(handler.apply(request)));
-  }
-
-  private ApiResponse tokens() {
-    return ApiResponse.ok(
-        Map.of("items", api.tokens().list().stream().map(Principal::shown).toList()));
+        Route.of(SecurityApi.GET_IDENTITY, _ -> api.identity()),
+        Route.of(
+            SecurityApi.LIST_TOKENS,
+            _ -> ListPage.of(api.tokens().list().stream().map(SecurityApi::shown).toList())),
+        Route.of(SecurityApi.CREATE_TOKEN, request -> create(request).orThrow()),
+        Route.of(
+            SecurityApi.REVOKE_TOKEN,
+            request -> api.tokens().revoke(request.path("token"), request.who()).orThrow()),
+        Route.of(ReleasesApi.UPLOAD_PART, (request, part) -> upload(request, part).orThrow()),
+        Route.of(
+            ReleasesApi.DISCARD_UPLOAD,
+            request -> api.bundles().discard(request.path("upload")).orThrow()),
+        Route.of(ReleasesApi.STORE_BUNDLE, request -> store(request).orThrow()),
+        Route.of(ReleasesApi.COPY_BUNDLE, request -> copy(request).orThrow()),
+        Route.responding(ReleasesApi.GET_CHUNK, this::chunk),
+        Route.of(NodesApi.GET_LAST_COPIES, request -> api.lastCopies().apply(request.node())),
+        Route.of(TasksApi.MOVE_TASK, request -> move(request).orThrow()));
   }
 
   private Outcome create(ApiRequest request) {
@@ -76,21 +67,13 @@ public final class RemoteRoutes {
     return api.tokens().create(new Principal(name, role), request.who());
   }
 
-  private Outcome revoke(ApiRequest request) {
-    return api.tokens().revoke(request.path("token"), request.who());
-  }
-
-  private Outcome upload(ApiRequest request) {
+  private Outcome upload(ApiRequest request, byte[] part) {
     return api.bundles()
-        .upload(request.path("upload"), number("offset", request.path("offset")), request.body());
-  }
-
-  private Outcome discard(ApiRequest request) {
-    return api.bundles().discard(request.path("upload"));
+        .upload(request.path("upload"), number("offset", request.path("offset")), part);
   }
 
   private Outcome store(ApiRequest request) {
-    return api.bundles().store(request.path("upload"), component(request), version(request));
+    return api.bundles().store(request.path("upload"), request.component(), version(request));
   }
 
   private Outcome copy(ApiRequest request) {
@@ -98,12 +81,12 @@ public final class RemoteRoutes {
     if (machines != 1 && machines != 2) {
       throw new IllegalArgumentException("machines is %d; use 1 or 2".formatted(machines));
     }
-    return api.bundles().copy(component(request), version(request), machines == 2, request.who());
+    return api.bundles().copy(request.component(), version(request), machines == 2, request.who());
   }
 
   private ApiResponse chunk(ApiRequest request) {
     String typed = request.path("chunk");
-    ComponentId component = component(request);
+    ComponentId component = request.component();
     Version version = version(request);
     long index = number("chunk", typed);
     byte[] chunk =
@@ -118,18 +101,10 @@ public final class RemoteRoutes {
     return new ApiResponse.Download("application/octet-stream", out -> out.write(chunk));
   }
 
-  private ApiResponse lastCopies(ApiRequest request) {
-    return ApiResponse.ok(api.lastCopies().apply(new NodeId(request.path("node"))));
-  }
-
   private Outcome move(ApiRequest request) {
     String task = request.path("task");
-    NodeId node = new NodeId(request.path("node"));
+    NodeId node = request.node();
     return api.tasks().move(new TaskId(task), node, request.who());
-  }
-
-  private static ComponentId component(ApiRequest request) {
-    return new ComponentId(request.path("component"));
   }
 
   private static Version version(ApiRequest request) {

@@ -3,6 +3,9 @@ package io.mycelium.node.api.http;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.node.api.FleetRoles;
 import java.util.List;
 import java.util.Locale;
@@ -14,40 +17,26 @@ final class RoleRoutes {
 
   static List<Route> over(FleetRoles roles) {
     return List.of(
-        new Route("GET", "/v1/roles", Access.VIEWER, 0, request -> ApiResponse.ok(roles.roles())),
-        new Route(
-            "GET",
-            "/v1/nodes/{node}/readiness",
-            Access.VIEWER,
-            0,
-            request -> readiness(roles, request)),
-        new Route(
-            "POST",
-            "/v1/nodes/{node}/promote",
-            Access.OPERATOR,
-            0,
-            request -> promote(roles, request)),
-        new Route(
-            "POST",
-            "/v1/nodes/{node}/demote",
-            Access.OPERATOR,
-            0,
-            request -> Routes.outcome(roles.demote(node(request), request.who()))));
+        Route.of(NodesApi.LIST_ROLES, _ -> roles.roles()),
+        Route.of(NodesApi.GET_PROMOTION_READINESS, request -> readiness(roles, request)),
+        Route.of(NodesApi.PROMOTE_NODE, request -> promote(roles, request).orThrow()),
+        Route.of(
+            NodesApi.DEMOTE_NODE,
+            request -> roles.demote(request.node(), request.who()).orThrow()));
   }
 
-  private static ApiResponse readiness(FleetRoles roles, ApiRequest request) {
-    NodeId node = node(request);
+  private static Resource readiness(FleetRoles roles, ApiRequest request) {
+    NodeId node = request.node();
     return roles.roles().items().stream()
         .filter(item -> item.name().equals(node.value()))
         .findFirst()
-        .map(ApiResponse::ok)
         .orElseThrow(
             () ->
                 new ApiException(
                     ApiError.NOT_FOUND, "there is no node '%s'".formatted(node.shortForm())));
   }
 
-  private static ApiResponse promote(FleetRoles roles, ApiRequest request) {
+  private static Outcome promote(FleetRoles roles, ApiRequest request) {
     String replace = request.query("replace", "");
     String dedicated = request.query("dedicated", "false").toLowerCase(Locale.ROOT);
     if (!Set.of("true", "false").contains(dedicated)) {
@@ -55,15 +44,10 @@ final class RoleRoutes {
           ApiError.INVALID,
           "query parameter dedicated='%s' is neither true nor false".formatted(dedicated));
     }
-    return Routes.outcome(
-        roles.promote(
-            node(request),
-            replace.isEmpty() ? null : new NodeId(replace),
-            dedicated.equals("true"),
-            request.who()));
-  }
-
-  private static NodeId node(ApiRequest request) {
-    return new NodeId(request.path("node"));
+    return roles.promote(
+        request.node(),
+        replace.isEmpty() ? null : new NodeId(replace),
+        dedicated.equals("true"),
+        request.who());
   }
 }

@@ -1,23 +1,37 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.fleet.api.Access;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.routes.Operation;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of the API.
+ * A method and path that the server answers.
  *
  * @param method the HTTP method
  * @param template the path, with placeholders in braces
  * @param access what it asks of its caller
  * @param maxBodyBytes the largest body, 0 when it takes none
  * @param handler what it does
+ * @param operation its declaration; null outside the API, as for the pages of the dashboard
  */
 public record Route(
-    String method, String template, Access access, int maxBodyBytes, Handler handler) {
+    String method,
+    String template,
+    Access access,
+    int maxBodyBytes,
+    Handler handler,
+    @Nullable Operation<?, ?> operation) {
 
   /** The method of a route that takes all methods. */
   static final String ANY_METHOD = "*";
@@ -30,6 +44,49 @@ public record Route(
   public interface Handler {
     /** Answers, or throws {@code ApiException}. */
     ApiResponse handle(ApiRequest request);
+  }
+
+  /** A route outside the API. */
+  public Route(String method, String template, Access access, int maxBodyBytes, Handler handler) {
+    this(method, template, access, maxBodyBytes, handler, null);
+  }
+
+  /** Binds a handler to an operation without a body. */
+  public static <A> Route of(Operation<Void, A> operation, Function<ApiRequest, A> handler) {
+    return responding(operation, request -> ApiResponse.ok(handler.apply(request)));
+  }
+
+  /** Binds a handler to an operation with a body. */
+  public static <B, A> Route of(Operation<B, A> operation, BiFunction<ApiRequest, B, A> handler) {
+    return responding(
+        operation,
+        request ->
+            ApiResponse.ok(handler.apply(request, operation.request().read(request.body()))));
+  }
+
+  /** Binds a handler that chooses the form of its answer: a stream, a file, a status or a wait. */
+  public static Route responding(Operation<?, ?> operation, Handler handler) {
+    Handler refusing =
+        request -> {
+          try {
+            return handler.handle(request);
+          } catch (AuditException e) {
+            throw new ApiException(ApiError.of(e.reason()), String.valueOf(e.getMessage()));
+          }
+        };
+    Operation.Name name = operation.name();
+    return new Route(
+        name.method(),
+        name.path(),
+        operation.access(),
+        operation.maxBodyBytes(),
+        refusing,
+        operation);
+  }
+
+  /** The same route with another handler. */
+  public Route with(Handler other) {
+    return new Route(method, template, access, maxBodyBytes, other, operation);
   }
 
   /** The values of the placeholders where the path matches; they are decoded after the split. */

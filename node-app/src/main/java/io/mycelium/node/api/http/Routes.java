@@ -1,25 +1,30 @@
 package io.mycelium.node.api.http;
 
-import static io.mycelium.node.api.http.Access.OPERATOR;
-import static io.mycelium.node.api.http.Access.PUBLIC;
-import static io.mycelium.node.api.http.Access.VIEWER;
-
-import io.mycelium.api.ComponentId;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.Selector;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
-import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ListPage;
-import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Readiness;
+import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.ResourceKind;
-import io.mycelium.fleet.api.TaskJson;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.operator.Durations;
+import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.NodesApi.Live;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.SecurityApi;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.TasksApi.ResidentBody;
 import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.FleetCommands;
+import io.mycelium.node.api.FleetQueries;
+import io.mycelium.node.api.ResidentOrder;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
@@ -27,94 +32,85 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The route table: the API's methods and paths, each with its required access and handler. */
+/** Binds the routes of the API to a fleet. */
 public final class Routes {
-  /** The size limit of a signed statement, the same as the release log's. */
-  public static final int MAX_STATEMENT_BYTES = SignedStatement.MAX_BYTES;
-
-  /** The size limit of a task submission: its input in base64 plus the other fields. */
-  public static final int MAX_TASK_BYTES = TaskContext.MAX_INPUT_BYTES * 2;
-
   private Routes() {}
 
   /** All routes of the API for this fleet. */
   public static List<Route> over(FleetApi fleet) {
-    // The audit comes first, because /v1/{kind}/{name} would match its paths too.
     return Stream.of(
             AuditRoutes.over(fleet.audit()),
             ProofRoutes.over(fleet.proof()),
-            ResidentRoutes.over(fleet.commands()),
             RoleRoutes.over(fleet.roles()),
             SecretRoutes.over(fleet.secrets()),
-            current(fleet))
+            CacheRoutes.over(fleet.cache()),
+            VersionRoutes.over(fleet),
+            orders(fleet.commands()),
+            others(fleet))
         .flatMap(List::stream)
         .toList();
   }
 
-  private static List<Route> current(FleetApi fleet) {
-    FeedRoutes feed = new FeedRoutes(fleet.story());
-    CacheRoutes cache = new CacheRoutes(fleet.cache());
+  private static List<Route> orders(FleetCommands commands) {
     return List.of(
-        get("/health/live", PUBLIC, request -> ApiResponse.ok(Map.of("live", true))),
-        get("/health/ready", PUBLIC, request -> readiness(fleet.queries().readiness())),
-        get("/metrics", VIEWER, request -> metrics(fleet)),
-        get("/v1/events", VIEWER, feed::events),
-        get("/v1/tasks/{task}/log", VIEWER, feed::log),
-        get("/v1/whoami", VIEWER, request -> ApiResponse.ok(request.who())),
-        get("/v1/statements", VIEWER, request -> statements(fleet, request)),
-        get("/v1/witnesses", VIEWER, request -> ApiResponse.ok(fleet.queries().witnesses())),
-        post("/v1/releases", MAX_STATEMENT_BYTES, request -> release(fleet, request)),
-        post("/v1/tasks", MAX_TASK_BYTES, request -> submit(fleet, request)),
-        post("/v1/tasks/{task}/cancel", 0, request -> cancel(fleet, request)),
-        post("/v1/tasks/{task}/retry", 0, request -> retry(fleet, request)),
-        post("/v1/nodes/{node}/drain", 0, request -> drain(fleet, request, true)),
-        post("/v1/nodes/{node}/resume", 0, request -> drain(fleet, request, false)),
-        get("/v1/cache", VIEWER, cache::list),
-        get("/v1/cache/plan", VIEWER, cache::plan),
-        post("/v1/cache/{bundle}/pin", 0, cache::pin),
-        post("/v1/cache/{bundle}/unpin", 0, cache::unpin),
-        post("/v1/cache/{bundle}/remove", 0, cache::remove),
-        get("/v1/memory", VIEWER, request -> ApiResponse.ok(fleet.memory().slots())),
-        post("/v1/memory/measure", 0, request -> outcome(fleet.memory().measure(request.who()))),
-        post(
-            "/v1/components/{component}/policy",
-            VersionJson.MAX_BYTES,
-            request -> policy(fleet, request)),
-        post(
-            "/v1/components/{component}/pin",
-            VersionJson.MAX_BYTES,
-            request -> pin(fleet, request)),
-        post(
-            "/v1/components/{component}/unpin",
-            VersionJson.MAX_BYTES,
-            request -> unpin(fleet, request)),
-        post(
-            "/v1/components/{component}/preheat",
-            VersionJson.MAX_BYTES,
-            request -> preheat(fleet, request)),
-        get("/v1/components/{component}/rollout", VIEWER, request -> rolloutStatus(fleet, request)),
-        post(
-            "/v1/components/{component}/rollout",
-            VersionJson.MAX_BYTES,
-            request -> rollout(fleet, request)),
-        post(
-            "/v1/components/{component}/rollout/abort", 0, request -> abortRollout(fleet, request)),
-        get("/v1/{kind}", VIEWER, request -> list(fleet, request)),
-        get("/v1/{kind}/{name}", VIEWER, request -> describe(fleet, request)));
+        Route.of(
+            TasksApi.CANCEL_TASK,
+            request -> commands.cancel(request.task(), request.who()).orThrow()),
+        Route.of(
+            TasksApi.RETRY_TASK,
+            request -> commands.retry(request.task(), request.who()).orThrow()),
+        Route.of(
+            TasksApi.ADD_RESIDENT,
+            (request, body) -> commands.addResident(order(body), request.who()).orThrow()),
+        Route.of(
+            TasksApi.REMOVE_RESIDENT,
+            request ->
+                commands
+                    .removeResident(new ResidentName(request.path("resident")), request.who())
+                    .orThrow()),
+        Route.of(
+            NodesApi.DRAIN_NODE,
+            request -> commands.drain(request.node(), true, request.who()).orThrow()),
+        Route.of(
+            NodesApi.RESUME_NODE,
+            request -> commands.drain(request.node(), false, request.who()).orThrow()),
+        Route.of(
+            ReleasesApi.APPEND_STATEMENT,
+            (request, statement) -> commands.release(statement, request.who()).orThrow()));
   }
 
-  private static Route get(String template, Access access, Route.Handler handler) {
-    return new Route("GET", template, access, 0, handler);
+  private static ResidentOrder order(ResidentBody body) {
+    return new ResidentOrder(
+        new ResidentName(body.name()),
+        Selector.parse(body.on(), NodeId::new),
+        body.task(),
+        body.replace());
   }
 
-  private static Route post(String template, int maxBodyBytes, Route.Handler handler) {
-    return new Route("POST", template, OPERATOR, maxBodyBytes, handler);
+  private static List<Route> others(FleetApi fleet) {
+    FeedRoutes feed = new FeedRoutes(fleet.story());
+    FleetQueries queries = fleet.queries();
+    return List.of(
+        Route.of(NodesApi.GET_LIVENESS, _ -> new Live(true)),
+        Route.responding(NodesApi.GET_READINESS, _ -> readiness(queries.readiness())),
+        Route.responding(NodesApi.GET_METRICS, _ -> metrics(fleet)),
+        Route.responding(AuditApi.LIST_EVENTS, feed::events),
+        Route.responding(TasksApi.GET_TASK_LOG, feed::log),
+        Route.responding(TasksApi.SUBMIT_TASK, request -> submit(fleet, request)),
+        Route.of(SecurityApi.GET_PRINCIPAL, request -> request.who()),
+        Route.of(ReleasesApi.LIST_WITNESSES, _ -> queries.witnesses()),
+        Route.of(NodesApi.GET_MEMORY, _ -> fleet.memory().slots()),
+        Route.of(NodesApi.MEASURE_HEAP, request -> fleet.memory().measure(request.who()).orThrow()),
+        Route.of(ResourcesApi.LIST_STATEMENTS, request -> statements(fleet, request)),
+        Route.of(
+            ResourcesApi.LIST_RESOURCES,
+            request -> queries.page(kind(request), ListParameters.of(request))),
+        Route.responding(ResourcesApi.GET_RESOURCE, request -> describe(fleet, request)));
   }
 
   private static ApiResponse readiness(Readiness readiness) {
@@ -131,10 +127,6 @@ public final class Routes {
     }
     return new ApiResponse.Text(
         200, PrometheusTextFormatWriter.CONTENT_TYPE, text.toString(StandardCharsets.UTF_8));
-  }
-
-  private static ApiResponse list(FleetApi fleet, ApiRequest request) {
-    return ApiResponse.ok(fleet.queries().page(kind(request), ListParameters.of(request)));
   }
 
   private static ApiResponse describe(FleetApi fleet, ApiRequest request) {
@@ -186,108 +178,29 @@ public final class Routes {
                     "'%s' is none of %s".formatted(name, ResourceKind.names())));
   }
 
-  private static ApiResponse release(FleetApi fleet, ApiRequest request) {
-    return outcome(fleet.commands().release(request.body(), request.who()));
-  }
-
   /** Lists statements in readable form, or with {@code after}, the later ones as signed. */
-  private static ApiResponse statements(FleetApi fleet, ApiRequest request) {
+  private static Report statements(FleetApi fleet, ApiRequest request) {
     if (request.query("after", "").isEmpty()) {
       ListPage page = fleet.queries().page(ResourceKind.STATEMENTS, ListParameters.of(request));
-      Map<String, Object> answer = new LinkedHashMap<>(Map.of("facts", Map.of()));
-      answer.put("items", page.items());
-      if (!page.next().isEmpty()) {
-        answer.put("next", page.next());
-      }
-      return ApiResponse.ok(answer);
+      return new Report(Map.of(), page.items(), page.next());
     }
     long after = request.number("after", 0);
     if (after < 0) {
       throw new ApiException(
           ApiError.INVALID, "query parameter after='%d' is below 0".formatted(after));
     }
-    return ApiResponse.ok(fleet.queries().statements(after));
+    return fleet.queries().statements(after);
   }
 
   private static ApiResponse submit(FleetApi fleet, ApiRequest request) {
     Optional<Duration> wait = waitOf(request);
-    TaskSubmission task = TaskJson.read(request.body()).traced(request.traceparent());
-    ApiResponse accepted = outcome(fleet.commands().submit(task, request.who()));
+    TaskSubmission task =
+        TasksApi.SUBMIT_TASK
+            .request()
+            .read(request.body())
+            .submission()
+            .traced(request.traceparent());
+    ApiResponse accepted = ApiResponse.ok(fleet.commands().submit(task, request.who()).orThrow());
     return wait.map(limit -> afterItsEnd(fleet, task.id(), limit)).orElse(accepted);
-  }
-
-  private static ApiResponse cancel(FleetApi fleet, ApiRequest request) {
-    return outcome(fleet.commands().cancel(new TaskId(request.path("task")), request.who()));
-  }
-
-  private static ApiResponse retry(FleetApi fleet, ApiRequest request) {
-    return outcome(fleet.commands().retry(new TaskId(request.path("task")), request.who()));
-  }
-
-  private static ApiResponse drain(FleetApi fleet, ApiRequest request, boolean drained) {
-    NodeId node = new NodeId(request.path("node"));
-    return outcome(fleet.commands().drain(node, drained, request.who()));
-  }
-
-  private static ApiResponse policy(FleetApi fleet, ApiRequest request) {
-    return outcome(
-        fleet
-            .commands()
-            .policy(VersionJson.policy(request.path("component"), request.body()), request.who()));
-  }
-
-  private static ApiResponse pin(FleetApi fleet, ApiRequest request) {
-    return outcome(
-        fleet
-            .commands()
-            .pin(VersionJson.pin(request.path("component"), request.body()), request.who()));
-  }
-
-  private static ApiResponse unpin(FleetApi fleet, ApiRequest request) {
-    return outcome(
-        fleet
-            .commands()
-            .pin(VersionJson.unpin(request.path("component"), request.body()), request.who()));
-  }
-
-  private static ApiResponse preheat(FleetApi fleet, ApiRequest request) {
-    return outcome(
-        fleet
-            .commands()
-            .preheat(
-                VersionJson.preheat(request.path("component"), request.body()), request.who()));
-  }
-
-  private static ApiResponse rollout(FleetApi fleet, ApiRequest request) {
-    return outcome(
-        fleet
-            .commands()
-            .rollout(
-                VersionJson.rollout(request.path("component"), request.body()), request.who()));
-  }
-
-  private static ApiResponse abortRollout(FleetApi fleet, ApiRequest request) {
-    return outcome(
-        fleet.commands().abortRollout(new ComponentId(request.path("component")), request.who()));
-  }
-
-  private static ApiResponse rolloutStatus(FleetApi fleet, ApiRequest request) {
-    String component = request.path("component");
-    return fleet
-        .queries()
-        .rollout(new ComponentId(component))
-        .map(ApiResponse::ok)
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ApiError.NOT_FOUND, "there was no rollout of '%s'".formatted(component)));
-  }
-
-  static ApiResponse outcome(Outcome outcome) {
-    return switch (outcome) {
-      case Outcome.Done(var result) -> ApiResponse.ok(result);
-      case Outcome.Refused(var reason, String message) ->
-          throw new ApiException(ApiError.of(reason), message);
-    };
   }
 }

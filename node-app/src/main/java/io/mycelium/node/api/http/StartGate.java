@@ -30,11 +30,7 @@ public final class StartGate {
   }
 
   private static Route gated(Route route, Supplier<Readiness> readiness) {
-    return new Route(
-        route.method(),
-        route.template(),
-        route.access(),
-        route.maxBodyBytes(),
+    return route.with(
         request -> {
           require(readiness.get());
           return route.handler().handle(request);

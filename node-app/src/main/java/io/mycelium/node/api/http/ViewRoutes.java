@@ -1,13 +1,15 @@
 package io.mycelium.node.api.http;
 
 import io.mycelium.actors.relay.RelayEndpoint;
-import io.mycelium.api.TaskId;
-import io.mycelium.fleet.api.ApiError;
-import io.mycelium.fleet.api.ApiException;
-import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.Operation;
+import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.ViewsApi;
+import io.mycelium.fleet.routes.ViewsApi.NodeAnswerFacts;
 import io.mycelium.node.api.FleetViews;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,10 +18,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The routes that a dashboard polls. They must come before {@code /v1/{kind}}. */
+/** The routes that a dashboard polls. */
 public final class ViewRoutes {
   /** How long a frozen node may delay the answers of the others. */
   private static final Duration NODE_LIMIT = Duration.ofSeconds(3);
@@ -33,71 +34,56 @@ public final class ViewRoutes {
   public static List<Route> over(
       FleetViews views, Supplier<List<String>> nodes, RelayRoutes.Carrier carrier) {
     return List.of(
-        get("/v1/task-counts", _ -> views.taskCounts()),
-        get(
-            "/v1/tasks/{task}/attempts",
-            request -> Map.of("items", views.attempts(new TaskId(request.path("task"))))),
-        get(
-            "/v1/audit/timeline",
-            request -> views.at(AuditRoutes.time(request, "time"), ListParameters.of(request))),
-        get("/v1/volumes", _ -> Map.of("items", views.volumes(nodes.get()))),
-        get("/v1/audit/verification", _ -> views.verification()),
-        get(
-            "/v1/each-node/memory",
-            request -> each(nodes.get(), carrier, relayed("/v1/memory", Map.of(), request.who()))),
-        get("/v1/each-node/swarms", request -> swarms(nodes.get(), carrier, request.who())));
+        Route.of(ViewsApi.COUNT_TASKS, _ -> Json.MAPPER.valueToTree(views.taskCounts())),
+        Route.of(ViewsApi.LIST_ATTEMPTS, request -> ListPage.of(views.attempts(request.task()))),
+        Route.responding(
+            ViewsApi.GET_TIMELINE,
+            request ->
+                ApiResponse.ok(
+                    views.at(AuditRoutes.time(request, "time"), ListParameters.of(request)))),
+        Route.of(ViewsApi.LIST_VOLUMES, _ -> ListPage.of(views.volumes(nodes.get()))),
+        Route.responding(ViewsApi.GET_LAST_VERIFICATION, _ -> ApiResponse.ok(views.verification())),
+        Route.of(
+            ViewsApi.GET_MEMORY_OF_EACH_NODE,
+            request ->
+                each(nodes.get(), carrier, relayed(NodesApi.GET_MEMORY, Map.of(), request.who()))),
+        Route.of(
+            ViewsApi.LIST_SWARMS_OF_EACH_NODE,
+            request -> swarms(nodes.get(), carrier, request.who())));
   }
 
-  private static Route get(String template, Function<ApiRequest, Object> answer) {
-    return new Route(
-        "GET",
-        template,
-        Access.VIEWER,
-        0,
-        request -> {
-          try {
-            return ApiResponse.ok(answer.apply(request));
-          } catch (AuditException e) {
-            throw new ApiException(ApiError.of(e.reason()), String.valueOf(e.getMessage()));
-          }
-        });
-  }
-
-  private static Object swarms(List<String> nodes, RelayRoutes.Carrier carrier, Principal who) {
+  private static ListPage swarms(List<String> nodes, RelayRoutes.Carrier carrier, Principal who) {
     int limit = Math.max(1, MAX_SWARMS / Math.max(1, nodes.size()));
     Map<String, String> parameters = Map.of("kind", "swarms", "limit", Integer.toString(limit));
-    return each(nodes, carrier, relayed("/v1/{kind}", parameters, who));
+    return each(nodes, carrier, relayed(ResourcesApi.LIST_RESOURCES, parameters, who));
   }
 
   private static RelayEndpoint.Request relayed(
-      String template, Map<String, String> parameters, Principal who) {
+      Operation<Void, ?> operation, Map<String, String> parameters, Principal who) {
     return new RelayEndpoint.Request(
-        "GET " + template, parameters, parameters, who.name(), who.role().name());
+        "GET " + operation.name().path(), parameters, parameters, who.name(), who.role().name());
   }
 
   /** One item a node, with the fact {@code answer} unless the node gave none in time. */
-  private static Object each(
+  private static ListPage each(
       List<String> nodes, RelayRoutes.Carrier carrier, RelayEndpoint.Request request) {
-    Map<String, CompletableFuture<Map<String, Object>>> answers = new TreeMap<>();
+    Map<String, CompletableFuture<NodeAnswerFacts>> answers = new TreeMap<>();
     for (String node : nodes) {
       answers.put(
           node,
           CompletableFuture.supplyAsync(
                   () -> facts(carrier.call(node, request)), Thread::startVirtualThread)
               .orTimeout(NODE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-              .exceptionally(_ -> Map.of()));
+              .exceptionally(_ -> new NodeAnswerFacts(null)));
     }
-    return Map.of(
-        "items",
+    return ListPage.of(
         answers.entrySet().stream()
-            .map(answer -> new Resource(answer.getKey(), answer.getValue().join()))
+            .map(answer -> Resource.of(answer.getKey(), answer.getValue().join()))
             .toList());
   }
 
-  private static Map<String, Object> facts(RelayEndpoint.Answer answer) {
+  private static NodeAnswerFacts facts(RelayEndpoint.Answer answer) {
     byte[] json = answer.json().getBytes(StandardCharsets.UTF_8);
-    return answer.status() == 200
-        ? Map.of("answer", Json.readObject(json, "the answer"))
-        : Map.of();
+    return new NodeAnswerFacts(answer.status() == 200 ? Json.readObject(json, "the answer") : null);
   }
 }

@@ -1,190 +1,198 @@
 package io.mycelium.node.api.openapi;
 
+import static io.mycelium.node.api.openapi.Schemas.object;
+import static io.mycelium.node.api.openapi.Schemas.with;
+
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
-import io.mycelium.node.api.http.Access;
-import io.mycelium.node.api.http.ApiResponse;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.Body;
+import io.mycelium.fleet.routes.Detail;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.NodesApi.OpenApiDocument;
+import io.mycelium.fleet.routes.Operation;
+import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.node.api.http.Route;
-import io.mycelium.node.api.openapi.Operation.Parameter;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the OpenAPI 3.1 document. */
 public final class OpenApi {
-  private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
-
-  private final Map<String, Object> schemas = new TreeMap<>();
+  private final Schemas schemas = new Schemas();
   private final Map<String, Object> responses = new TreeMap<>();
   private final Map<String, Map<String, Object>> paths = new TreeMap<>();
 
   private OpenApi() {}
 
-  /**
-   * These routes, and {@code /openapi.json} that describes them. The first request makes it.
-   *
-   * @param ofMachines the operations of the routes between machines
-   */
-  public static List<Route> serving(List<Route> routes, Supplier<List<Operation>> ofMachines) {
+  /** These routes, and {@code /openapi.json} that describes them. The first request makes it. */
+  public static List<Route> serving(List<Route> routes) {
     List<Route> all = new ArrayList<>(routes);
-    AtomicReference<Map<String, Object>> made = new AtomicReference<>(Map.of());
+    AtomicReference<@Nullable OpenApiDocument> made = new AtomicReference<>();
     all.addFirst(
-        new Route(
-            "GET",
-            "/openapi.json",
-            Access.PUBLIC,
-            0,
+        Route.of(
+            NodesApi.GET_OPEN_API,
             _ ->
-                ApiResponse.ok(
+                Objects.requireNonNull(
                     made.updateAndGet(
-                        known ->
-                            known.isEmpty()
-                                ? new OpenApi().document(all, ofMachines.get())
-                                : known))));
+                        known -> known == null ? new OpenApi().document(all) : known))));
     return List.copyOf(all);
   }
 
-  private Map<String, Object> document(List<Route> routes, List<Operation> ofMachines) {
-    add("node", NodeOperations.all(), routes);
-    add("resources", ResourceOperations.all(), routes);
-    add("tasks", TaskOperations.all(), routes);
-    add("releases", ReleaseOperations.all(), routes);
-    add("audit", AuditOperations.all(), routes);
-    add("views", ViewOperations.all(), routes);
-    add("security", SecurityOperations.all(), routes);
-    add("machines", ofMachines, routes);
-    add("other", undescribed(routes), routes);
-    ResourceOperations.GENERIC_ANSWERS.forEach(schema -> schema.write(schemas));
+  private OpenApiDocument document(List<Route> routes) {
+    routes.forEach(this::add);
+    // No operation names these, but released documents have them, and others may refer to them.
+    schemas.name("List", schemas.list(List.of()));
+    schemas.name("Report", schemas.report(object("type", "object"), List.of()));
+    schemas.name("Page", schemas.feed(List.of()));
     Map<String, Object> token = object("type", "http", "scheme", "bearer");
-    return object(
-        "openapi",
+    String description =
+        "Requests over the limits of a node are answered with 429 and Retry-After. A"
+            + " resource has only the facts that apply to it, and later versions add facts.";
+    return new OpenApiDocument(
         "3.1.0",
-        "info",
+        object("title", "Mycelium node", "version", "1", "description", description),
+        new TreeMap<>(paths),
         object(
-            "title", "Mycelium node",
-            "version", "1",
-            "description",
-                "Requests over the limits of a node are answered with 429 and Retry-After. A"
-                    + " resource has only the facts that apply to it, and later versions add facts."),
-        "paths",
-        paths,
-        "components",
-        object(
-            "securitySchemes", Map.of("token", token), "schemas", schemas, "responses", responses));
+            "securitySchemes",
+            Map.of("token", token),
+            "schemas",
+            schemas.named,
+            "responses",
+            responses));
   }
 
-  /** Bare operations without an id, for the routes of the API that have none yet. */
-  private List<Operation> undescribed(List<Route> routes) {
-    return routes.stream()
-        .filter(route -> route.template().startsWith("/v1/"))
-        .filter(
-            route ->
-                !paths
-                    .getOrDefault(route.template(), Map.of())
-                    .containsKey(route.method().toLowerCase(Locale.ROOT)))
-        .map(route -> new Operation(route.method(), route.template(), "", "Not described"))
-        .toList();
-  }
-
-  private void add(String tag, List<Operation> operations, List<Route> routes) {
-    for (Operation operation : operations) {
-      routes.stream()
-          .filter(route -> route.method().equals(operation.method))
-          .filter(route -> route.template().equals(operation.route))
-          .findFirst()
-          .ifPresent(
-              route ->
-                  paths
-                      .computeIfAbsent(operation.path, _ -> new TreeMap<>())
-                      .put(route.method().toLowerCase(Locale.ROOT), write(tag, operation, route)));
+  private void add(Route route) {
+    Operation<?, ?> operation = route.operation();
+    if (operation != null) {
+      add(operation, route);
+      for (ResourceKind kind : ResourceKind.values()) {
+        if (operation.equals(ResourcesApi.GET_RESOURCE)) {
+          add(ResourcesApi.oneOf(kind), route);
+        } else if (operation.equals(ResourcesApi.LIST_RESOURCES)
+            && kind != ResourceKind.STATEMENTS) {
+          add(ResourcesApi.listOf(kind), route);
+        }
+      }
+    } else if (route.template().startsWith("/v1/")) {
+      put(
+          route.template(),
+          route,
+          object("summary", "Not described", "x-access", word(route.access())));
     }
   }
 
-  private Map<String, Object> write(String tag, Operation operation, Route route) {
-    Map<String, Object> json = object("operationId", operation.id, "summary", operation.summary);
-    json.remove("operationId", "");
-    json.put("tags", List.of(tag));
-    json.put("x-access", Schema.word(route.access()));
-    if (!operation.path.equals(route.template())) {
+  private void put(String path, Route route, Map<String, Object> json) {
+    paths
+        .computeIfAbsent(path, _ -> new TreeMap<>())
+        .put(route.method().toLowerCase(Locale.ROOT), json);
+  }
+
+  private static String word(Access access) {
+    return access.name().toLowerCase(Locale.ROOT);
+  }
+
+  private void add(Operation<?, ?> operation, Route route) {
+    Operation.Name name = operation.name();
+    Map<String, Object> json = object("operationId", name.id(), "summary", name.summary());
+    json.put("tags", List.of(name.tag()));
+    json.put("x-access", word(operation.access()));
+    if (!name.path().equals(route.template())) {
       json.put("x-route", route.template());
     }
-    boolean open = route.access() == Access.PUBLIC;
+    boolean open = operation.access() == Access.PUBLIC;
     json.put("security", open ? List.of() : List.of(Map.of("token", List.of())));
     json.put("parameters", parameters(operation).map(this::write).toList());
-    if (!operation.bodies.isEmpty()) {
-      Map<String, Schema> bodies = new LinkedHashMap<>(operation.bodies);
-      bodies.replaceAll(
-          (type, body) ->
-              type.equals(Operation.JSON) ? body : body.and("maxLength", route.maxBodyBytes()));
-      json.put("requestBody", object("required", true, "content", content(bodies)));
+    if (operation.maxBodyBytes() > 0) {
+      String type = operation.request().contentType();
+      Map<String, Object> body = schemas.request(operation.request());
+      if (!type.equals(Body.JSON)) {
+        body.put("maxLength", operation.maxBodyBytes());
+      }
+      json.put(
+          "requestBody", object("required", true, "content", Map.of(type, Map.of("schema", body))));
     }
+    json.put("responses", answers(operation));
+    put(name.path(), route, json);
+  }
+
+  private Map<String, Object> answers(Operation<?, ?> operation) {
     Map<String, Object> answers = new TreeMap<>();
-    for (ApiError error : errors(operation, route)) {
+    for (ApiError error : errors(operation)) {
       String status = Integer.toString(error.status());
       answers.put(status, error(status, meaning(error)));
     }
     answers.put("default", error("default", "an error of any kind"));
-    operation.statuses.forEach(
-        (status, meaning) -> answers.put(status.toString(), response(meaning, operation.answers)));
-    json.put("responses", answers);
-    return json;
+    Map<String, Object> content = new LinkedHashMap<>();
+    for (Detail detail :
+        Stream.concat(Stream.of(operation.answer()), operation.details().stream()).toList()) {
+      if (detail instanceof Body<?> body) {
+        content.put(body.contentType(), Map.of("schema", schemas.answer(body)));
+      } else if (detail instanceof Detail.Stream(String events)) {
+        content.put(
+            "text/event-stream", Map.of("schema", object("type", "string", "description", events)));
+      }
+    }
+    answers.put("200", object("description", "success", "content", content));
+    for (Detail.Status status : operation.all(Detail.Status.class)) {
+      answers.put(
+          Integer.toString(status.code()),
+          object("description", status.description(), "content", content));
+    }
+    return answers;
   }
 
-  private static Stream<Parameter> parameters(Operation operation) {
-    List<String> described =
-        operation.parameters.stream()
-            .filter(each -> each.in().equals("path"))
-            .map(Parameter::name)
-            .toList();
-    Stream<Parameter> others =
-        PLACEHOLDER
-            .matcher(operation.path)
-            .results()
-            .map(found -> found.group(1))
-            .filter(name -> !described.contains(name))
-            .map(name -> new Parameter("path", name, Schema.TEXT, "The name or id"));
-    return Stream.concat(others, operation.parameters.stream());
+  private static Stream<Detail.Parameter> parameters(Operation<?, ?> operation) {
+    List<Detail.Parameter> declared = operation.all(Detail.Parameter.class);
+    Stream<Detail.Parameter> others =
+        operation.placeholders().stream()
+            .filter(
+                name ->
+                    declared.stream()
+                        .noneMatch(is -> is.in().equals("path") && is.name().equals(name)))
+            .map(name -> Detail.path(name, String.class, "The name or id"));
+    return Stream.concat(others, declared.stream());
   }
 
-  private Map<String, Object> write(Parameter parameter) {
+  private Map<String, Object> write(Detail.Parameter parameter) {
     return object(
         "name", parameter.name(),
         "in", parameter.in(),
         "required", parameter.in().equals("path"),
         "description", parameter.description(),
-        "schema", parameter.schema().write(schemas));
+        "schema", schemas.of(parameter.type(), List.of()));
   }
 
-  private static Set<ApiError> errors(Operation operation, Route route) {
-    Set<ApiError> errors = EnumSet.copyOf(operation.errors);
-    if (route.access() != Access.PUBLIC) {
+  private static Set<ApiError> errors(Operation<?, ?> operation) {
+    Set<ApiError> errors = EnumSet.noneOf(ApiError.class);
+    operation.all(Detail.Failure.class).forEach(failure -> errors.add(failure.error()));
+    if (operation.access() != Access.PUBLIC) {
       errors.add(ApiError.UNAUTHENTICATED);
     }
-    if (route.access() == Access.OPERATOR || route.access() == Access.ADMIN) {
+    if (operation.access() == Access.OPERATOR || operation.access() == Access.ADMIN) {
       errors.add(ApiError.FORBIDDEN);
     }
-    if (route.maxBodyBytes() > 0) {
+    if (operation.maxBodyBytes() > 0) {
       errors.add(ApiError.TOO_LARGE);
     }
     return errors;
   }
 
   private Map<String, Object> error(String name, String meaning) {
-    Schema error =
-        Schema.OBJECT
-            .with("code", Schema.words(ApiError.values()))
-            .with("message", Schema.TEXT)
-            .required("code message");
-    Schema body = Schema.OBJECT.with("error", error).required("error").named("Error");
-    responses.computeIfAbsent(name, _ -> response(meaning, Map.of(Operation.JSON, body)));
+    Object code =
+        object("type", "string", "enum", Stream.of(ApiError.values()).map(ApiError::code).toList());
+    Object error = with("code message", "code", code, "message", object("type", "string"));
+    Object body = Map.of("schema", schemas.name("Error", with("error", "error", error)));
+    responses.put(name, object("description", meaning, "content", Map.of(Body.JSON, body)));
     return Map.of("$ref", "#/components/responses/" + name);
   }
 
@@ -201,24 +209,5 @@ public final class OpenApi {
       case INTERNAL -> "a fault of the node";
       case UNAVAILABLE, NOT_READY -> "temporarily unavailable; Retry-After says when to retry";
     };
-  }
-
-  private Map<String, Object> response(String meaning, Map<String, Schema> types) {
-    return object("description", meaning, "content", content(types));
-  }
-
-  private Map<String, Object> content(Map<String, Schema> types) {
-    Map<String, Object> content = new LinkedHashMap<>();
-    types.forEach((type, schema) -> content.put(type, Map.of("schema", schema.write(schemas))));
-    return content;
-  }
-
-  /** Names and values in turn. Unlike {@code Map.of}, it has the same order in every JVM. */
-  private static Map<String, Object> object(Object... fields) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    for (int i = 0; i < fields.length; i += 2) {
-      json.put(fields[i].toString(), fields[i + 1]);
-    }
-    return json;
   }
 }

@@ -43,7 +43,7 @@ public final class FakeRemote {
                 RemoteRoutes.before(api, relay.through((_, request) -> relay.serve(request))))
             .flatMap(List::stream)
             .toList();
-    return OpenApi.serving(routes, List::of);
+    return OpenApi.serving(routes);
   }
 
   /** The OpenAPI document that these routes serve. */

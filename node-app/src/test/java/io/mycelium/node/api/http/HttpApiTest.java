@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,8 +11,9 @@ import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
-import io.mycelium.fleet.api.TaskJson;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.routes.TaskJson;
+import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.node.api.FakeFleet;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -181,10 +183,11 @@ final class HttpApiTest {
 
   @Test
   void body_overTheLimit_isTooLarge() throws Exception {
-    HttpResponse<String> response = post("/v1/tasks", "olga", new byte[Routes.MAX_TASK_BYTES + 1]);
+    HttpResponse<String> response =
+        post("/v1/tasks", "olga", new byte[TasksApi.MAX_TASK_BYTES + 1]);
     assertThat(response.statusCode()).isEqualTo(413);
     assertThat(response.body())
-        .contains(Integer.toString(Routes.MAX_TASK_BYTES))
+        .contains(Integer.toString(TasksApi.MAX_TASK_BYTES))
         .contains("send a smaller one");
   }
 

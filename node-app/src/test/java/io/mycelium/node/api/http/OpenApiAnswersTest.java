@@ -8,7 +8,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
-import io.mycelium.fleet.api.TaskJson;
+import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.node.api.CacheControl;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetApi;
@@ -165,7 +165,12 @@ final class OpenApiAnswersTest {
   void answers_toGoodAndBadRequests_areThoseOfTheFile() throws Exception {
     HttpApi good = serve(fleet.api());
     for (Operation each : operations()) {
-      fleet.submit(TaskJson.read(TASK.formatted("t1").getBytes(StandardCharsets.UTF_8)), who());
+      fleet.submit(
+          TasksApi.SUBMIT_TASK
+              .request()
+              .read(TASK.formatted("t1").getBytes(StandardCharsets.UTF_8))
+              .submission(),
+          who());
       called(good, each, seenOf(each));
     }
     fleet.notReady("no journal");

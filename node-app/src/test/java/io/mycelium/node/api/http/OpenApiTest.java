@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.distribution.download.Swarm;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetViews;
 import io.mycelium.node.api.openapi.OpenApi;
-import io.mycelium.node.join.JoinOperations;
 import io.mycelium.node.join.JoinRoutes;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,8 +41,7 @@ final class OpenApiTest {
                       List::of,
                       (_, _) -> new RelayEndpoint.Answer(200, "{}")))
               .flatMap(List::stream)
-              .toList(),
-          JoinOperations::all);
+              .toList());
   private final JsonNode file = FakeRemote.document(routes);
 
   @Test
@@ -60,13 +65,13 @@ final class OpenApiTest {
     }
     assertThat(documented).isEqualTo(served);
     assertThat(file.findPath("/v1/releases").findPath("maxLength").asInt())
-        .isEqualTo(Routes.MAX_STATEMENT_BYTES);
+        .isEqualTo(ReleasesApi.MAX_STATEMENT_BYTES);
   }
 
   @Test
   void operations_haveUniqueIds_andReferencesResolve() {
     assertThat(file.findValuesAsText("operationId"))
-        .as("each route needs an Operation in api.openapi")
+        .as("each route needs an Operation in fleet.routes")
         .hasSameSizeAs(file.findValues("x-access"))
         .contains("submitTask", "listTasks", "getNode")
         .doesNotHaveDuplicates()
@@ -74,6 +79,22 @@ final class OpenApiTest {
     assertThat(file.findValuesAsText("$ref"))
         .isNotEmpty()
         .allMatch(reference -> file.at(reference.substring(1)).isObject());
+  }
+
+  @Test
+  void declaredWordsAndLimits_comparedWithTheNode_areTheSame() {
+    assertThat(ReleasesApi.MAX_STATEMENT_BYTES).isEqualTo(SignedStatement.MAX_BYTES);
+    Map.of(
+            "TaskState",
+            TaskReply.Phase.values(),
+            "SwarmFacts/properties/state",
+            Swarm.State.values(),
+            "TokenFacts/properties/role",
+            Role.values())
+        .forEach(
+            (schema, words) ->
+                assertThat(file.at("/components/schemas/" + schema + "/enum").toString())
+                    .isEqualToIgnoringCase(Json.write(words).replace('_', '-')));
   }
 
   @Test
@@ -88,7 +109,7 @@ final class OpenApiTest {
     Route added = new Route("GET", "/v1/added", Access.ADMIN, 0, _ -> ApiResponse.ok(Map.of()));
 
     JsonNode operation =
-        FakeRemote.document(OpenApi.serving(List.of(added), List::of)).at("/paths/~1v1~1added/get");
+        FakeRemote.document(OpenApi.serving(List.of(added))).at("/paths/~1v1~1added/get");
 
     assertThat(operation.path("x-access").asText()).isEqualTo("admin");
     assertThat(operation.has("operationId")).isFalse();
@@ -142,11 +163,11 @@ final class OpenApiTest {
                   new ApiRequest(
                       path,
                       new Noting("query", read),
-                      new byte[0],
+                      "{}".getBytes(StandardCharsets.UTF_8),
                       false,
                       new Principal("test", Role.ADMIN)));
     } catch (ApiException | IllegalArgumentException e) {
-      // It was asked all the same: a body is read after the parameters.
+      // It was asked all the same: the values are checked after they are read.
       assertThat(e.getMessage()).isNotEmpty();
     }
     return read;

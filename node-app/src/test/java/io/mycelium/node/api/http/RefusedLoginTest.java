@@ -2,6 +2,7 @@ package io.mycelium.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ApiToken;

@@ -3,6 +3,7 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import java.util.ArrayList;

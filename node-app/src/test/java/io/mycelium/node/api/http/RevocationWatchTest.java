@@ -2,6 +2,7 @@ package io.mycelium.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;

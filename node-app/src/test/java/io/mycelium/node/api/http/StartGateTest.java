@@ -3,6 +3,7 @@ package io.mycelium.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Readiness;

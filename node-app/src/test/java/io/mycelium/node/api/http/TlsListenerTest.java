@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.RefusedException;

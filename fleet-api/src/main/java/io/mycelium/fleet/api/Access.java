@@ -1,6 +1,5 @@
-package io.mycelium.node.api.http;
+package io.mycelium.fleet.api;
 
-import io.mycelium.fleet.api.Role;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

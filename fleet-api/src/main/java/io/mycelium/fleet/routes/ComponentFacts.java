@@ -1,0 +1,31 @@
+package io.mycelium.fleet.routes;
+
+import io.mycelium.fleet.api.ApiRecord;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The facts of a component. */
+public sealed interface ComponentFacts extends ApiRecord {
+  /** Its releases, and the operations of the newest usable one. */
+  record Summary(
+      String component,
+      String latest,
+      int releases,
+      int instances,
+      List<String> versions,
+      List<String> bounds,
+      List<String> nodes,
+      Map<String, ComponentOperation> operations)
+      implements ComponentFacts {}
+
+  /** The releases that it needs, or why they are not available. */
+  record Needs(@Nullable List<String> needs, @Nullable List<String> unresolved)
+      implements ComponentFacts {}
+
+  /** The keys that are set for it, each with where. */
+  record Settings(Map<String, String> settings) implements ComponentFacts {}
+
+  /** An operation, with its inputs if the manifest declares them. */
+  record ComponentOperation(String description, @Nullable String inputs) implements ApiRecord {}
+}

@@ -1,0 +1,58 @@
+package io.mycelium.fleet.routes;
+
+import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Field;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The facts of a node. */
+public sealed interface NodeFacts extends ApiRecord {
+  /** Every node has these. */
+  record Summary(
+      String node,
+      String kind,
+      String state,
+      String zone,
+      long incarnation,
+      @Field(
+              value = "Their number, or ? if it is unknown",
+              of = {Long.class, String.class})
+          Object instances,
+      String address,
+      @Nullable Long term,
+      String knownFrom)
+      implements NodeFacts {}
+
+  /** From the node's entity, if that answered. */
+  record Recorded(boolean drained, List<String> components, int processors) implements NodeFacts {}
+
+  /** From the node's card. */
+  record Announced(
+      double cpuIdle,
+      long memoryFreeBytes,
+      long memoryTotalBytes,
+      long diskFreeBytes,
+      int dataPort,
+      String holdings,
+      long releasesVerified)
+      implements NodeFacts {}
+
+  /** Its reputation as a download source, on the node that answers. */
+  record Opinion(
+      String asSource, @Nullable Instant quarantinedUntil, double honesty, int complaints)
+      implements NodeFacts {}
+
+  /** The version that it runs, and whether it was removed. */
+  record Program(@Nullable String version, @Nullable Boolean removed) implements NodeFacts {}
+
+  /** Only in its details. */
+  record Capabilities(List<String> capabilities, List<MissingCapability> missingCapabilities)
+      implements NodeFacts {}
+
+  /** Its name, and the time of its first event. */
+  record Origin(@Nullable String name, @Nullable Instant created) implements NodeFacts {}
+
+  /** A capability that it lacks, and how to get it. */
+  record MissingCapability(String capability, String remedy) implements ApiRecord {}
+}

@@ -1,0 +1,32 @@
+package io.mycelium.fleet.routes;
+
+import io.mycelium.fleet.api.ApiRecord;
+import java.util.List;
+
+/** The facts of a resident. */
+public sealed interface ResidentStatusFacts extends ApiRecord {
+  /** Its rule and its tasks. */
+  record Summary(
+      String resident,
+      String component,
+      String on,
+      String state,
+      long running,
+      long wanted,
+      String reason,
+      String versions,
+      String operation,
+      String input,
+      List<String> requires,
+      List<String> nodes,
+      List<ResidentTask> tasks)
+      implements ResidentStatusFacts {}
+
+  /** Its entity did not answer. */
+  record Silent(String resident, String state, String reason) implements ResidentStatusFacts {}
+
+  /** Its task on one node. */
+  record ResidentTask(
+      String node, String state, String task, String version, long failures, String reason)
+      implements ApiRecord {}
+}

@@ -1,0 +1,45 @@
+package io.mycelium.fleet.routes;
+
+import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Field;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The facts of a task. */
+public sealed interface TaskStatusFacts extends ApiRecord {
+  /** The answer to a command. */
+  record Accepted(String task, String state, long attempt) implements TaskStatusFacts {}
+
+  /** Every listed task has these. */
+  record Summary(
+      String task,
+      String kind,
+      @Field(
+              schema = "TaskState",
+              oneOf = "submitted placed preparing running cancelling succeeded failed cancelled")
+          String state,
+      long attempt,
+      String node,
+      @Field(max = 1) double progress,
+      String reason)
+      implements TaskStatusFacts {}
+
+  /** From the task's entity. */
+  record Details(
+      List<String> loads,
+      String operation,
+      String input,
+      String timeLimit,
+      @Nullable List<String> requires,
+      @Nullable List<String> notOn,
+      @Field("Why each node does not take a waiting task") @Nullable Map<String, String> whyNot)
+      implements TaskStatusFacts {}
+
+  /** The result as text, and as bytes unless the text is exact. */
+  record Result(String result, byte @Nullable [] resultBase64) implements TaskStatusFacts {}
+
+  /** From its submission in the event log. */
+  record Origin(String component, Instant submitted) implements TaskStatusFacts {}
+}

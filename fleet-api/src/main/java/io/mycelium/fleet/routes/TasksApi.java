@@ -1,0 +1,203 @@
+package io.mycelium.fleet.routes;
+
+import static io.mycelium.fleet.api.ApiError.INVALID;
+import static io.mycelium.fleet.api.ApiError.NOT_FOUND;
+import static io.mycelium.fleet.routes.Body.json;
+import static io.mycelium.fleet.routes.Detail.IDEMPOTENT;
+import static io.mycelium.fleet.routes.Detail.query;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.mycelium.api.TaskContext;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.FeedPage;
+import io.mycelium.fleet.api.Field;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.TaskSubmission;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that change tasks and residents, and the log of a task. */
+public final class TasksApi {
+  /** The size limit of a task: its input in base64 plus the other fields. */
+  public static final int MAX_TASK_BYTES = TaskContext.MAX_INPUT_BYTES * 2;
+
+  static final String WAIT =
+      "Answers with the task's details when it has ended, or after this time, such as 30s; at most 5min. A busy node may answer earlier";
+  private static final Group API = new Group("tasks");
+
+  public static final Operation<TaskBody, Resource> SUBMIT_TASK =
+      API.order(
+              "/v1/tasks",
+              "submitTask",
+              TaskStatusFacts.class,
+              "Submits a task; repeating the same id with the same body is idempotent")
+          .takes(json(TaskBody.class), MAX_TASK_BYTES)
+          .with(
+              new Detail.Parameter(
+                  "header",
+                  "traceparent",
+                  String.class,
+                  "W3C Trace Context; the task's events have it as the fact trace. An invalid one is ignored"),
+              query(Protocol.WAIT, String.class, WAIT),
+              IDEMPOTENT);
+
+  public static final Operation<Void, Resource> CANCEL_TASK =
+      API.order("/v1/tasks/{task}/cancel", "cancelTask", TaskStatusFacts.class, "Cancels a task");
+
+  public static final Operation<Void, Resource> RETRY_TASK =
+      API.order(
+          "/v1/tasks/{task}/retry",
+          "retryTask",
+          TaskStatusFacts.class,
+          "Runs a failed or cancelled task again");
+
+  public static final Operation<Void, Resource> MOVE_TASK =
+      API.order(
+              "/v1/nodes/{node}/move/{task}",
+              "moveTask",
+              TaskStatusFacts.class,
+              "Restarts a task of a drained node elsewhere, if another node can run it")
+          .with(IDEMPOTENT);
+
+  public static final Operation<Void, FeedPage> GET_TASK_LOG =
+      API.get(
+              "/v1/tasks/{task}/log",
+              "getTaskLog",
+              json(FeedPage.class, LogLineFacts.class),
+              "The log of a task; a stream of server-sent events when text/event-stream is accepted")
+          .with(
+              query("after", long.class, "Only lines after this index"),
+              new Detail.Stream("The events line, each a LogLine, then end"))
+          .fails(INVALID, NOT_FOUND);
+
+  public static final Operation<ResidentBody, Resource> ADD_RESIDENT =
+      API.order(
+              "/v1/residents",
+              "addResident",
+              ResidentStatusFacts.class,
+              "Adds a resident; repeating the same rule is idempotent")
+          .takes(json(ResidentBody.class), MAX_TASK_BYTES)
+          .with(IDEMPOTENT);
+
+  public static final Operation<Void, Resource> REMOVE_RESIDENT =
+      API.order(
+          "/v1/residents/{resident}/remove",
+          "removeResident",
+          ResidentStatusFacts.class,
+          "Cancels a resident's tasks, and removes it when they have ended");
+
+  /** A line of a task's log. */
+  public record LogLineFacts(long attempt, String line) implements ApiRecord {}
+
+  /** A task as a request has it. */
+  @Field(schema = "Task")
+  public record TaskBody(
+      @Field(required = true, max = 128) String id,
+      @Field(
+              orElse = "\"run-component\"",
+              oneOf = "run-component network-coordination manage-storage host-virtual-machine")
+          String kind,
+      String component,
+      @Field(orElse = "\"*\"") String versions,
+      String operation,
+      @Field("At most " + TaskContext.MAX_INPUT_BYTES + " bytes") byte @Nullable [] input,
+      @Field("Any JSON value, instead of input; the task gets it as compact UTF-8 text")
+          @Nullable JsonNode inputJson,
+      @Field("The only node that may run the task, by name or id") @Nullable String node,
+      @Field(
+              max = TaskSubmission.MAX_OPTIONS,
+              of = {String.class, String[].class})
+          Map<String, JsonNode> options)
+      implements ApiRecord {
+    /** The request for a task. */
+    public static TaskBody of(TaskSubmission task) {
+      Map<String, JsonNode> options = new TreeMap<>();
+      task.options().forEach((name, value) -> options.put(name, new TextNode(value)));
+      return new TaskBody(
+          task.id().value(),
+          task.kind(),
+          task.component(),
+          task.versions(),
+          task.operation(),
+          task.input(),
+          null,
+          null,
+          options);
+    }
+
+    /** The task; refuses fields that contradict each other. */
+    public TaskSubmission submission() {
+      if (input != null && inputJson != null) {
+        throw new ApiException(
+            ApiError.INVALID, "the task has both 'input' and 'input-json'; give one of them");
+      }
+      byte[] bytes =
+          inputJson == null
+              ? Objects.requireNonNullElse(input, new byte[0])
+              : Json.write(inputJson).getBytes(StandardCharsets.UTF_8);
+      Map<String, String> texts = new HashMap<>();
+      options.forEach((name, value) -> texts.put(name, option(value)));
+      if (node != null
+          && !node.isEmpty()
+          && !texts.computeIfAbsent("node", _ -> node).equals(node)) {
+        throw new ApiException(
+            ApiError.INVALID,
+            "the field 'node' and the option 'node' name different nodes; give one");
+      }
+      return new TaskSubmission(new TaskId(id), kind, component, versions, operation, bytes, texts);
+    }
+
+    /** An option as text; the items of a list are separated by commas. */
+    public static String option(JsonNode value) {
+      return value.isArray()
+          ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
+          : value.asText();
+    }
+  }
+
+  /** A resident as a request has it. */
+  @Field(schema = "Resident")
+  public record ResidentBody(
+      @Field(required = true, max = 63) String name,
+      @Field(required = true, value = "all, sclerotia, zone=ZONE or node=NODE,...") String on,
+      @Field(orElse = "false", value = "Replaces another rule of this name") boolean replace,
+      @Field(required = true) String component,
+      @Field(orElse = "\"*\"") String versions,
+      @Field(required = true) String operation,
+      @Field("At most " + TaskContext.MAX_INPUT_BYTES + " bytes") byte @Nullable [] input,
+      @Field("Any JSON value, instead of input; the task gets it as compact UTF-8 text")
+          @Nullable JsonNode inputJson,
+      @Field(
+              max = TaskSubmission.MAX_OPTIONS,
+              of = {String.class, String[].class})
+          Map<String, JsonNode> options)
+      implements ApiRecord {
+    /** The template of its tasks. */
+    public TaskSubmission task() {
+      return new TaskBody(
+              "resident",
+              "run-component",
+              component,
+              versions,
+              operation,
+              input,
+              inputJson,
+              null,
+              options)
+          .submission();
+    }
+  }
+
+  private TasksApi() {}
+}

@@ -1,0 +1,146 @@
+package io.mycelium.fleet.routes;
+
+import static io.mycelium.fleet.api.ApiError.INVALID;
+import static io.mycelium.fleet.routes.AuditApi.time;
+import static io.mycelium.fleet.routes.Body.json;
+import static io.mycelium.fleet.routes.Body.list;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Field;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.AuditApi.LogVerdict;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that a dashboard polls. */
+public final class ViewsApi {
+  private static final Group API = new Group("views");
+
+  public static final Operation<Void, JsonNode> COUNT_TASKS =
+      API.get(
+          "/v1/task-counts",
+          "countTasks",
+          json(JsonNode.class, Long.class),
+          "The number of listed tasks in each state");
+
+  public static final Operation<Void, ListPage> LIST_ATTEMPTS =
+      API.get(
+              "/v1/tasks/{task}/attempts",
+              "listAttempts",
+              list(AttemptFacts.class),
+              "The last 100 attempts of a task")
+          .fails(INVALID);
+
+  public static final Operation<Void, ListPage> LIST_VOLUMES =
+      API.get(
+          "/v1/volumes",
+          "listVolumes",
+          list(VolumeFacts.class),
+          "The volumes of storage-management");
+
+  public static final Operation<Void, ListPage> GET_MEMORY_OF_EACH_NODE =
+      API.get(
+          "/v1/each-node/memory",
+          "getMemoryOfEachNode",
+          list(NodeAnswerFacts.class),
+          "/v1/memory of each reachable node");
+
+  public static final Operation<Void, ListPage> LIST_SWARMS_OF_EACH_NODE =
+      API.get(
+          "/v1/each-node/swarms",
+          "listSwarmsOfEachNode",
+          list(NodeAnswerFacts.class),
+          "/v1/swarms of each reachable node");
+
+  public static final Operation<Void, Verification> GET_LAST_VERIFICATION =
+      API.get(
+          "/v1/audit/verification",
+          "getLastVerification",
+          json(Verification.class),
+          "The last verification on this machine");
+
+  public static final Operation<Void, TimelineView> GET_TIMELINE =
+      API.get(
+              "/v1/audit/timeline",
+              "getTimeline",
+              json(TimelineView.class),
+              "The fleet at a time; the filters select its tasks")
+          .with(time("time"))
+          .with(ResourcesApi.filters())
+          .fails(INVALID);
+
+  /** One attempt of a task. */
+  public sealed interface AttemptFacts extends ApiRecord {
+    /** Its node, and since when the task had waited. */
+    record Placed(long attempt, String node, Instant waiting, Instant placed)
+        implements AttemptFacts {}
+
+    /** Its start. */
+    record Running(Instant running) implements AttemptFacts {}
+
+    /** Its end. */
+    record Ended(Instant ended, String outcome, String reason) implements AttemptFacts {}
+  }
+
+  /** A volume; one of an unknown format has only its name, state and detail. */
+  public record VolumeFacts(
+      String volume,
+      String state,
+      @Nullable Long sizeBytes,
+      @Nullable Integer replicas,
+      @Nullable List<String> nodes,
+      @Nullable String user,
+      String detail)
+      implements ApiRecord {}
+
+  /** The answer of one node. */
+  public record NodeAnswerFacts(
+      @Field(value = "Absent if the node gave none in time", of = Object.class)
+          @Nullable JsonNode answer)
+      implements ApiRecord {}
+
+  /** The last verification, if there was one. */
+  public record Verification(@Nullable Instant time, @Nullable LogVerdict result)
+      implements ApiRecord {}
+
+  /** The fleet at a time. */
+  @Field(schema = "Timeline")
+  public sealed interface TimelineView extends ApiRecord {
+    /** The index is being built. */
+    record Indexing(@Field("The only field while the index is being built") long indexedEvents)
+        implements TimelineView {}
+
+    /** The time, within the period of the log. */
+    record Frame(
+        Instant time,
+        TimelinePeriod period,
+        @Field("Present if the time is too old for the index") @Nullable Boolean replayed)
+        implements TimelineView {}
+
+    /** The resources at that time. */
+    record State(
+        @Field(of = NodeFacts.class) List<Resource> nodes,
+        @Field(of = InstanceFacts.class) List<Resource> instances,
+        @Field(of = TaskStatusFacts.class) ListPage tasks,
+        Map<String, Long> taskCounts,
+        List<String> notes)
+        implements TimelineView {}
+  }
+
+  /** The period from the first event to now. */
+  public record TimelinePeriod(
+      Instant from,
+      Instant to,
+      @Field("The number of changes in each equal part of it") List<Integer> changes,
+      List<NodeLoss> losses)
+      implements ApiRecord {}
+
+  /** The loss of a node. */
+  public record NodeLoss(String node, Instant time) implements ApiRecord {}
+
+  private ViewsApi() {}
+}
