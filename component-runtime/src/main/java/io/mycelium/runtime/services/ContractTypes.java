@@ -1,5 +1,6 @@
 package io.mycelium.runtime.services;
 
+import io.mycelium.api.Services;
 import java.lang.reflect.Modifier;
 
 /**
@@ -11,6 +12,7 @@ import java.lang.reflect.Modifier;
  */
 final class ContractTypes {
   private static final Module BASE = Object.class.getModule();
+  private static final Module API = Services.class.getModule();
 
   private final Class<?> contract;
 
@@ -20,7 +22,14 @@ final class ContractTypes {
 
   /** Whether a type is of the contract's module. */
   boolean owns(Class<?> type) {
-    return type.getModule().equals(contract.getModule());
+    return type.getModule().equals(contract.getModule())
+        || (isPort() && type.getModule().equals(API));
+  }
+
+  /** The runtime's own ports also carry the records and enums of the component API. */
+  private boolean isPort() {
+    return contract.getModule().equals(ContractTypes.class.getModule())
+        && contract.getName().startsWith("io.mycelium.runtime.");
   }
 
   /** Whether a type is one that everybody has. */
@@ -38,7 +47,9 @@ final class ContractTypes {
   Class<?> owned(String name) {
     try {
       // Looks in that module alone. An unnamed module does not know its packages in advance.
-      Class<?> type = Class.forName(contract.getModule(), name);
+      Class<?> type =
+          Class.forName(
+              isPort() && name.startsWith("io.mycelium.api.") ? API : contract.getModule(), name);
       if (type != null && owns(type)) {
         return type;
       }

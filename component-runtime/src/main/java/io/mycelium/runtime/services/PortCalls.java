@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,16 @@ public final class PortCalls {
               ValueWriter.arguments(
                   type, method.getName(), arguments == null ? new Object[0] : arguments);
           return ValueReader.result(type, method, remote.apply(method.getName(), encoded));
+        });
+  }
+
+  /** A port of methods without results, whose calls {@code remote} sends without waiting. */
+  public static <P> P oneWay(Class<P> type, BiConsumer<String, byte[]> remote) {
+    return proxy(
+        type,
+        (method, arguments) -> {
+          remote.accept(method, arguments);
+          return ValueWriter.result(type, null);
         });
   }
 

@@ -1,111 +1,93 @@
 package io.mycelium.runtime.process.child;
 
-import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.runtime.process.protocol.Connection;
+import io.mycelium.runtime.process.protocol.FacilityPorts;
 import io.mycelium.runtime.process.protocol.ToChild;
 import io.mycelium.runtime.process.protocol.ToNode;
 import io.mycelium.runtime.process.protocol.ToNodeCodec;
+import io.mycelium.runtime.services.PortCalls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 
 /** The calls of a component to its node that wait for their answers; on the side of the child. */
 final class Calls {
   private final Connection node;
   private final AtomicLong numbers = new AtomicLong();
-  private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
-  private final Semaphore permits = new Semaphore(ToNode.MAX_CALLS);
+  private final Map<Long, CompletableFuture<ToChild.Reply>> waiting = new ConcurrentHashMap<>();
   private final Semaphore invocations = new Semaphore(ToNode.MAX_INVOCATIONS);
   private volatile boolean closed;
-
-  private static final class Waiting {
-    final List<KeyValueStore.Entry> entries = new ArrayList<>();
-    final CompletableFuture<ToChild.Reply> reply = new CompletableFuture<>();
-  }
 
   Calls(Connection node) {
     this.node = node;
   }
 
-  /**
-   * Asks and waits.
-   *
-   * @param what the call in words, for errors
-   * @return the reply; a list that came in pages as one
-   */
-  ToChild.Reply ask(String what, ToNode.Ask ask) {
-    return await(what, permits, call -> new ToNode.Call(call, ask));
+  /** A port whose calls wait for their answers, or until the thread is interrupted. */
+  <P> P port(Facility facility, Class<P> type) {
+    return PortCalls.proxy(type, (method, arguments) -> invoke(facility, method, arguments, true));
   }
 
-  /** Calls a method of a port and returns its encoded result. */
-  byte[] invoke(Facility facility, String method, byte[] arguments) {
-    if (arguments.length > ToNode.MAX_VALUE_BYTES) {
+  /** A port whose calls ignore interrupts, for answers that must not be lost. */
+  <P> P uninterruptible(Facility facility, Class<P> type) {
+    return PortCalls.proxy(type, (method, arguments) -> invoke(facility, method, arguments, false));
+  }
+
+  /** A port whose calls don't wait, for methods that have no result and never block. */
+  <P> P oneWay(Facility facility, Class<P> type) {
+    return PortCalls.oneWay(
+        type,
+        (method, arguments) ->
+            node.put(
+                ToNodeCodec.encode(
+                    new ToNode.Invoke(ToNode.ONE_WAY, facility, method, arguments))));
+  }
+
+  private byte[] invoke(Facility facility, String method, byte[] arguments, boolean interruptible) {
+    int limit = FacilityPorts.maxValueBytes(facility);
+    if (arguments.length > limit) {
       throw new IllegalArgumentException(
           "the arguments of %s have %d bytes, the limit is %d"
-              .formatted(method, arguments.length, ToNode.MAX_VALUE_BYTES));
+              .formatted(method, arguments.length, limit));
     }
-    if (await(method, invocations, call -> new ToNode.Invoke(call, facility, method, arguments))
-        instanceof ToChild.Reply.Value(byte[] result)) {
-      return result;
-    }
-    throw new IllegalStateException("'%s' got a reply of an unexpected type".formatted(method));
-  }
-
-  private ToChild.Reply await(String what, Semaphore limit, LongFunction<ToNode> frame) {
+    acquire(method, interruptible);
     long call = numbers.incrementAndGet();
-    Waiting mine = new Waiting();
+    CompletableFuture<ToChild.Reply> reply = new CompletableFuture<>();
     try {
-      limit.acquire();
+      waiting.put(call, reply);
+      node.put(ToNodeCodec.encode(new ToNode.Invoke(call, facility, method, arguments)));
+      if (closed) {
+        close();
+      }
+      return switch (interruptible ? reply.get() : reply.join()) {
+        case ToChild.Reply.Value(byte[] result) -> result;
+        case ToChild.Reply.Failed(var kind, String text) -> throw failure(kind, text);
+      };
     } catch (InterruptedException e) {
-      throw interrupted(what, e);
-    }
-    try {
-      send(call, mine, frame.apply(call));
-      return checked(mine.reply.get());
-    } catch (InterruptedException e) {
-      throw interrupted(what, e);
+      throw interrupted(method, e);
     } catch (ExecutionException never) {
       throw new IllegalStateException(never);
     } finally {
       waiting.remove(call);
-      limit.release();
+      invocations.release();
     }
   }
 
-  /** The same, be the thread interrupted or not: for answers that must not be lost. */
-  ToChild.Reply askToTheEnd(ToNode.Ask ask) {
-    long call = numbers.incrementAndGet();
-    Waiting mine = new Waiting();
-    permits.acquireUninterruptibly();
+  private void acquire(String method, boolean interruptible) {
     try {
-      send(call, mine, new ToNode.Call(call, ask));
-      // Unlike get, join does not end when the thread is interrupted.
-      return checked(mine.reply.join());
-    } finally {
-      waiting.remove(call);
-      permits.release();
+      if (interruptible) {
+        invocations.acquire();
+      } else {
+        invocations.acquireUninterruptibly();
+      }
+    } catch (InterruptedException e) {
+      throw interrupted(method, e);
     }
-  }
-
-  private void send(long call, Waiting mine, ToNode frame) {
-    waiting.put(call, mine);
-    node.put(ToNodeCodec.encode(frame));
-    if (closed) {
-      close();
-    }
-  }
-
-  private static ToChild.Reply checked(ToChild.Reply reply) {
-    return reply instanceof ToChild.Reply.Failed(var kind, String text) ? fail(kind, text) : reply;
   }
 
   private static IllegalStateException interrupted(String what, InterruptedException e) {
@@ -113,8 +95,8 @@ final class Calls {
     return new IllegalStateException("'%s' was interrupted".formatted(what), e);
   }
 
-  private static ToChild.Reply fail(ToChild.Kind kind, String text) {
-    throw switch (kind) {
+  private static RuntimeException failure(ToChild.Kind kind, String text) {
+    return switch (kind) {
       case ARGUMENT -> new IllegalArgumentException(text);
       case UNANSWERED -> new UncheckedIOException(new IOException(text));
       case STATE -> new IllegalStateException(text);
@@ -123,17 +105,9 @@ final class Calls {
 
   /** Takes an answer; one that nobody waits for any more is dropped. */
   void answered(ToChild.Answer answer) {
-    Waiting asked = waiting.get(answer.call());
-    if (asked == null) {
-      return;
-    }
-    if (answer.reply() instanceof ToChild.Reply.Entries(var page, boolean more)) {
-      asked.entries.addAll(page);
-      if (!more) {
-        asked.reply.complete(new ToChild.Reply.Entries(asked.entries, false));
-      }
-    } else {
-      asked.reply.complete(answer.reply());
+    CompletableFuture<ToChild.Reply> asked = waiting.get(answer.call());
+    if (asked != null) {
+      asked.complete(answer.reply());
     }
   }
 
@@ -144,7 +118,7 @@ final class Calls {
         .values()
         .forEach(
             asked ->
-                asked.reply.complete(
+                asked.complete(
                     new ToChild.Reply.Failed(
                         ToChild.Kind.UNANSWERED, "the connection to the node is lost")));
   }

@@ -1,6 +1,8 @@
 package io.mycelium.runtime.process.child;
 
 import io.mycelium.api.Component;
+import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.Members;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.LoadException;
@@ -17,14 +19,17 @@ import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.leak.LeakPaths;
 import io.mycelium.runtime.port.SlotPorts;
 import io.mycelium.runtime.process.protocol.Connection;
+import io.mycelium.runtime.process.protocol.FacilityPorts;
 import io.mycelium.runtime.process.protocol.ToChild;
 import io.mycelium.runtime.process.protocol.ToNode;
 import io.mycelium.runtime.process.protocol.ToNodeCodec;
 import io.mycelium.runtime.services.PortCalls;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -52,7 +57,7 @@ final class ChildSlot {
   ChildSlot(Connection node) {
     this.node = node;
     this.calls = new Calls(node);
-    this.watches = new ChildWatches(node, calls);
+    this.watches = new ChildWatches();
     this.services = new ProxyServices(node);
     this.programs = new ProxyPrograms(calls);
     prepareForTheWorst();
@@ -69,16 +74,15 @@ final class ChildSlot {
   void heard(ToChild frame) {
     switch (frame) {
       case ToChild.Load load -> Thread.ofVirtual().name("load").start(() -> load(load));
-      case ToChild.Settings(var values) -> settings.replace(values);
+      case ToChild.Invoke(String method, byte[] arguments) -> {
+        var _ = PortCalls.invoke(FacilityPorts.Child.class, new FromTheNode(), method, arguments);
+      }
       case ToChild.Run run -> run(run);
       case ToChild.Cancel(long run) ->
           Optional.ofNullable(runs.get(run)).ifPresent(RunningTask::cancel);
       case ToChild.Defer ask -> Thread.ofVirtual().name("defer").start(() -> defer(ask));
       case ToChild.Stop() -> Thread.ofVirtual().name("stop").start(this::stop);
       case ToChild.Answer answer -> calls.answered(answer);
-      case ToChild.Changed change -> watches.changed(change);
-      case ToChild.MembersChanged change -> watches.changed(change);
-      case ToChild.ProgramExited exited -> programs.exited(exited);
       case ToChild.Page(byte[] bytes) -> services.page(bytes);
       case ToChild.ServiceCalled called -> services.called(called);
       case ToChild.ServiceCancelled(long call) -> services.cancelled(call);
@@ -138,21 +142,22 @@ final class ChildSlot {
     tell(new ToNode.Deferred(ask.question(), millis));
   }
 
-  private NodeFacilities facilities(ToChild.Lent lent) {
+  private NodeFacilities facilities(Set<Facility> lent) {
     return new NodeFacilities(
         (level, line) -> tell(new ToNode.Log(level, line)),
-        lent.keyValue() ? new ProxyKeyValue(calls, watches) : null,
-        lent.configuration() ? settings : null,
-        lent.metrics() ? new ProxyMetrics(node, calls) : null,
-        lent.members() ? new ProxyMembers(calls, watches) : null,
-        lent.programs() ? programs : null,
-        new SlotPorts(lent.ports().stream().collect(Collectors.toMap(each -> each, this::port))));
+        lent.contains(Facility.KEY_VALUE) ? new ProxyKeyValue(calls, watches) : null,
+        lent.contains(Facility.CONFIGURATION) ? settings : null,
+        lent.contains(Facility.METRICS) ? new ProxyMetrics(calls) : null,
+        lent.contains(Facility.MEMBERS) ? new ProxyMembers(calls, watches) : null,
+        lent.contains(Facility.PROCESSES) ? programs : null,
+        new SlotPorts(
+            lent.stream()
+                .filter(each -> each != Facility.CONFIGURATION && !FacilityPorts.declares(each))
+                .collect(Collectors.toMap(each -> each, this::port))));
   }
 
   private Object port(Facility facility) {
-    return PortCalls.proxy(
-        SlotPorts.typeOf(facility),
-        (method, arguments) -> calls.invoke(facility, method, arguments));
+    return calls.port(facility, SlotPorts.typeOf(facility));
   }
 
   private void run(ToChild.Run run) {
@@ -182,6 +187,29 @@ final class ChildSlot {
                   });
     } catch (RejectedExecutionException | IllegalArgumentException e) {
       tell(new ToNode.Ended(run.run(), new TaskOutcome.Failed(String.valueOf(e.getMessage()))));
+    }
+  }
+
+  /** Takes the node's calls. */
+  private final class FromTheNode implements FacilityPorts.Child {
+    @Override
+    public void settings(Map<String, String> values) {
+      settings.replace(values);
+    }
+
+    @Override
+    public void entryChanged(long watch, KeyValueStore.Entry entry) {
+      watches.entryChanged(watch, entry);
+    }
+
+    @Override
+    public void membersChanged(long watch, List<Members.Member> members) {
+      watches.membersChanged(watch, members);
+    }
+
+    @Override
+    public void exited(long program, int status) {
+      programs.exited(program, status);
     }
   }
 

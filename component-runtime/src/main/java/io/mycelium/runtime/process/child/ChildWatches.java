@@ -3,67 +3,68 @@ package io.mycelium.runtime.process.child;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Members;
 import io.mycelium.api.Registration;
-import io.mycelium.runtime.process.protocol.Connection;
-import io.mycelium.runtime.process.protocol.ToChild;
-import io.mycelium.runtime.process.protocol.ToNode;
-import io.mycelium.runtime.process.protocol.ToNodeCodec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 
 /** What a component in a child watches at its node. The listeners are wrappers of the runtime. */
 final class ChildWatches {
-  private final Connection node;
-  private final Calls calls;
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, Consumer<KeyValueStore.Entry>> entries = new ConcurrentHashMap<>();
   private final Map<Long, Consumer<List<Members.Member>>> members = new ConcurrentHashMap<>();
 
-  ChildWatches(Connection node, Calls calls) {
-    this.node = node;
-    this.calls = calls;
+  Registration entries(
+      Consumer<KeyValueStore.Entry> listener, LongConsumer start, LongConsumer end) {
+    return register(entries, listener, start, end);
   }
 
-  Registration entries(String prefix, Consumer<KeyValueStore.Entry> listener) {
-    long watch = numbers.incrementAndGet();
-    return register(watch, entries, listener, new ToNode.Ask.Watch(watch, prefix));
+  Registration members(
+      Consumer<List<Members.Member>> listener, LongConsumer start, LongConsumer end) {
+    return register(members, listener, start, end);
   }
 
-  Registration members(Consumer<List<Members.Member>> listener) {
+  /** Joins the entries that arrive as changes during a call with those that it returns. */
+  List<KeyValueStore.Entry> collect(LongFunction<List<KeyValueStore.Entry>> call) {
     long watch = numbers.incrementAndGet();
-    return register(watch, members, listener, new ToNode.Ask.WatchMembers(watch));
+    List<KeyValueStore.Entry> all = new ArrayList<>();
+    entries.put(watch, all::add);
+    try {
+      all.addAll(call.apply(watch));
+      return List.copyOf(all);
+    } finally {
+      entries.remove(watch);
+    }
   }
 
   private <L> Registration register(
-      long watch, Map<Long, L> listeners, L listener, ToNode.Ask ask) {
+      Map<Long, L> listeners, L listener, LongConsumer start, LongConsumer end) {
+    long watch = numbers.incrementAndGet();
     listeners.put(watch, listener);
+    Registration registration =
+        () -> {
+          if (listeners.remove(watch) != null) {
+            end.accept(watch);
+          }
+        };
     try {
-      var _ = calls.ask("watch", ask);
+      start.accept(watch);
     } catch (RuntimeException e) {
-      listeners.remove(watch);
-      node.put(ToNodeCodec.encode(new ToNode.Unwatch(watch)));
+      registration.close();
       throw e;
     }
-    return () -> {
-      if (listeners.remove(watch) != null) {
-        node.put(ToNodeCodec.encode(new ToNode.Unwatch(watch)));
-      }
-    };
+    return registration;
   }
 
-  void changed(ToChild.Changed change) {
-    Consumer<KeyValueStore.Entry> listener = entries.get(change.watch());
-    if (listener != null) {
-      listener.accept(change.entry());
-    }
+  void entryChanged(long watch, KeyValueStore.Entry entry) {
+    entries.getOrDefault(watch, _ -> {}).accept(entry);
   }
 
-  void changed(ToChild.MembersChanged change) {
-    Consumer<List<Members.Member>> listener = members.get(change.watch());
-    if (listener != null) {
-      listener.accept(change.members());
-    }
+  void membersChanged(long watch, List<Members.Member> all) {
+    members.getOrDefault(watch, _ -> {}).accept(all);
   }
 }

@@ -1,31 +1,33 @@
 package io.mycelium.runtime.process.child;
 
 import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Registration;
-import io.mycelium.runtime.process.protocol.ToChild;
-import io.mycelium.runtime.process.protocol.ToNode.Ask;
+import io.mycelium.runtime.process.protocol.FacilityPorts;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The store of the fleet as a child sees it. */
 final class ProxyKeyValue implements KeyValueStore {
-  private final Calls calls;
+  private final FacilityPorts.Store store;
+  private final FacilityPorts.Store oneWay;
   private final ChildWatches watches;
 
   ProxyKeyValue(Calls calls, ChildWatches watches) {
-    this.calls = calls;
+    this.store = calls.port(Facility.KEY_VALUE, FacilityPorts.Store.class);
+    this.oneWay = calls.oneWay(Facility.KEY_VALUE, FacilityPorts.Store.class);
     this.watches = watches;
   }
 
   @Override
   public Optional<Entry> get(String key) {
-    return entries("get " + key, new Ask.Get(checked(key))).stream().findFirst();
+    return store.get(checked(key));
   }
 
   @Override
   public List<Entry> list(String prefix) {
-    return entries("list " + prefix, new Ask.ListEntries(checked(prefix)));
+    return watches.collect(watch -> store.list(watch, checked(prefix)));
   }
 
   @Override
@@ -34,35 +36,17 @@ final class ProxyKeyValue implements KeyValueStore {
       throw new IllegalArgumentException(
           "value of '%s' has %d bytes, limit %d".formatted(key, value.length, MAX_VALUE_BYTES));
     }
-    return written("put " + key, new Ask.Put(checked(key), value, expectedVersion));
+    return store.put(checked(key), value, expectedVersion);
   }
 
   @Override
   public WriteResult delete(String key, long expectedVersion) {
-    return written("delete " + key, new Ask.Delete(checked(key), expectedVersion));
+    return store.delete(checked(key), expectedVersion);
   }
 
   @Override
   public Registration watch(String prefix, Consumer<Entry> listener) {
-    return watches.entries(checked(prefix), listener);
-  }
-
-  private List<Entry> entries(String what, Ask ask) {
-    if (calls.ask(what, ask) instanceof ToChild.Reply.Entries(var entries, boolean more)) {
-      return entries;
-    }
-    throw unexpected(what);
-  }
-
-  private WriteResult written(String what, Ask ask) {
-    if (calls.ask(what, ask) instanceof ToChild.Reply.Wrote(var result)) {
-      return result;
-    }
-    throw unexpected(what);
-  }
-
-  private static IllegalStateException unexpected(String what) {
-    return new IllegalStateException("'%s' got a reply of an unexpected type".formatted(what));
+    return watches.entries(listener, watch -> store.watch(watch, checked(prefix)), oneWay::unwatch);
   }
 
   private static String checked(String key) {

@@ -1,12 +1,12 @@
 package io.mycelium.runtime.process.child;
 
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Processes;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.SlotPrograms;
-import io.mycelium.runtime.process.protocol.ToChild;
-import io.mycelium.runtime.process.protocol.ToChild.Reply;
-import io.mycelium.runtime.process.protocol.ToNode.Ask;
+import io.mycelium.runtime.process.protocol.FacilityPorts;
+import io.mycelium.runtime.process.protocol.FacilityPorts.Launcher.Started;
 import io.mycelium.runtime.program.ExitListeners;
 import io.mycelium.runtime.program.Program;
 import io.mycelium.runtime.program.Programs;
@@ -22,25 +22,27 @@ import java.util.function.Consumer;
 
 /** The programs of a component as its process sees them; the node keeps and counts them. */
 final class ProxyPrograms implements SlotPrograms {
-  private final Calls calls;
+  private final FacilityPorts.Launcher launcher;
+  private final FacilityPorts.Launcher uninterruptible;
   private final Map<Long, Beside> running = new ConcurrentHashMap<>();
 
   ProxyPrograms(Calls calls) {
-    this.calls = calls;
+    this.launcher = calls.port(Facility.PROCESSES, FacilityPorts.Launcher.class);
+    this.uninterruptible = calls.uninterruptible(Facility.PROCESSES, FacilityPorts.Launcher.class);
   }
 
   @Override
   public Kept start(Processes.Spec spec) throws IOException {
     Programs.check(spec);
-    Processes.Spec absolute =
-        new Processes.Spec(
-            spec.task(),
-            spec.command(),
-            spec.environment(),
-            spec.directory().toAbsolutePath(),
-            spec.memoryBytes());
     try {
-      return watched(programs(new Ask.StartProgram(absolute)).getFirst());
+      // An answer that is lost would be a program that nobody can stop.
+      return watched(
+          uninterruptible.start(
+              spec.task(),
+              spec.command(),
+              spec.environment(),
+              spec.directory().toAbsolutePath().toString(),
+              spec.memoryBytes()));
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -49,7 +51,7 @@ final class ProxyPrograms implements SlotPrograms {
   @Override
   public List<Kept> adopt() {
     List<Kept> taken = new ArrayList<>();
-    for (ToChild.ProgramIs is : programs(new Ask.AdoptPrograms())) {
+    for (Started is : uninterruptible.adopt()) {
       Beside beside = watched(is);
       beside.readState();
       taken.add(beside);
@@ -57,19 +59,11 @@ final class ProxyPrograms implements SlotPrograms {
     return taken;
   }
 
-  /** An answer that is lost would be a program that nobody can stop. */
-  private List<ToChild.ProgramIs> programs(Ask ask) {
-    if (calls.askToTheEnd(ask) instanceof Reply.Programs(var programs)) {
-      return programs;
-    }
-    throw unexpected("programs");
-  }
-
-  private Beside watched(ToChild.ProgramIs is) {
+  private Beside watched(Started is) {
     Beside beside = new Beside(is);
     running.put(is.program(), beside);
     try {
-      var _ = calls.askToTheEnd(new Ask.WatchExit(is.program()));
+      uninterruptible.watchExit(is.program());
     } catch (RuntimeException e) {
       running.remove(is.program());
       throw e;
@@ -78,10 +72,10 @@ final class ProxyPrograms implements SlotPrograms {
   }
 
   /** A program has ended. */
-  void exited(ToChild.ProgramExited frame) {
-    Beside beside = running.remove(frame.program());
+  void exited(long program, int status) {
+    Beside beside = running.remove(program);
     if (beside != null) {
-      beside.exit.complete(frame.status());
+      beside.exit.complete(status);
     }
   }
 
@@ -95,18 +89,14 @@ final class ProxyPrograms implements SlotPrograms {
   @Override
   public void close() {}
 
-  private static IllegalStateException unexpected(String what) {
-    return new IllegalStateException("'%s' got a reply of an unexpected type".formatted(what));
-  }
-
   /** One program. */
   private final class Beside implements Kept {
-    private final ToChild.ProgramIs is;
+    private final Started is;
     private final CompletableFuture<Integer> exit = new CompletableFuture<>();
     private final ExitListeners listeners = new ExitListeners(exit);
     private volatile byte[] state = new byte[0];
 
-    Beside(ToChild.ProgramIs is) {
+    Beside(Started is) {
       this.is = is;
     }
 
@@ -127,23 +117,13 @@ final class ProxyPrograms implements SlotPrograms {
     }
 
     private void readState() {
-      untilItsExit(
-          () -> {
-            if (!(calls.askToTheEnd(new Ask.ProgramState(is.program()))
-                instanceof Reply.State(var kept))) {
-              throw unexpected("the state of program " + is.pid());
-            }
-            state = kept;
-          });
+      untilItsExit(() -> state = uninterruptible.state(is.program()));
     }
 
     @Override
     public void keep(byte[] next) {
       byte[] mine = Program.checked(next);
-      untilItsExit(
-          () -> {
-            var _ = calls.ask("keep a state", new Ask.KeepState(is.program(), mine));
-          });
+      untilItsExit(() -> launcher.keep(is.program(), mine));
       state = mine;
     }
 
@@ -169,18 +149,11 @@ final class ProxyPrograms implements SlotPrograms {
     @Override
     public void stop(Duration grace) throws InterruptedException {
       try {
-        untilItsExit(
-            () -> {
-              var _ =
-                  calls.ask("stop program " + is.pid(), new Ask.StopProgram(is.program(), grace));
-            });
+        untilItsExit(() -> launcher.stop(is.program(), grace));
       } catch (IllegalStateException e) {
         if (Thread.interrupted()) {
           // As in a layer: who waits no longer leaves nothing behind.
-          untilItsExit(
-              () -> {
-                var _ = calls.askToTheEnd(new Ask.StopProgram(is.program(), Duration.ZERO));
-              });
+          untilItsExit(() -> uninterruptible.stop(is.program(), Duration.ZERO));
           throw new InterruptedException(e.getMessage());
         }
         throw e;

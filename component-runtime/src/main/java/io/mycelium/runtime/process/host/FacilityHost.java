@@ -4,34 +4,36 @@ import io.mycelium.api.Configuration;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Members;
 import io.mycelium.api.Metrics;
+import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Registration;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.SlotPrograms;
+import io.mycelium.runtime.process.protocol.FacilityPorts;
 import io.mycelium.runtime.process.protocol.FrameReader;
-import io.mycelium.runtime.process.protocol.Parts;
 import io.mycelium.runtime.process.protocol.ToChild;
-import io.mycelium.runtime.process.protocol.ToChild.Reply;
-import io.mycelium.runtime.process.protocol.ToNode;
-import io.mycelium.runtime.process.protocol.ToNode.Ask;
-import java.io.UncheckedIOException;
+import io.mycelium.runtime.services.PortCalls;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the node lends to one child, called by its frames. */
-final class FacilityHost implements AutoCloseable {
+/** Serves the store, members, metrics and settings of the node to one child. */
+final class FacilityHost
+    implements FacilityPorts.Store, FacilityPorts.Nodes, FacilityPorts.Figures, AutoCloseable {
   /** The most watches of one slot at a time. */
   static final int MAX_WATCHES = 1024;
 
   private static final int MAX_PAGE_BYTES = FrameReader.MAX_FRAME_BYTES / 2;
+
+  /** The most bytes of an entry besides its value. */
+  private static final int ENTRY_BYTES = 3 * KeyValueStore.MAX_KEY_LENGTH + 64;
 
   /** Stands where a watch of the child does, whose numbers begin with 1. */
   private static final long SETTINGS = 0;
@@ -39,36 +41,48 @@ final class FacilityHost implements AutoCloseable {
   private record WatchedKey(long watch, String key) {}
 
   private final NodeFacilities lent;
-  private final Executor calls;
   private final BiConsumer<Object, ToChild> send;
-  private final Semaphore permits = new Semaphore(ToNode.MAX_CALLS);
   private final Map<Long, Registration> watches = new ConcurrentHashMap<>();
   private final Map<Integer, Object> figures = new ConcurrentHashMap<>();
   private final @Nullable ProgramHost programs;
   private volatile boolean closed;
 
   /**
-   * @param calls runs what blocks
    * @param send sends a frame in place of what waits under the same key
    */
-  FacilityHost(NodeFacilities lent, Executor calls, BiConsumer<Object, ToChild> send) {
+  FacilityHost(NodeFacilities lent, BiConsumer<Object, ToChild> send) {
     this.lent = lent;
-    this.calls = calls;
     this.send = send;
     SlotPrograms beside = lent.programs();
-    this.programs =
-        beside == null ? null : new ProgramHost(beside, frame -> send.accept(new Object(), frame));
+    this.programs = beside == null ? null : new ProgramHost(beside, () -> child(new Object()));
   }
 
-  /** Which there are. */
-  ToChild.Lent lent() {
-    return new ToChild.Lent(
-        lent.keyValue() != null,
-        lent.configuration() != null,
-        lent.metrics() != null,
-        lent.members() != null,
-        programs != null,
-        lent.ports().provided().keySet());
+  /** The facilities that the child has; the others are refused. */
+  Set<Facility> lent() {
+    Map<Facility, @Nullable Object> all = new EnumMap<>(Facility.class);
+    all.putAll(lent.ports().provided());
+    all.put(Facility.KEY_VALUE, lent.keyValue());
+    all.put(Facility.CONFIGURATION, lent.configuration());
+    all.put(Facility.METRICS, lent.metrics());
+    all.put(Facility.MEMBERS, lent.members());
+    all.put(Facility.PROCESSES, programs);
+    all.values().removeIf(Objects::isNull);
+    return all.keySet();
+  }
+
+  /** The port that serves a facility. */
+  Object port(Facility facility) {
+    if (facility == Facility.PROCESSES) {
+      return present("programs", programs);
+    }
+    return FacilityPorts.declares(facility) ? this : lent.ports().port(facility);
+  }
+
+  /** The child's port; a call replaces one that is still queued under the same key. */
+  private FacilityPorts.Child child(Object key) {
+    return PortCalls.oneWay(
+        FacilityPorts.Child.class,
+        (method, arguments) -> send.accept(key, new ToChild.Invoke(method, arguments)));
   }
 
   /** Tells the settings, and again after each change: the child reads them without a call. */
@@ -82,108 +96,62 @@ final class FacilityHost implements AutoCloseable {
 
   // One at a time: else what was read first could be told last.
   private synchronized void tell(Configuration settings) {
-    send.accept(
-        new WatchedKey(SETTINGS, ""), new ToChild.Settings(HeldConfiguration.valuesOf(settings)));
+    child(new WatchedKey(SETTINGS, "")).settings(HeldConfiguration.valuesOf(settings));
   }
 
-  /** Answers a call, not on the calling thread. */
-  void call(long call, Ask ask) {
-    if (!permits.tryAcquire()) {
-      answer(
-          call,
-          new Reply.Failed(
-              ToChild.Kind.STATE,
-              "the slot has reached its limit of %d concurrent calls".formatted(ToNode.MAX_CALLS)));
-      return;
+  @Override
+  public Optional<KeyValueStore.Entry> get(String key) {
+    return store().get(key);
+  }
+
+  @Override
+  public List<KeyValueStore.Entry> list(long watch, String prefix) {
+    List<KeyValueStore.Entry> all = store().list(prefix);
+    long bytes = all.stream().mapToLong(each -> each.value().length + ENTRY_BYTES).sum();
+    int sent = 0;
+    while (bytes > MAX_PAGE_BYTES) {
+      KeyValueStore.Entry next = all.get(sent++);
+      child(new Object()).entryChanged(watch, next);
+      bytes -= next.value().length + ENTRY_BYTES;
     }
-    calls.execute(
-        () -> {
-          try {
-            answer(call, ask);
-          } finally {
-            permits.release();
-          }
-        });
+    return all.subList(sent, all.size());
   }
 
-  private void answer(long call, Ask ask) {
-    try {
-      if (ask instanceof Ask.ListEntries(String prefix)) {
-        list(call, store().list(prefix));
-      } else {
-        answer(call, reply(ask));
-      }
-    } catch (IllegalArgumentException e) {
-      answer(call, failed(ToChild.Kind.ARGUMENT, e));
-    } catch (UncheckedIOException e) {
-      answer(call, failed(ToChild.Kind.UNANSWERED, e));
-    } catch (RuntimeException e) {
-      answer(call, failed(ToChild.Kind.STATE, e));
-    }
+  @Override
+  public KeyValueStore.WriteResult put(String key, byte[] value, long expectedVersion) {
+    return store().put(key, value, expectedVersion);
   }
 
-  private static Reply failed(ToChild.Kind kind, RuntimeException failure) {
-    return new Reply.Failed(kind, String.valueOf(failure.getMessage()));
+  @Override
+  public KeyValueStore.WriteResult delete(String key, long expectedVersion) {
+    return store().delete(key, expectedVersion);
   }
 
-  private void answer(long call, Reply reply) {
-    send.accept(new Object(), new ToChild.Answer(call, reply));
+  @Override
+  public void watch(long watch, String prefix) {
+    keep(
+        watch,
+        store()
+            .watch(
+                prefix,
+                entry -> child(new WatchedKey(watch, entry.key())).entryChanged(watch, entry)));
   }
 
-  private void list(long call, List<KeyValueStore.Entry> all) {
-    List<KeyValueStore.Entry> page = new ArrayList<>();
-    int bytes = 0;
-    for (KeyValueStore.Entry each : all) {
-      int size = each.value().length + Parts.MAX_KEY_BYTES;
-      if (bytes + size > MAX_PAGE_BYTES) {
-        answer(call, new Reply.Entries(page, true));
-        page.clear();
-        bytes = 0;
-      }
-      page.add(each);
-      bytes += size;
-    }
-    answer(call, new Reply.Entries(page, false));
+  @Override
+  public Members.Member self() {
+    return members().self();
   }
 
-  private Reply reply(Ask ask) {
-    return switch (ask) {
-      case Ask.Get(String key) -> new Reply.Entries(store().get(key).stream().toList(), false);
-      case Ask.ListEntries(String prefix) ->
-          throw new IllegalStateException("a list is answered in pages");
-      case Ask.Put(String key, byte[] value, long version) ->
-          new Reply.Wrote(store().put(key, value, version));
-      case Ask.Delete(String key, long version) -> new Reply.Wrote(store().delete(key, version));
-      case Ask.Watch(long watch, String prefix) -> {
-        keep(
-            watch,
-            store()
-                .watch(
-                    prefix,
-                    entry ->
-                        send.accept(
-                            new WatchedKey(watch, entry.key()),
-                            new ToChild.Changed(watch, entry))));
-        yield new Reply.Done();
-      }
-      case Ask.WatchMembers(long watch) -> {
-        keep(
-            watch,
-            members()
-                .onChange(
-                    all ->
-                        send.accept(
-                            new WatchedKey(watch, ""), new ToChild.MembersChanged(watch, all))));
-        yield new Reply.Done();
-      }
-      case Ask.Self() -> new Reply.Nodes(List.of(members().self()));
-      case Ask.All() -> new Reply.Nodes(members().all());
-      case Ask.Figure(int figure, var kind, String name) -> {
-        figures.put(figure, figure(kind, name));
-        yield new Reply.Done();
-      }
-      case Ask.OfPrograms about -> present("programs", programs).reply(about);
-    };
+  @Override
+  public List<Members.Member> all() {
+    return members().all();
+  }
+
+  @Override
+  public void watchMembers(long watch) {
+    keep(
+        watch,
+        members().onChange(all -> child(new WatchedKey(watch, "")).membersChanged(watch, all)));
   }
 
   private void keep(long watch, Registration registration) {
@@ -200,35 +168,49 @@ final class FacilityHost implements AutoCloseable {
     }
   }
 
-  void unwatch(long watch) {
+  @Override
+  public void unwatch(long watch) {
     Optional.ofNullable(watches.remove(watch)).ifPresent(Registration::close);
   }
 
-  private Object figure(ToNode.FigureKind kind, String name) {
+  @Override
+  public void register(int figure, Kind kind, String name) {
     Metrics metrics = present("metrics", lent.metrics());
-    return switch (kind) {
-      case COUNTER -> metrics.counter(name);
-      case GAUGE -> metrics.gauge(name);
-      case TIMER -> metrics.timer(name);
-    };
+    figures.put(
+        Objects.checkIndex(figure, Metrics.MAX_METRICS),
+        switch (kind) {
+          case COUNTER -> metrics.counter(name);
+          case GAUGE -> metrics.gauge(name);
+          case TIMER -> metrics.timer(name);
+        });
   }
 
-  void count(int figure, long amount) {
+  @Override
+  public void count(int figure, long amount) {
     if (figures.get(figure) instanceof Metrics.Counter counter) {
-      counter.add(amount);
+      counter.add(notNegative(amount));
     }
   }
 
-  void level(int figure, double value) {
+  @Override
+  public void level(int figure, double value) {
     if (figures.get(figure) instanceof Metrics.Gauge gauge) {
       gauge.set(value);
     }
   }
 
-  void time(int figure, long nanos) {
+  @Override
+  public void time(int figure, long nanos) {
     if (figures.get(figure) instanceof Metrics.Timer timer) {
-      timer.record(Duration.ofNanos(nanos));
+      timer.record(Duration.ofNanos(notNegative(nanos)));
     }
+  }
+
+  private static long notNegative(long amount) {
+    if (amount < 0) {
+      throw new IllegalArgumentException("an amount is " + amount);
+    }
+    return amount;
   }
 
   private KeyValueStore store() {
@@ -246,10 +228,11 @@ final class FacilityHost implements AutoCloseable {
     return facility;
   }
 
-  /** Ends the watches, takes the figures away and leaves the programs to the next slot. */
+  /** Closes ports, watches and metrics, and leaves the programs to the next slot. */
   @Override
   public void close() {
     closed = true;
+    lent.ports().close();
     List.copyOf(watches.keySet()).forEach(this::unwatch);
     if (programs != null) {
       programs.close();

@@ -93,11 +93,10 @@ final class ProcessSlot implements LoadedSlot {
 
   ProcessSlot(Parts parts) {
     this.parts = parts;
-    this.lent =
-        new FacilityHost(parts.request().facilities(), parts.settings().calls(), this::send);
+    this.lent = new FacilityHost(parts.request().facilities(), this::send);
     ProcessTier.Settings settings = parts.settings();
     ChildLink link = new Link();
-    this.ports = new PortHost(parts.request().facilities().ports(), link);
+    this.ports = new PortHost(lent, settings.calls(), link);
     this.offers = new RemoteOffers(parts.request(), settings.services(), link);
     this.services = new ServiceHost(parts.request(), settings.services(), settings.calls(), link);
     this.progress = new LineBudget(parts.settings().nanos());
@@ -172,12 +171,7 @@ final class ProcessSlot implements LoadedSlot {
         }
       }
       case ToNode.Log(var level, String text) -> parts.log().line(level, text);
-      case ToNode.Call(long call, var ask) -> lent.call(call, ask);
       case ToNode.Invoke call -> ports.invoke(call);
-      case ToNode.Unwatch(long watch) -> lent.unwatch(watch);
-      case ToNode.Count(int figure, long amount) -> lent.count(figure, amount);
-      case ToNode.Level(int figure, double value) -> lent.level(figure, value);
-      case ToNode.Time(int figure, long nanos) -> lent.time(figure, nanos);
       case ToNode.Stopped() -> kill();
       case ToNode.Page(byte[] page) -> pages.add(page);
       case ToNode.Offered(long offer, String contract) -> offers.offered(offer, contract);
@@ -434,7 +428,6 @@ final class ProcessSlot implements LoadedSlot {
     String reason = broken.isEmpty() ? how : how + "; " + broken;
     offers.close(expected ? "it was withdrawn before it answered" : reason);
     services.close();
-    lent.close();
     ports.close();
     parts.held().close();
     deleteFiles();

@@ -23,14 +23,6 @@ public final class FrameReader {
     return frame.get() & 0xff;
   }
 
-  boolean flag() {
-    int value = small();
-    if (value > 1) {
-      throw new IllegalArgumentException("a flag is " + value);
-    }
-    return value == 1;
-  }
-
   long number() {
     need(Long.BYTES);
     return frame.getLong();

@@ -21,10 +21,6 @@ final class FrameWriter {
     return this;
   }
 
-  FrameWriter flag(boolean value) {
-    return small(value ? 1 : 0);
-  }
-
   FrameWriter number(long value) {
     room(Long.BYTES);
     ByteBuffer.wrap(bytes).putLong(length, value);

@@ -1,8 +1,6 @@
 package io.mycelium.runtime.process.protocol;
 
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.KeyValueStore;
-import io.mycelium.api.Members;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
@@ -14,7 +12,6 @@ import io.mycelium.runtime.services.ServiceAnswer;
 import io.mycelium.runtime.services.ServiceCall;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** What a node says to the process of a slot. */
@@ -29,32 +26,16 @@ public sealed interface ToChild {
       List<Path> jars,
       SlotStorage storage,
       RuntimeLimits limits,
-      Lent lent,
+      Set<Facility> lent,
       List<Contract> provides,
       List<Contract> requires)
       implements ToChild {
     /** Copies the lists. */
     public Load {
       jars = List.copyOf(jars);
+      lent = Set.copyOf(lent);
       provides = List.copyOf(provides);
       requires = List.copyOf(requires);
-    }
-  }
-
-  /** Which facilities the child has; the others are refused. */
-  record Lent(
-      boolean keyValue,
-      boolean configuration,
-      boolean metrics,
-      boolean members,
-      boolean programs,
-      Set<Facility> ports) {}
-
-  /** All settings of the component; told before it is loaded, and after each change. */
-  record Settings(Map<String, String> values) implements ToChild {
-    /** Copies the map. */
-    public Settings {
-      values = Map.copyOf(values);
     }
   }
 
@@ -71,19 +52,11 @@ public sealed interface ToChild {
   /** Stop the component in good order. */
   record Stop() implements ToChild {}
 
+  /** A one-way call of a method of {@link FacilityPorts.Child}. */
+  record Invoke(String method, byte[] arguments) implements ToChild {}
+
   /** The answer to a call. */
   record Answer(long call, Reply reply) implements ToChild {}
-
-  /** An entry that a watch sees. */
-  record Changed(long watch, KeyValueStore.Entry entry) implements ToChild {}
-
-  /** The nodes as a watch sees them. */
-  record MembersChanged(long watch, List<Members.Member> members) implements ToChild {
-    /** Copies the list. */
-    public MembersChanged {
-      members = List.copyOf(members);
-    }
-  }
 
   /** A part of a value that is too long for one frame; the frame with its end follows. */
   record Page(byte[] bytes) implements ToChild {}
@@ -97,49 +70,10 @@ public sealed interface ToChild {
   /** The answer to a call that the child has made. */
   record ServiceAnswered(long call, ServiceAnswer what) implements ToChild {}
 
-  /** A program has ended. */
-  record ProgramExited(long program, int status) implements ToChild {}
-
-  /** A program that runs beside the process. */
-  record ProgramIs(long program, TaskId task, long pid) {}
-
   /** What a call can be answered with. */
   sealed interface Reply {
-    /** Entries; more frames follow for the same call if so said. */
-    record Entries(List<KeyValueStore.Entry> entries, boolean more) implements Reply {
-      /** Copies the list. */
-      public Entries {
-        entries = List.copyOf(entries);
-      }
-    }
-
-    /** What a write did. */
-    record Wrote(KeyValueStore.WriteResult result) implements Reply {}
-
-    /** Nodes. */
-    record Nodes(List<Members.Member> members) implements Reply {
-      /** Copies the list. */
-      public Nodes {
-        members = List.copyOf(members);
-      }
-    }
-
-    /** Programs, each once. */
-    record Programs(List<ProgramIs> programs) implements Reply {
-      /** Copies the list. */
-      public Programs {
-        programs = List.copyOf(programs);
-      }
-    }
-
-    /** What is kept for a program. */
-    record State(byte[] state) implements Reply {}
-
     /** The result of a port's method. */
     record Value(byte[] bytes) implements Reply {}
-
-    /** It is done. */
-    record Done() implements Reply {}
 
     /** It has failed. */
     record Failed(Kind kind, String text) implements Reply {}

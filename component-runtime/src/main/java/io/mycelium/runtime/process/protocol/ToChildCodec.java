@@ -3,7 +3,6 @@ package io.mycelium.runtime.process.protocol;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
-import io.mycelium.api.Processes;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -24,23 +23,14 @@ public final class ToChildCodec {
   private static final int CANCEL = 3;
   private static final int STOP = 4;
   private static final int ANSWER = 5;
-  private static final int CHANGED = 6;
-  private static final int MEMBERS_CHANGED = 7;
+  private static final int INVOKE = 6;
   private static final int PAGE = 8;
   private static final int SERVICE_CALLED = 9;
   private static final int SERVICE_CANCELLED = 10;
   private static final int SERVICE_ANSWERED = 11;
   private static final int DEFER = 12;
-  private static final int PROGRAM_EXITED = 13;
-  private static final int SETTINGS = 14;
 
-  private static final int ENTRIES = 1;
-  private static final int WROTE = 2;
-  private static final int NODES = 3;
-  private static final int DONE = 4;
   private static final int FAILED = 5;
-  private static final int PROGRAMS = 6;
-  private static final int STATE = 7;
   private static final int VALUE = 8;
 
   private static final int MAX_PATH_BYTES = 4096;
@@ -51,11 +41,6 @@ public final class ToChildCodec {
   public static ByteBuffer encode(ToChild frame) {
     return switch (frame) {
       case ToChild.Load load -> load(load).done();
-      case ToChild.Settings(var values) -> {
-        FrameWriter out = new FrameWriter(SETTINGS);
-        Parts.settings(out, values);
-        yield out.done();
-      }
       case ToChild.Run(long run, TaskId task, long attempt, String operation, byte[] input) ->
           new FrameWriter(RUN)
               .number(run)
@@ -73,18 +58,8 @@ public final class ToChildCodec {
         reply(out, reply);
         yield out.done();
       }
-      case ToChild.Changed(long watch, var entry) -> {
-        FrameWriter out = new FrameWriter(CHANGED).number(watch);
-        Parts.entry(out, entry);
-        yield out.done();
-      }
-      case ToChild.MembersChanged(long watch, var members) -> {
-        FrameWriter out = new FrameWriter(MEMBERS_CHANGED).number(watch);
-        Parts.members(out, members);
-        yield out.done();
-      }
-      case ToChild.ProgramExited(long program, int status) ->
-          new FrameWriter(PROGRAM_EXITED).number(program).number(status).done();
+      case ToChild.Invoke(String method, byte[] arguments) ->
+          new FrameWriter(INVOKE).text(method).bytes(arguments).done();
       case ToChild.Page(byte[] bytes) -> new FrameWriter(PAGE).bytes(bytes).done();
       case ToChild.ServiceCalled(long call, long offer, var what) -> {
         FrameWriter out = new FrameWriter(SERVICE_CALLED).number(call).number(offer);
@@ -108,7 +83,6 @@ public final class ToChildCodec {
     ToChild frame =
         switch (type) {
           case LOAD -> load(in);
-          case SETTINGS -> new ToChild.Settings(Parts.settings(in));
           case RUN ->
               new ToChild.Run(
                   in.number(),
@@ -120,9 +94,8 @@ public final class ToChildCodec {
           case DEFER -> new ToChild.Defer(in.number(), Version.parse(in.text(Version.MAX_LENGTH)));
           case STOP -> new ToChild.Stop();
           case ANSWER -> new ToChild.Answer(in.number(), reply(in));
-          case CHANGED -> new ToChild.Changed(in.number(), Parts.entry(in));
-          case MEMBERS_CHANGED -> new ToChild.MembersChanged(in.number(), Parts.members(in));
-          case PROGRAM_EXITED -> new ToChild.ProgramExited(in.number(), (int) in.number());
+          case INVOKE ->
+              new ToChild.Invoke(in.text(MAX_NAME_BYTES), in.bytes(FrameReader.MAX_FRAME_BYTES));
           case PAGE -> new ToChild.Page(in.bytes(ServiceParts.MAX_PAGE_BYTES));
           case SERVICE_CALLED ->
               new ToChild.ServiceCalled(in.number(), in.number(), ServiceParts.call(in));
@@ -148,10 +121,8 @@ public final class ToChildCodec {
     Parts.time(out, limits.stop());
     Parts.time(out, limits.interrupted());
     Parts.time(out, limits.progressInterval());
-    ToChild.Lent lent = load.lent();
-    var _ = out.flag(lent.keyValue()).flag(lent.configuration()).flag(lent.metrics());
-    var _ = out.flag(lent.members()).flag(lent.programs()).count(lent.ports().size());
-    lent.ports().forEach(out::choice);
+    var _ = out.count(load.lent().size());
+    load.lent().forEach(out::choice);
     ServiceParts.contracts(out, load.provides());
     ServiceParts.contracts(out, load.requires());
     return out;
@@ -167,7 +138,7 @@ public final class ToChildCodec {
         jars(in),
         new SlotStorage(path(in), in.number(), path(in), in.number()),
         limits(in),
-        new ToChild.Lent(in.flag(), in.flag(), in.flag(), in.flag(), in.flag(), ports(in)),
+        ports(in),
         ServiceParts.contracts(in),
         ServiceParts.contracts(in));
   }
@@ -206,17 +177,7 @@ public final class ToChildCodec {
 
   private static void reply(FrameWriter out, ToChild.Reply reply) {
     switch (reply) {
-      case ToChild.Reply.Entries(var entries, boolean more) -> {
-        out.small(ENTRIES).flag(more);
-        Parts.entries(out, entries);
-      }
-      case ToChild.Reply.Wrote(var result) -> Parts.result(out.small(WROTE), result);
-      case ToChild.Reply.Nodes(var members) -> Parts.members(out.small(NODES), members);
-      case ToChild.Reply.Programs(var programs) ->
-          ProgramParts.programs(out.small(PROGRAMS), programs);
-      case ToChild.Reply.State(byte[] state) -> out.small(STATE).bytes(state);
       case ToChild.Reply.Value(byte[] bytes) -> out.small(VALUE).bytes(bytes);
-      case ToChild.Reply.Done() -> out.small(DONE);
       case ToChild.Reply.Failed(var kind, String text) -> out.small(FAILED).choice(kind).text(text);
     }
   }
@@ -224,16 +185,7 @@ public final class ToChildCodec {
   private static ToChild.Reply reply(FrameReader in) {
     int kind = in.small();
     return switch (kind) {
-      case ENTRIES -> {
-        boolean more = in.flag();
-        yield new ToChild.Reply.Entries(Parts.entries(in), more);
-      }
-      case WROTE -> new ToChild.Reply.Wrote(Parts.result(in));
-      case NODES -> new ToChild.Reply.Nodes(Parts.members(in));
-      case PROGRAMS -> new ToChild.Reply.Programs(ProgramParts.programs(in));
-      case STATE -> new ToChild.Reply.State(in.bytes(Processes.MAX_STATE_BYTES));
-      case VALUE -> new ToChild.Reply.Value(in.bytes(ToNode.MAX_VALUE_BYTES));
-      case DONE -> new ToChild.Reply.Done();
+      case VALUE -> new ToChild.Reply.Value(in.bytes(FacilityPorts.MAX_VALUE_BYTES));
       case FAILED ->
           new ToChild.Reply.Failed(in.choice(ToChild.Kind.values()), in.text(Parts.MAX_TEXT_BYTES));
       default -> throw new IllegalArgumentException("an answer is of kind " + kind);

@@ -1,24 +1,19 @@
 package io.mycelium.runtime.process.protocol;
 
 import io.mycelium.api.NotAvailableException.Facility;
-import io.mycelium.api.Processes;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.services.ServiceAnswer;
 import io.mycelium.runtime.services.ServiceCall;
-import java.time.Duration;
 
 /** What the process of a slot says to its node. */
 public sealed interface ToNode {
-  /** The most calls of one slot at a time; the child waits before it makes more. */
-  int MAX_CALLS = 64;
-
-  /** The same for calls of ports: a read and a write may block on each stream. */
+  /** The most calls of ports at a time; a read and a write may block on each stream. */
   int MAX_INVOCATIONS = 4096;
 
-  /** The most bytes of the arguments, and of the result, of a port's method. */
-  int MAX_VALUE_BYTES = 128 * 1024;
+  /** The number of a call that gets no answer; such calls run in the order of their frames. */
+  long ONE_WAY = 0;
 
   /** The first frame: what proves that the child is the one that was started. */
   record Hello(int protocol, String mark) implements ToNode {}
@@ -50,23 +45,8 @@ public sealed interface ToNode {
   /** A line for the log of the node. */
   record Log(NodeFacilities.Level level, String text) implements ToNode {}
 
-  /** A call that is answered under its number. */
-  record Call(long call, Ask ask) implements ToNode {}
-
   /** A call of a port's method, answered under its number. */
   record Invoke(long call, Facility facility, String method, byte[] arguments) implements ToNode {}
-
-  /** A watch is not wanted any more. */
-  record Unwatch(long watch) implements ToNode {}
-
-  /** Adds to a counter. */
-  record Count(int figure, long amount) implements ToNode {}
-
-  /** Sets a gauge. */
-  record Level(int figure, double value) implements ToNode {}
-
-  /** Records a time. */
-  record Time(int figure, long nanos) implements ToNode {}
 
   /** The component is stopped; nothing follows. */
   record Stopped() implements ToNode {}
@@ -88,65 +68,4 @@ public sealed interface ToNode {
 
   /** The answer to a call that the node has made. */
   record ServiceAnswered(long call, ServiceAnswer what) implements ToNode {}
-
-  /** What can be called. */
-  sealed interface Ask {
-    /** One entry. */
-    record Get(String key) implements Ask {}
-
-    /** The entries under a prefix. */
-    record ListEntries(String prefix) implements Ask {}
-
-    /** A write. */
-    record Put(String key, byte[] value, long expectedVersion) implements Ask {}
-
-    /** A removal. */
-    record Delete(String key, long expectedVersion) implements Ask {}
-
-    /** A watch of entries. */
-    record Watch(long watch, String prefix) implements Ask {}
-
-    /** A watch of the nodes. */
-    record WatchMembers(long watch) implements Ask {}
-
-    /** This node. */
-    record Self() implements Ask {}
-
-    /** All nodes. */
-    record All() implements Ask {}
-
-    /** A figure under this number from now on. */
-    record Figure(int figure, FigureKind kind, String name) implements Ask {}
-
-    /** What concerns programs beside the process; they are known by numbers of the node. */
-    sealed interface OfPrograms extends Ask {}
-
-    /** A new program; answered with it. */
-    record StartProgram(Processes.Spec spec) implements OfPrograms {}
-
-    /** The programs that earlier slots have left; answered with those that are taken. */
-    record AdoptPrograms() implements OfPrograms {}
-
-    /** What is kept for a program. */
-    record ProgramState(long program) implements OfPrograms {}
-
-    /** Keeps something else for it. */
-    record KeepState(long program, byte[] state) implements OfPrograms {}
-
-    /** Its exit is to be told. */
-    record WatchExit(long program) implements OfPrograms {}
-
-    /** Ends it; answered when it has ended, or was killed after the grace. */
-    record StopProgram(long program, Duration grace) implements OfPrograms {}
-  }
-
-  /** The kinds of figures. */
-  enum FigureKind {
-    /** Only grows. */
-    COUNTER,
-    /** Goes up and down. */
-    GAUGE,
-    /** How long something takes. */
-    TIMER
-  }
 }

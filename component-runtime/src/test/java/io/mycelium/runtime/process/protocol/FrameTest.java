@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Configuration;
-import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NotAvailableException.Facility;
-import io.mycelium.api.Processes;
 import io.mycelium.api.Services;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -18,13 +16,13 @@ import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.SlotStorage;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.process.host.ProcessFixture;
-import io.mycelium.runtime.process.protocol.ToNode.Ask;
 import io.mycelium.runtime.services.Contract;
+import io.mycelium.runtime.services.PortCalls;
 import io.mycelium.runtime.services.ServiceAnswer;
 import io.mycelium.runtime.services.ServiceCall;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +31,6 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class FrameTest {
-  private static final KeyValueStore.Entry ENTRY =
-      new KeyValueStore.Entry("a/1", new byte[] {1, 2}, 3, false);
   private static final ServiceCall CALL =
       new ServiceCall("tell", List.of("int", "acme.Clock$Ask"), new byte[] {1, 2});
   private static final List<ToChild> TO_CHILD =
@@ -48,28 +44,16 @@ class FrameTest {
               List.of(Path.of("/a/b.jar")),
               new SlotStorage(Path.of("/s"), 1, Path.of("/d"), 2),
               RuntimeLimits.DEFAULTS,
-              new ToChild.Lent(true, false, true, false, true, Set.of(Facility.AUDIT)),
+              Set.of(Facility.AUDIT),
               List.of(new Contract("acme.Clock", VersionRange.parse("1.2.0"))),
               List.of(new Contract("acme.Other", VersionRange.parse("[,2.0.0)")))),
           new ToChild.Run(1, new TaskId("t"), 2, "search", new byte[] {5}),
-          new ToChild.Settings(Map.of("greeting", "Grüezi", "empty", "")),
           new ToChild.Cancel(1),
           new ToChild.Defer(3, Version.parse("2.0.0")),
           new ToChild.Stop(),
-          new ToChild.Answer(1, new ToChild.Reply.Entries(List.of(ENTRY), true)),
-          new ToChild.Answer(2, new ToChild.Reply.Wrote(new KeyValueStore.WriteResult.Written(4))),
-          new ToChild.Answer(3, new ToChild.Reply.Wrote(new KeyValueStore.WriteResult.Conflict(5))),
-          new ToChild.Answer(4, new ToChild.Reply.Nodes(List.of(ProcessFixture.member("a")))),
-          new ToChild.Answer(
-              5,
-              new ToChild.Reply.Programs(List.of(new ToChild.ProgramIs(1, new TaskId("t"), 4711)))),
-          new ToChild.Answer(5, new ToChild.Reply.State(new byte[] {3})),
+          new ToChild.Invoke("exited", new byte[] {1}),
           new ToChild.Answer(5, new ToChild.Reply.Value(new byte[] {4})),
-          new ToChild.ProgramExited(1, -143),
-          new ToChild.Answer(5, new ToChild.Reply.Done()),
           new ToChild.Answer(6, new ToChild.Reply.Failed(ToChild.Kind.UNANSWERED, "no")),
-          new ToChild.Changed(1, ENTRY),
-          new ToChild.MembersChanged(2, List.of(ProcessFixture.member("b"))),
           new ToChild.Page(new byte[] {1}),
           new ToChild.ServiceCalled(1, 2, CALL),
           new ToChild.ServiceCancelled(1),
@@ -90,33 +74,6 @@ class FrameTest {
           new ToNode.Ended(1, new TaskOutcome.Failed("no")),
           new ToNode.Ended(1, new TaskOutcome.Cancelled()),
           new ToNode.Log(NodeFacilities.Level.WARN, "line"),
-          new ToNode.Call(1, new Ask.Get("k")),
-          new ToNode.Call(2, new Ask.ListEntries("k/")),
-          new ToNode.Call(3, new Ask.Put("k", new byte[] {1}, 2)),
-          new ToNode.Call(4, new Ask.Delete("k", 2)),
-          new ToNode.Call(5, new Ask.Watch(1, "k/")),
-          new ToNode.Call(6, new Ask.WatchMembers(2)),
-          new ToNode.Call(7, new Ask.Self()),
-          new ToNode.Call(8, new Ask.All()),
-          new ToNode.Call(9, new Ask.Figure(0, ToNode.FigureKind.TIMER, "took_seconds")),
-          new ToNode.Call(
-              10,
-              new Ask.StartProgram(
-                  new Processes.Spec(
-                      new TaskId("t"),
-                      List.of("sleep", "1"),
-                      Map.of("PATH", "/bin"),
-                      Path.of("/d"),
-                      1 << 20))),
-          new ToNode.Call(11, new Ask.AdoptPrograms()),
-          new ToNode.Call(12, new Ask.ProgramState(1)),
-          new ToNode.Call(13, new Ask.KeepState(1, new byte[] {1})),
-          new ToNode.Call(14, new Ask.WatchExit(1)),
-          new ToNode.Call(15, new Ask.StopProgram(1, Duration.ofSeconds(1))),
-          new ToNode.Unwatch(1),
-          new ToNode.Count(0, 5),
-          new ToNode.Level(1, 0.5),
-          new ToNode.Time(2, 7),
           new ToNode.Stopped(),
           new ToNode.Page(new byte[] {1}),
           new ToNode.Offered(1, "acme.Clock"),
@@ -199,9 +156,7 @@ class FrameTest {
   @Test
   void frame_withAFractionOrAmountThatCanNotBe_isRefused() {
     refused(new ToNode.Progress(1, Double.NaN, ""), "a fraction is NaN");
-    refused(new ToNode.Count(0, -1), "an amount is -1");
     refused(new ToNode.Deferred(1, -1), "an amount is -1");
-    refused(new ToNode.Count(ToNodeCodec.MAX_FIGURES, 1), "limit is 255");
     refused(new ToNode.Line(1, "x".repeat(Parts.MAX_TEXT_BYTES + 1)), "the limit is 16384");
   }
 
@@ -214,10 +169,17 @@ class FrameTest {
           "€".repeat(Configuration.MAX_VALUE_LENGTH));
     }
 
-    ByteBuffer frame = ToChildCodec.encode(new ToChild.Settings(settings));
+    List<ToChild> sent = new ArrayList<>();
+    PortCalls.oneWay(
+            FacilityPorts.Child.class,
+            (method, arguments) -> sent.add(new ToChild.Invoke(method, arguments)))
+        .settings(settings);
+    ByteBuffer frame = ToChildCodec.encode(sent.getFirst());
 
     assertThat(frame.remaining()).isLessThanOrEqualTo(FrameReader.MAX_FRAME_BYTES);
-    assertThat(ToChildCodec.decode(body(frame))).isEqualTo(new ToChild.Settings(settings));
+    assertThat(ToChildCodec.decode(body(frame)))
+        .usingRecursiveComparison()
+        .isEqualTo(sent.getFirst());
   }
 
   private static void refused(ToNode frame, String why) {
