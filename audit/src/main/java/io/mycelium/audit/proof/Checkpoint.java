@@ -5,9 +5,8 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cbor.CborReader;
 import io.mycelium.distribution.cbor.CborWriter;
 import io.mycelium.distribution.reputation.NodeSignature;
+import io.mycelium.fleet.routes.AuditApi.CheckpointFacts;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * A node's statement of the Merkle root over the first events of the feed.
@@ -64,14 +63,8 @@ public record Checkpoint(
   }
 
   /** For JSON. */
-  Map<String, Object> facts() {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("node", node.value());
-    facts.put("events", size);
-    facts.put("index", last.index());
-    facts.put("merkle-root", root.hex());
-    facts.put("at", time.toString());
-    return facts;
+  CheckpointFacts.Signed facts() {
+    return new CheckpointFacts.Signed(node.value(), size, last.index(), root.hex(), time);
   }
 
   @Override

@@ -8,6 +8,8 @@ import io.mycelium.fleet.api.ExportOrder;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.AuditApi.CheckpointFacts;
+import io.mycelium.fleet.routes.AuditApi.CheckpointReportFacts;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.StoredRow;
@@ -20,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -57,16 +58,15 @@ public record JournalProof(
             .map(node -> shown(node.verified(trust)))
             .sorted(Comparator.comparing(Resource::name))
             .toList();
-    return new Report(Map.of("notes", collected.notes()), nodes);
+    return new Report(new CheckpointReportFacts(collected.notes()).fields(), nodes);
   }
 
   private static Resource shown(NodeCheckpoints.Verified node) {
-    Map<String, Object> facts = new LinkedHashMap<>(Map.of("node", node.node().value()));
-    if (!node.checkpoints().isEmpty()) {
-      facts.putAll(node.checkpoints().getLast().facts());
-    }
-    facts.put("alarm", Verdict.printable(node.alarm()));
-    return new Resource(node.node().value(), facts);
+    String id = node.node().value();
+    CheckpointFacts alarm = new CheckpointFacts.Alarm(id, Verdict.printable(node.alarm()));
+    return Resource.of(
+            id, node.checkpoints().isEmpty() ? alarm : node.checkpoints().getLast().facts())
+        .with(alarm);
   }
 
   @Override

@@ -1,7 +1,8 @@
 package io.mycelium.audit.proof;
 
+import io.mycelium.fleet.routes.AuditApi.LogPosition;
+import io.mycelium.fleet.routes.AuditApi.LogVerdict;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -40,36 +41,27 @@ public record Verdict(
 
   /** For JSON; {@code summary} is the same in sentences. */
   public Map<String, Object> facts() {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("intact", fault == null);
-    facts.put("fleet", trust.fleet());
-    facts.put("root", trust.root().id().hex());
-    facts.put("authority", trust.authorityDigest().hex());
-    facts.put("events", events);
-    facts.put("omitted", omitted);
-    if (fault != null) {
-      facts.put("wrong", withEvent("reason", fault.reason(), fault.event()));
-    } else {
-      facts.put("unproven", withEvent("events", unproven(), firstUnproven));
-    }
-    if (lastGood != null) {
-      facts.put("last-good-checkpoint", lastGood.facts());
-    }
-    facts.put("summary", summary().stream().map(Verdict::printable).toList());
-    facts.put("notes", notes.stream().map(Verdict::printable).toList());
-    return facts;
+    return new LogVerdict(
+            fault == null,
+            trust.fleet(),
+            trust.root().id().hex(),
+            trust.authorityDigest().hex(),
+            events,
+            omitted,
+            fault == null ? null : position(fault.reason(), null, fault.event()),
+            fault == null ? position(null, unproven(), firstUnproven) : null,
+            lastGood == null ? null : lastGood.facts(),
+            summary().stream().map(Verdict::printable).toList(),
+            notes.stream().map(Verdict::printable).toList())
+        .fields();
   }
 
-  private static Map<String, Object> withEvent(String key, Object value, @Nullable EventName at) {
-    Map<String, Object> facts = new LinkedHashMap<>(Map.of(key, value));
-    if (at != null && !at.entity().isEmpty()) {
-      facts.put("entity", at.entity());
-      facts.put("number", at.number());
-    }
-    if (at != null && at.index() != 0) {
-      facts.put("index", at.index());
-    }
-    return facts;
+  private static LogPosition position(
+      @Nullable String reason, @Nullable Long events, @Nullable EventName at) {
+    Long index = at == null || at.index() == 0 ? null : at.index();
+    return at == null || at.entity().isEmpty()
+        ? new LogPosition(reason, events, null, null, index)
+        : new LogPosition(reason, events, at.entity(), at.number(), index);
   }
 
   private List<String> summary() {

@@ -25,6 +25,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.audit.views.DownloadView;
 import io.mycelium.audit.views.RecordedViews;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
@@ -33,13 +34,13 @@ import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.AuditApi.CauseStepFacts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -213,8 +214,8 @@ final class CauseChain {
       Recorded<ComponentEvent, ComponentState> recorded = entry.recorded();
       versions.computeIfAbsent(id.component(), _ -> new TreeSet<>()).add(version);
       Map<String, Object> facts = add(recorded, Sentences.ofInstance(id, version, recorded));
-      facts.put("node", id.node().value());
-      facts.put("release", id.component() + "@" + version);
+      facts.putAll(
+          new CauseStepFacts.Subject(id.node().value(), id.component() + "@" + version).fields());
       TaskId task = recorded.envelope().cause().task();
       switch (recorded.event()) {
         case ComponentEvent.BundleCached cached -> putEvidence(facts, cached.evidence());
@@ -242,9 +243,13 @@ final class CauseChain {
   }
 
   private static void putEvidence(Map<String, Object> facts, AgentReport.BundleEvidence evidence) {
-    facts.put("publisher", evidence.key().hex());
-    facts.put("root", evidence.root().hex());
-    facts.put("sources", RecordedViews.sources(evidence.sources()));
+    facts.putAll(
+        new CauseStepFacts.Evidence(
+                evidence.key().hex(),
+                null,
+                evidence.root().hex(),
+                DownloadView.sources(evidence.sources()))
+            .fields());
   }
 
   /** Who submitted a task, and its last placement on a node by a time. */
@@ -331,7 +336,7 @@ final class CauseChain {
                 String text =
                     "The fleet declared node %s (incarnation %d) lost."
                         .formatted(node, incarnation);
-                add(recorded, text).put("node", node.value());
+                add(recorded, text).putAll(new CauseStepFacts.Subject(node.value(), null).fields());
               }
             });
   }
@@ -368,33 +373,29 @@ final class CauseChain {
             .formatted(
                 Sentences.who(append.cause()), did, index, String.join(" and key ", signers));
     Map<String, Object> facts = add(append.feedIndex(), append.time(), append.cause(), text);
-    facts.put("entity", PastReleases.ENTITY);
-    facts.put("number", index);
-    facts.put("type", "release-log.appended");
-    facts.put("release", name);
-    facts.put("publisher", manifest.publisher().hex());
-    facts.put("signers", signers);
-    facts.put("root", manifest.root().hex());
+    facts.putAll(
+        new CauseStepFacts.Source(PastReleases.ENTITY, index, "release-log.appended").fields());
+    facts.putAll(new CauseStepFacts.Subject(null, name).fields());
+    facts.putAll(
+        new CauseStepFacts.Evidence(
+                manifest.publisher().hex(), signers, manifest.root().hex(), null)
+            .fields());
   }
 
   private Map<String, Object> add(Recorded<?, ?> recorded, String text) {
     Envelope envelope = recorded.envelope();
     Map<String, Object> facts = add(recorded.index(), envelope.time(), envelope.cause(), text);
-    facts.put("entity", envelope.persistenceId());
-    facts.put("number", envelope.sequenceNr());
-    facts.put("type", envelope.payload().type());
+    facts.putAll(
+        new CauseStepFacts.Source(
+                envelope.persistenceId(), envelope.sequenceNr(), envelope.payload().type())
+            .fields());
     return facts;
   }
 
   private Map<String, Object> add(long index, HybridTime at, Cause cause, String text) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("index", index);
-    facts.put("at", at.wall().toString());
-    facts.put("says", text);
-    facts.put("principal", cause.principal());
-    if (cause.task() != null) {
-      facts.put("task", cause.task().value());
-    }
+    String task = cause.task() == null ? null : cause.task().value();
+    Map<String, Object> facts =
+        new CauseStepFacts.Sentence(index, at.wall(), text, cause.principal(), task).fields();
     if (steps.size() < MAX_STEPS) {
       steps.putIfAbsent(index, new Step(at, index, facts));
     } else {

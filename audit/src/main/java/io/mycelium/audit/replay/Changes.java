@@ -3,6 +3,7 @@ package io.mycelium.audit.replay;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.AuditApi.ChangeFacts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,10 +40,7 @@ final class Changes {
     Set<String> keys = new LinkedHashSet<>(is.keySet());
     keys.addAll(was.keySet());
     keys.removeIf(key -> Objects.equals(was.get(key), is.get(key)));
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("kind", kind.path());
-    facts.put("resource", name);
-    facts.put("change", was.isEmpty() ? "added" : is.isEmpty() ? "removed" : "changed");
+    String change = was.isEmpty() ? "added" : is.isEmpty() ? "removed" : "changed";
     String details =
         kind.columns().stream()
             .skip(1)
@@ -54,10 +52,15 @@ final class Changes {
                         ? key + " " + cell(is.isEmpty() ? was : is, key)
                         : "%s %s -> %s".formatted(key, cell(was, key), cell(is, key)))
             .collect(Collectors.joining(", "));
-    facts.put("details", details.isEmpty() ? String.join(", ", keys) : details);
-    facts.put("before", only(keys, was));
-    facts.put("after", only(keys, is));
-    return new Resource(name, facts);
+    return Resource.of(
+        name,
+        new ChangeFacts(
+            kind.path(),
+            name,
+            change,
+            details.isEmpty() ? String.join(", ", keys) : details,
+            only(keys, was),
+            only(keys, is)));
   }
 
   private static String cell(Map<String, Object> facts, String key) {

@@ -8,15 +8,19 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.AuditApi.Diff;
+import io.mycelium.fleet.routes.AuditApi.Explanation;
+import io.mycelium.fleet.routes.AuditApi.FleetAt;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,36 +61,35 @@ public final class JournalAudit implements FleetAudit {
     try {
       History history = new History(journal, progress);
       Set<String> notes = new LinkedHashSet<>();
-      Map<String, Object> answer =
+      ApiRecord answer =
           switch (query) {
             case AuditQuery.At at -> at(history, at, notes);
             case AuditQuery.Diff diff -> diff(history, diff, notes);
             case AuditQuery.WhyTask(TaskId task, Instant time) -> {
               CauseChain chain = chain(history, time, notes);
               String id = Lookup.task(history, task.value(), time);
-              yield why(id, time, chain.ofTask(id), chain);
+              yield why(id, time, chain.ofTask(id), chain, notes);
             }
             case AuditQuery.WhyNode(String node, Instant time) -> {
               CauseChain chain = chain(history, time, notes);
               NodeId id = Lookup.node(history, node, time);
-              yield why(id.value(), time, chain.ofNode(id), chain);
+              yield why(id.value(), time, chain.ofNode(id), chain, notes);
             }
             case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) -> {
               CauseChain chain = chain(history, time, notes);
               InstanceId id = Lookup.instance(history, node, component, time);
-              yield why(id.toString(), time, chain.ofInstance(id), chain);
+              yield why(id.toString(), time, chain.ofInstance(id), chain, notes);
             }
             case AuditQuery.WhyResident(ResidentName resident, Instant time) -> {
               CauseChain chain = chain(history, time, notes);
-              yield why(resident.value(), time, chain.ofResident(resident), chain);
+              yield why(resident.value(), time, chain.ofResident(resident), chain, notes);
             }
             case AuditQuery.WhatIf whatIf -> {
               history.requireBegun(whatIf.time());
               yield WhatIfReplay.answer(history, whatIf, notes);
             }
           };
-      answer.put("notes", List.copyOf(notes));
-      return answer;
+      return answer.fields();
     } catch (JournalUnavailableException e) {
       throw new AuditException(
           Outcome.Reason.UNAVAILABLE, "the event log can't be reached: " + e.getMessage(), e);
@@ -101,19 +104,23 @@ public final class JournalAudit implements FleetAudit {
     }
   }
 
-  private Map<String, Object> at(History history, AuditQuery.At query, Set<String> notes) {
+  private FleetAt at(History history, AuditQuery.At query, Set<String> notes) {
     PastFleet fleet = fleet(history, query.time(), notes);
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("time", query.time().toString());
+    Map<ResourceKind, List<Resource>> lists = new EnumMap<>(ResourceKind.class);
     for (ResourceKind kind : query.kinds()) {
-      answer.put(
-          kind.path(),
-          query.name().isEmpty() ? fleet.list(kind) : List.of(fleet.one(kind, query.name())));
+      lists.put(
+          kind, query.name().isEmpty() ? fleet.list(kind) : List.of(fleet.one(kind, query.name())));
     }
-    return answer;
+    return new FleetAt(
+        query.time(),
+        lists.get(ResourceKind.NODES),
+        lists.get(ResourceKind.INSTANCES),
+        lists.get(ResourceKind.TASKS),
+        lists.get(ResourceKind.RELEASES),
+        List.copyOf(notes));
   }
 
-  private Map<String, Object> diff(History history, AuditQuery.Diff query, Set<String> notes) {
+  private Diff diff(History history, AuditQuery.Diff query, Set<String> notes) {
     PastFleet before = fleet(history, query.from(), notes);
     PastFleet after = fleet(history, query.to(), notes);
     List<String> tasks = after.taskIdsChangedSince(query.from());
@@ -124,11 +131,7 @@ public final class JournalAudit implements FleetAudit {
               ? Changes.between(kind, before.tasks(tasks), after.tasks(tasks))
               : Changes.between(kind, before.list(kind), after.list(kind)));
     }
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("from", query.from().toString());
-    answer.put("to", query.to().toString());
-    answer.put("items", changes);
-    return answer;
+    return new Diff(query.from(), query.to(), changes, List.copyOf(notes));
   }
 
   private CauseChain chain(History history, Instant time, Set<String> notes) {
@@ -136,14 +139,9 @@ public final class JournalAudit implements FleetAudit {
     return new CauseChain(history, PastReleases.at(history, known.get(), time), time, notes);
   }
 
-  private static Map<String, Object> why(
-      String subject, Instant time, String summary, CauseChain chain) {
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("subject", subject);
-    answer.put("time", time.toString());
-    answer.put("summary", summary);
-    answer.put("items", chain.steps());
-    return answer;
+  private static Explanation why(
+      String subject, Instant time, String summary, CauseChain chain, Set<String> notes) {
+    return new Explanation(subject, time, summary, chain.steps(), List.copyOf(notes));
   }
 
   private PastFleet fleet(History history, Instant time, Set<String> notes) {

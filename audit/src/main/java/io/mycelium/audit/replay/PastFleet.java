@@ -10,12 +10,14 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.views.RecordedViews;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.InstanceFacts;
+import io.mycelium.fleet.routes.NodeFacts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +27,9 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The nodes, instances, tasks and releases at one time. */
 final class PastFleet {
@@ -79,7 +83,11 @@ final class PastFleet {
         .forEach(
             (id, node) ->
                 nodes.add(
-                    shown(Kind.NODE, id.value(), state -> RecordedViews.node(id, node, state))));
+                    shown(
+                        Kind.NODE,
+                        id.value(),
+                        state -> RecordedViews.node(id, node, state),
+                        created -> new NodeFacts.Origin(null, created))));
     return nodes;
   }
 
@@ -98,22 +106,22 @@ final class PastFleet {
   }
 
   private Resource instance(InstanceId id) {
-    return shown(Kind.INSTANCE, id.toString(), state -> RecordedViews.instance(id, state));
+    return shown(
+        Kind.INSTANCE,
+        id.toString(),
+        state -> RecordedViews.instance(id, state),
+        InstanceFacts.Origin::new);
   }
 
   /** The view of an entity, with the time of its first event. */
   private <E, S extends Folding<E, S>> Resource shown(
-      Kind<E, S> kind, String id, Function<S, Resource> view) {
-    Map<String, Object> created = new HashMap<>();
-    S state =
-        history.replay(
-            kind,
-            id,
-            time,
-            each -> created.computeIfAbsent("created", _ -> each.time().toString()));
-    Map<String, Object> facts = new LinkedHashMap<>(view.apply(state).facts());
-    facts.putAll(created);
-    return new Resource(id, facts);
+      Kind<E, S> kind,
+      String id,
+      Function<S, Resource> view,
+      Function<@Nullable Instant, ApiRecord> origin) {
+    AtomicReference<@Nullable Instant> created = new AtomicReference<>();
+    S state = history.replay(kind, id, time, each -> created.compareAndSet(null, each.time()));
+    return view.apply(state).with(origin.apply(created.get()));
   }
 
   /** The tasks in the order of their submission; those that ended first make room. */

@@ -11,11 +11,14 @@ import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.SimulatedNode.Held;
 import io.mycelium.audit.replay.Tally.Measure;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.AuditApi.WhatIf;
+import io.mycelium.fleet.routes.AuditApi.WhatIfInstanceFacts;
+import io.mycelium.fleet.routes.AuditApi.WhatIfTotalFacts;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,7 +37,7 @@ final class WhatIfReplay {
   }
 
   /** The totals as {@code items}, and each instance's counts as {@code instances}. */
-  static Map<String, Object> answer(History history, AuditQuery.WhatIf query, Set<String> notes) {
+  static WhatIf answer(History history, AuditQuery.WhatIf query, Set<String> notes) {
     WhatIfReplay replay = new WhatIfReplay(query);
     history.feed(Kind.INSTANCE.prefix(), replay::accept);
     replay.nodes.values().forEach(node -> node.advance(query.time().toEpochMilli()));
@@ -44,11 +47,11 @@ final class WhatIfReplay {
           "Pins and the settings in cache.retain, such as min-copies, are not applied. They keep"
               + " bundles beyond their retention time, so the downloads are an upper bound.");
     }
-    Map<String, Object> answer = new LinkedHashMap<>();
-    answer.put("time", query.time().toString());
-    answer.put("items", Arrays.stream(Measure.values()).map(replay::total).toList());
-    answer.put("instances", replay.instances.values().stream().map(Instance::shown).toList());
-    return answer;
+    return new WhatIf(
+        query.time(),
+        Arrays.stream(Measure.values()).map(replay::total).toList(),
+        replay.instances.values().stream().map(Instance::shown).toList(),
+        List.copyOf(notes));
   }
 
   private void accept(Envelope envelope) {
@@ -61,13 +64,12 @@ final class WhatIfReplay {
   }
 
   private Resource total(Measure measure) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("measure", measure.text());
-    facts.put(
-        "recorded", instances.values().stream().mapToLong(is -> is.recorded.of(measure)).sum());
-    facts.put(
-        "what-if", instances.values().stream().mapToLong(is -> is.simulated.of(measure)).sum());
-    return new Resource(measure.text(), facts);
+    return Resource.of(
+        measure.text(),
+        new WhatIfTotalFacts(
+            measure.text(),
+            instances.values().stream().mapToLong(is -> is.recorded.of(measure)).sum(),
+            instances.values().stream().mapToLong(is -> is.simulated.of(measure)).sum()));
   }
 
   private final class Instance {
@@ -174,11 +176,9 @@ final class WhatIfReplay {
     }
 
     Resource shown() {
-      Map<String, Object> facts = new LinkedHashMap<>();
-      facts.put("instance", id.toString());
-      facts.put("recorded", recorded.shown());
-      facts.put("what-if", simulated.shown());
-      return new Resource(id.toString(), facts);
+      return Resource.of(
+          id.toString(),
+          new WhatIfInstanceFacts(id.toString(), recorded.shown(), simulated.shown()));
     }
   }
 }

@@ -3,32 +3,38 @@ package io.mycelium.audit.views;
 import io.mycelium.actors.instance.Download;
 import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.distribution.source.SourceKind;
+import io.mycelium.fleet.routes.InstanceFacts;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** How the bundle of an instance comes, or came. */
 public final class DownloadView {
   private DownloadView() {}
 
-  static Map<String, Object> of(Download download) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("done-bytes", download.doneBytes());
-    facts.put("bytes", download.totalBytes());
-    facts.put("bytes-per-second", download.bytesPerSecond());
-    facts.put("peers", download.giving(true));
-    facts.put("sources", download.giving(false));
-    facts.put("efficiency", download.efficiencyPercent());
-    facts.put("duplicate-bytes", download.duplicateBytes());
-    Map<String, Object> from = new LinkedHashMap<>();
-    download.sources().stream()
-        .filter(source -> source.transferredBytes() > 0)
-        .forEach(source -> from.put(source.source(), source(source)));
-    facts.put("from", from);
-    return facts;
+  static InstanceFacts.Download of(Download download) {
+    return new InstanceFacts.Download(
+        download.doneBytes(),
+        download.totalBytes(),
+        download.bytesPerSecond(),
+        download.giving(true),
+        download.giving(false),
+        download.efficiencyPercent(),
+        download.duplicateBytes(),
+        sources(download.sources()));
   }
 
-  public static Map<String, Object> source(SourceBytes source) {
-    return Map.of("bytes", source.transferredBytes(), "link", link(source.kind()));
+  /** The sources that sent bytes, by their ids. */
+  public static Map<String, InstanceFacts.SourceBytes> sources(List<SourceBytes> sources) {
+    Map<String, InstanceFacts.SourceBytes> shown = new LinkedHashMap<>();
+    for (SourceBytes source : sources) {
+      if (source.transferredBytes() > 0) {
+        shown.put(
+            source.source(),
+            new InstanceFacts.SourceBytes(source.transferredBytes(), link(source.kind())));
+      }
+    }
+    return shown;
   }
 
   /** Where a source stands, as it is shown everywhere. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.AuditApi.EventFacts;
 import io.mycelium.persistence.StoredRow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,30 +25,28 @@ public final class EventView {
 
   /** One event. */
   public static Resource of(StoredRow row) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("index", row.ordering());
+    String name = Long.toString(row.ordering());
     if (!row.isSealed()) {
-      facts.put("entity", row.persistenceId());
-      facts.put("type", row.manifest());
-      return new Resource(Long.toString(row.ordering()), facts);
+      return Resource.of(
+          name, new EventFacts.Bare(row.ordering(), row.persistenceId(), row.manifest()));
     }
     Envelope envelope = row.envelope();
-    facts.put("at", envelope.time().wall().toString());
-    facts.put("entity", envelope.persistenceId());
-    facts.put("number", envelope.sequenceNr());
-    facts.put("type", envelope.payload().type());
-    facts.put("principal", envelope.cause().principal());
-    facts.put("command", envelope.cause().command());
-    if (envelope.cause().task() != null) {
-      facts.put("task", envelope.cause().task().value());
-    }
-    if (!envelope.cause().trace().isEmpty()) {
-      facts.put("trace", envelope.cause().trace());
-    }
-    facts.put("writer", envelope.writer());
-    facts.put("digest", envelope.digest().hex());
-    facts.put("event", payload(envelope));
-    return new Resource(Long.toString(row.ordering()), facts);
+    var cause = envelope.cause();
+    return Resource.of(
+        name,
+        new EventFacts.Sealed(
+            row.ordering(),
+            envelope.time().wall(),
+            envelope.persistenceId(),
+            envelope.sequenceNr(),
+            envelope.payload().type(),
+            cause.principal(),
+            cause.command(),
+            cause.task() == null ? null : cause.task().value(),
+            cause.trace().isEmpty() ? null : cause.trace(),
+            envelope.writer(),
+            envelope.digest().hex(),
+            payload(envelope)));
   }
 
   private static Object payload(Envelope envelope) {

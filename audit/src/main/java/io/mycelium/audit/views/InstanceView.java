@@ -8,11 +8,9 @@ import io.mycelium.actors.instance.FailureHistory;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Slot;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.InstanceFacts;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.TreeMap;
 
 /** Instances as they are shown: the newest slot first, then everything. */
@@ -20,100 +18,92 @@ public final class InstanceView {
   private InstanceView() {}
 
   public static Resource of(ComponentDescription instance) {
+    return of(instance, true, instance.state().leases().size());
+  }
+
+  /** An instance; only a {@code live} one has the facts that are not stored. */
+  static Resource of(ComponentDescription instance, boolean live, int leases) {
     ComponentState state = instance.state();
     String id = new InstanceId(instance.node(), instance.component()).toString();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("instance", id);
+
     Slot newest = state.slots().isEmpty() ? null : state.slots().getLast();
     Bundle bundle =
         newest == null
             ? state.bundles().isEmpty() ? null : state.bundles().getLast()
             : state.bundle(newest.version()).orElse(null);
-    facts.put("version", bundle == null ? "" : bundle.version().toString());
-    facts.put("bundle", bundle == null ? "absent" : lower(bundle.phase()));
-    facts.put("slot", newest == null ? "" : lower(newest.phase()));
-    facts.put("generation", state.generation());
-    facts.put("leases", state.leases().size());
-    facts.put(
-        "leaked", state.slots().stream().filter(slot -> slot.phase() == Slot.Phase.LEAKED).count());
-    facts.put("node", instance.node().value());
-    facts.put("component", instance.component().value());
-    facts.put("at-home", instance.atHome());
-    facts.put("incarnation", state.incarnation());
-    facts.put("lost-incarnation", state.lost());
-    facts.put("waiting", instance.waiting());
-    facts.put("bundles", state.bundles().stream().map(each -> bundle(instance, each)).toList());
-    if (!state.conducts().isEmpty()) {
-      facts.put("conduct", state.conducts().stream().map(InstanceView::conduct).toList());
-    }
-    facts.put("settings", new TreeMap<>(instance.settings()));
-    facts.put("slots", state.slots().stream().map(slot -> slot(state, slot)).toList());
-    return new Resource(id, facts);
+    return Resource.of(
+        id,
+        new InstanceFacts.Summary(
+            id,
+            bundle == null ? "" : bundle.version().toString(),
+            bundle == null ? "absent" : lower(bundle.phase()),
+            newest == null ? "" : lower(newest.phase()),
+            state.generation(),
+            leases,
+            state.slots().stream().filter(slot -> slot.phase() == Slot.Phase.LEAKED).count(),
+            instance.node().value(),
+            instance.component().value(),
+            live ? instance.atHome() : null,
+            state.incarnation(),
+            state.lost(),
+            live ? instance.waiting() : null,
+            state.bundles().stream().map(each -> bundle(instance, each)).toList(),
+            state.conducts().isEmpty()
+                ? null
+                : state.conducts().stream().map(InstanceView::conduct).toList(),
+            live ? new TreeMap<>(instance.settings()) : null,
+            state.slots().stream().map(slot -> slot(state, slot)).toList()));
   }
 
-  private static Map<String, Object> bundle(ComponentDescription instance, Bundle bundle) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("version", bundle.version().toString());
-    facts.put("state", lower(bundle.phase()));
-    facts.put("root", bundle.root().hex());
-    facts.put("detail", bundle.detail());
-    if (bundle.failures() > 0) {
-      facts.put("failures", bundle.failures());
-      facts.put("retry-at", Instant.ofEpochMilli(bundle.retryAtEpochMs()).toString());
-    }
-    if (bundle.yanked()) {
-      facts.put("yanked", true);
-    }
-    instance.downloads().stream()
-        .filter(download -> download.version().equals(bundle.version()))
-        .findFirst()
-        .ifPresent(download -> facts.put("download", DownloadView.of(download)));
-    return facts;
+  private static InstanceFacts.InstanceBundle bundle(ComponentDescription instance, Bundle bundle) {
+    boolean failed = bundle.failures() > 0;
+    return new InstanceFacts.InstanceBundle(
+        bundle.version().toString(),
+        lower(bundle.phase()),
+        bundle.root().hex(),
+        bundle.detail(),
+        failed ? (long) bundle.failures() : null,
+        failed ? Instant.ofEpochMilli(bundle.retryAtEpochMs()) : null,
+        bundle.yanked() ? true : null,
+        instance.downloads().stream()
+            .filter(download -> download.version().equals(bundle.version()))
+            .findFirst()
+            .map(DownloadView::of)
+            .orElse(null));
   }
 
-  private static Map<String, Object> conduct(FailureHistory conduct) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("version", conduct.version().toString());
-    facts.put("strikes", conduct.strikes());
-    facts.put("deaths", conduct.deaths());
-    facts.put("isolation", conduct.isolation().text());
-    if (!conduct.evidence().isEmpty()) {
-      facts.put("evidence", conduct.evidence());
-    }
-    return facts;
+  private static InstanceFacts.Conduct conduct(FailureHistory conduct) {
+    return new InstanceFacts.Conduct(
+        conduct.version().toString(),
+        conduct.strikes(),
+        conduct.deaths(),
+        conduct.isolation().text(),
+        conduct.evidence().isEmpty() ? null : conduct.evidence());
   }
 
-  private static Map<String, Object> slot(ComponentState state, Slot slot) {
-    List<String> holders =
+  private static InstanceFacts.Slot slot(ComponentState state, Slot slot) {
+    return new InstanceFacts.Slot(
+        slot.generation(),
+        slot.version().toString(),
+        lower(slot.phase()),
+        slot.detail(),
+        slot.memoryBytes(),
+        slot.isolation().text(),
+        slot.isolationReason().isEmpty() ? null : slot.isolationReason(),
+        state.deferral(slot.generation()).map(InstanceView::deferred).orElse(null),
+        slot.logIndex(),
         state.leasesOf(slot.generation()).stream()
             .map(lease -> lease.task() + "/" + lease.attempt())
-            .toList();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("generation", slot.generation());
-    facts.put("version", slot.version().toString());
-    facts.put("state", lower(slot.phase()));
-    facts.put("detail", slot.detail());
-    facts.put("memory-bytes", slot.memoryBytes());
-    facts.put("isolation", slot.isolation().text());
-    if (!slot.isolationReason().isEmpty()) {
-      facts.put("isolation-reason", slot.isolationReason());
-    }
-    state
-        .deferral(slot.generation())
-        .ifPresent(deferral -> facts.put("deferred", deferred(deferral)));
-    facts.put("log-index", slot.logIndex());
-    facts.put("holders", holders);
-    return facts;
+            .toList());
   }
 
-  private static Map<String, Object> deferred(Deferral deferral) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("to", deferral.to().toString());
-    facts.put("until", Instant.ofEpochMilli(deferral.untilEpochMs()).toString());
-    facts.put("since", Instant.ofEpochMilli(deferral.sinceEpochMs()).toString());
-    facts.put("answers", deferral.answers());
-    facts.put("at-most-until", Instant.ofEpochMilli(deferral.endEpochMs()).toString());
-    return facts;
+  private static InstanceFacts.Deferral deferred(Deferral deferral) {
+    return new InstanceFacts.Deferral(
+        deferral.to().toString(),
+        Instant.ofEpochMilli(deferral.untilEpochMs()),
+        Instant.ofEpochMilli(deferral.sinceEpochMs()),
+        deferral.answers(),
+        Instant.ofEpochMilli(deferral.endEpochMs()));
   }
 
   private static String lower(Enum<?> value) {

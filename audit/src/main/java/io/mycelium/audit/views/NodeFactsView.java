@@ -8,9 +8,9 @@ import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.distribution.reputation.SourceStanding;
 import io.mycelium.fleet.api.Resource;
-import java.util.LinkedHashMap;
+import io.mycelium.fleet.routes.NodeFacts;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -41,44 +41,37 @@ public final class NodeFactsView {
       @Nullable NodeCard card,
       boolean reachable,
       Source source) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("node", line.node().value());
-    facts.put("kind", lower(line.kind().name()));
-    facts.put("state", standing(line, state, reachable));
-    facts.put("zone", card == null ? state == null ? "" : state.zone() : card.facts().zone());
-    facts.put("incarnation", line.incarnation());
-    facts.put("instances", state == null ? "?" : state.instances().size());
-    facts.put("address", card == null ? "" : card.facts().http());
-    if (source == Source.LOG) {
-      facts.put("term", line.term());
-    }
-    facts.put("known-from", lower(source.name()));
+    Resource node =
+        Resource.of(
+            line.node().value(),
+            new NodeFacts.Summary(
+                line.node().value(),
+                lower(line.kind().name()),
+                standing(line, state, reachable),
+                card == null ? state == null ? "" : state.zone() : card.facts().zone(),
+                line.incarnation(),
+                state == null ? "?" : state.instances().size(),
+                card == null ? "" : card.facts().http(),
+                source == Source.LOG ? line.term() : null,
+                lower(source.name())));
     if (state != null) {
-      facts.put("drained", state.drained());
-      facts.put(
-          "components",
-          state.instances().stream().map(component -> component.value()).sorted().toList());
-      facts.put("processors", state.capacity().processors());
+      List<String> components =
+          state.instances().stream().map(component -> component.value()).sorted().toList();
+      node =
+          node.with(
+              new NodeFacts.Recorded(state.drained(), components, state.capacity().processors()));
     }
-    if (card != null) {
-      capacity(facts, card.facts().capacity());
-      facts.put("data-port", card.facts().dataPort());
-      facts.put("holdings", card.facts().holdings().digest().shortForm());
-      facts.put("releases-verified", card.facts().releases().size());
-    }
-    return new Resource(line.node().value(), facts);
+    return card == null ? node : node.with(announced(card));
   }
 
   /** The same with what the node that is asked thinks of it as a source of bytes. */
   public static Resource withOpinion(Resource node, Reputation.Opinion opinion) {
-    Map<String, Object> facts = new LinkedHashMap<>(node.facts());
-    facts.put("as-source", lower(opinion.standing().name()));
-    if (opinion.standing() == SourceStanding.QUARANTINED) {
-      facts.put("quarantined-until", opinion.quarantinedUntil().toString());
-    }
-    facts.put("honesty", Math.round(100 * opinion.honesty()) / 100.0);
-    facts.put("complaints", opinion.reporters());
-    return new Resource(node.name(), facts);
+    return node.with(
+        new NodeFacts.Opinion(
+            lower(opinion.standing().name()),
+            opinion.standing() == SourceStanding.QUARANTINED ? opinion.quarantinedUntil() : null,
+            Math.round(100 * opinion.honesty()) / 100.0,
+            opinion.reporters()));
   }
 
   /**
@@ -88,14 +81,9 @@ public final class NodeFactsView {
    */
   public static Resource withVersion(
       Resource node, Optional<String> running, @Nullable NodeState state, boolean removed) {
-    Map<String, Object> facts = new LinkedHashMap<>(node.facts());
-    running
-        .or(() -> state == null ? Optional.empty() : VersionGate.versionOf(state.start()))
-        .ifPresent(known -> facts.put("version", known));
-    if (removed) {
-      facts.put("removed", true);
-    }
-    return new Resource(node.name(), facts);
+    Optional<String> version =
+        running.or(() -> state == null ? Optional.empty() : VersionGate.versionOf(state.start()));
+    return node.with(new NodeFacts.Program(version.orElse(null), removed ? true : null));
   }
 
   private static String standing(
@@ -109,11 +97,16 @@ public final class NodeFactsView {
     return state != null && state.drained() ? "drained" : "up";
   }
 
-  private static void capacity(Map<String, Object> facts, CardCapacity capacity) {
-    facts.put("cpu-idle", capacity.cpuIdlePermille() / (double) CardCapacity.FULL_PERMILLE);
-    facts.put("memory-free-bytes", capacity.memoryFreeBytes());
-    facts.put("memory-total-bytes", capacity.memoryTotalBytes());
-    facts.put("disk-free-bytes", capacity.diskFreeBytes());
+  private static NodeFacts announced(NodeCard card) {
+    CardCapacity capacity = card.facts().capacity();
+    return new NodeFacts.Announced(
+        capacity.cpuIdlePermille() / (double) CardCapacity.FULL_PERMILLE,
+        capacity.memoryFreeBytes(),
+        capacity.memoryTotalBytes(),
+        capacity.diskFreeBytes(),
+        card.facts().dataPort(),
+        card.facts().holdings().digest().shortForm(),
+        card.facts().releases().size());
   }
 
   private static String lower(String name) {

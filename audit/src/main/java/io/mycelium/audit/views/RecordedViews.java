@@ -5,7 +5,6 @@ import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.instance.ComponentDescription;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
-import io.mycelium.actors.instance.SourceBytes;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
@@ -13,7 +12,6 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Resource;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -30,13 +28,15 @@ public final class RecordedViews {
 
   /** An instance. */
   public static Resource instance(InstanceId id, ComponentState state) {
-    Resource shown =
-        InstanceView.of(
-            new ComponentDescription(
-                id.node(), id.component(), true, 0, state, List.of(), Map.of()));
-    Map<String, Object> facts = new LinkedHashMap<>(shown.facts());
-    List.of("at-home", "waiting", "settings").forEach(facts::remove);
-    return new Resource(shown.name(), facts);
+    return instance(id, state, state.leases().size());
+  }
+
+  /** The same for a state from which the leases were removed. */
+  public static Resource instance(InstanceId id, ComponentState state, int leases) {
+    return InstanceView.of(
+        new ComponentDescription(id.node(), id.component(), true, 0, state, List.of(), Map.of()),
+        false,
+        leases);
   }
 
   /**
@@ -77,15 +77,6 @@ public final class RecordedViews {
       TaskState.Known state, String node, String lostBecause, Instant submitted) {
     String component = state.order().body().loads().getFirst().component().value();
     return TaskView.submitted(task(state, node, lostBecause), component, submitted);
-  }
-
-  /** The sources that gave bytes to a download, by their ids. */
-  public static Map<String, Object> sources(List<SourceBytes> sources) {
-    Map<String, Object> shown = new LinkedHashMap<>();
-    sources.stream()
-        .filter(source -> source.transferredBytes() > 0)
-        .forEach(source -> shown.put(source.source(), DownloadView.source(source)));
-    return shown;
   }
 
   /** The releases of a log; {@code times} says when each statement was appended. */

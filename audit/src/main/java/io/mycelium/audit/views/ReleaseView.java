@@ -13,11 +13,15 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.ComponentFacts;
+import io.mycelium.fleet.routes.ReleaseFacts;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Releases and components as they are shown, from the release log that was verified here. */
 public final class ReleaseView {
@@ -41,39 +45,51 @@ public final class ReleaseView {
   private static Resource of(Release release, ReleaseLog verified, Map<Long, Instant> times) {
     Manifest manifest = release.verified().manifest();
     String name = manifest.component() + "@" + manifest.version();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("release", name);
-    facts.put("index", release.index());
-    StatementView.putTime(facts, "time", release.index(), times);
-    facts.put("publisher", manifest.publisher().hex());
-    facts.put("signers", StatementView.names(release.verified().signers()));
-    facts.put("size", manifest.contentBytes());
-    facts.put("state", state(release));
-    release
-        .withdrawn()
-        .ifPresentOrElse(
-            withdrawn -> {
-              facts.put("withdrawn-at", withdrawn.index());
-              StatementView.putTime(facts, "withdrawn-time", withdrawn.index(), times);
-              verified
-                  .entriesFrom(withdrawn.index(), 1)
-                  .forEach(
-                      entry -> facts.put("withdrawn-by", StatementView.names(entry.signers())));
-              facts.put("reason", withdrawn.reason());
-            },
-            () -> release.barredBy().ifPresent(bound -> facts.put("reason", bound.toString())));
-    facts.put("root", manifest.root().hex());
-    facts.put("envelope", release.verified().envelopeDigest().hex());
-    facts.put("chunks", manifest.chunks().size());
-    facts.put("main", manifest.mainClass());
-    facts.put("api", manifest.api().toString());
-    facts.put("retention", manifest.retention().toString());
-    facts.put("memory-bytes", manifest.memoryBytes());
-    facts.put("isolation", manifest.isolation().text());
-    facts.put("operations", manifest.operations());
-    facts.put("permissions", manifest.declaration().extras().permissions());
-    facts.put("component", manifest.component().value());
-    return new Resource(name, facts);
+    Resource shown =
+        Resource.of(
+            name,
+            new ReleaseFacts.Summary(
+                name,
+                release.index(),
+                times.get(release.index()),
+                manifest.publisher().hex(),
+                StatementView.names(release.verified().signers()),
+                manifest.contentBytes(),
+                state(release)));
+    Optional<ReleaseFacts> unusable =
+        release
+            .withdrawn()
+            .<ReleaseFacts>map(
+                is ->
+                    new ReleaseFacts.Withdrawal(
+                        is.index(),
+                        times.get(is.index()),
+                        signers(verified, is.index()),
+                        is.reason()))
+            .or(() -> release.barredBy().map(bound -> new ReleaseFacts.Barred(bound.toString())));
+    return unusable
+        .map(shown::with)
+        .orElse(shown)
+        .with(
+            new ReleaseFacts.Contents(
+                manifest.root().hex(),
+                release.verified().envelopeDigest().hex(),
+                manifest.chunks().size(),
+                manifest.mainClass(),
+                manifest.api().toString(),
+                manifest.retention().toString(),
+                manifest.memoryBytes(),
+                manifest.isolation().text(),
+                manifest.operations(),
+                List.copyOf(manifest.declaration().extras().permissions()),
+                manifest.component().value()));
+  }
+
+  private static @Nullable List<String> signers(ReleaseLog log, long index) {
+    return log.entriesFrom(index, 1).stream()
+        .findFirst()
+        .map(entry -> StatementView.names(entry.signers()))
+        .orElse(null);
   }
 
   private static String state(Release release) {
@@ -89,78 +105,65 @@ public final class ReleaseView {
   /** A component with its newest usable release; {@code instances} are where it is or was. */
   public static Resource component(ReleaseLog log, ComponentId component, List<String> instances) {
     List<Release> releases = log.releases(component);
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("component", component.value());
-    facts.put(
-        "latest",
+    Optional<Manifest> latest =
         releases.reversed().stream()
             .filter(Release::isUsable)
             .findFirst()
-            .map(release -> release.verified().manifest().version().toString())
-            .orElse("none"));
-    facts.put("releases", releases.size());
-    facts.put("instances", instances.size());
-    facts.put(
-        "versions",
-        releases.stream()
-            .map(release -> release.verified().manifest().version().toString())
-            .toList());
-    facts.put(
-        "bounds",
-        log.bounds().stream()
-            .filter(bound -> bound.pattern().matches(component))
-            .map(Release.Bound::toString)
-            .toList());
-    facts.put("nodes", instances);
-    facts.put(
-        "operations",
-        releases.reversed().stream()
-            .filter(Release::isUsable)
-            .findFirst()
-            .map(release -> operations(release.verified().manifest()))
-            .orElse(Map.of()));
-    facts.putAll(
-        needs(
-            new DependencyResolver(
-                    ComponentVersionRegistry.of(log),
-                    CompatibilityMatrix.EMPTY,
-                    VersionBound.OfComponents.NONE,
-                    Component.API_VERSION)
-                .resolve(component, VersionRange.ANY)));
-    return new Resource(component.value(), facts);
+            .map(release -> release.verified().manifest());
+    ComponentFacts summary =
+        new ComponentFacts.Summary(
+            component.value(),
+            latest.map(manifest -> manifest.version().toString()).orElse("none"),
+            releases.size(),
+            instances.size(),
+            releases.stream()
+                .map(release -> release.verified().manifest().version().toString())
+                .toList(),
+            log.bounds().stream()
+                .filter(bound -> bound.pattern().matches(component))
+                .map(Release.Bound::toString)
+                .toList(),
+            instances,
+            latest.map(ReleaseView::operations).orElse(Map.of()));
+    return Resource.of(component.value(), summary)
+        .with(
+            needs(
+                new DependencyResolver(
+                        ComponentVersionRegistry.of(log),
+                        CompatibilityMatrix.EMPTY,
+                        VersionBound.OfComponents.NONE,
+                        Component.API_VERSION)
+                    .resolve(component, VersionRange.ANY)));
   }
 
   /** Each operation's description, and its inputs if the manifest declares them. */
-  private static Map<String, Object> operations(Manifest manifest) {
-    Map<String, Object> operations = new LinkedHashMap<>();
+  private static Map<String, ComponentFacts.ComponentOperation> operations(Manifest manifest) {
+    Map<String, ComponentFacts.ComponentOperation> operations = new LinkedHashMap<>();
+    Map<String, String> inputs = manifest.declaration().extras().inputs();
     manifest
         .operations()
         .forEach(
-            (name, description) -> {
-              Map<String, String> facts = new LinkedHashMap<>(Map.of("description", description));
-              facts.compute("inputs", (_, _) -> manifest.declaration().extras().inputs().get(name));
-              operations.put(name, facts);
-            });
+            (name, description) ->
+                operations.put(
+                    name, new ComponentFacts.ComponentOperation(description, inputs.get(name))));
     return operations;
   }
 
   /** The same with the keys that are set for it, each with where. */
   public static Resource withSettings(Resource component, Map<String, String> settings) {
-    Map<String, Object> facts = new LinkedHashMap<>(component.facts());
-    facts.put("settings", settings);
-    return new Resource(component.name(), facts);
+    return component.with(new ComponentFacts.Settings(settings));
   }
 
   /** What else a component needs, each after all that it needs itself, or why that can't be had. */
-  static Map<String, Object> needs(Resolution resolution) {
+  static ComponentFacts needs(Resolution resolution) {
     return switch (resolution) {
       case Resolution.Selected(List<PublishedVersion> order, List<String> remarks) ->
-          Map.of(
-              "needs",
+          new ComponentFacts.Needs(
               order.subList(0, order.size() - 1).stream()
                   .map(each -> each.component() + "@" + each.version())
-                  .toList());
-      case Resolution.Refused(List<String> reasons) -> Map.of("unresolved", reasons);
+                  .toList(),
+              null);
+      case Resolution.Refused(List<String> reasons) -> new ComponentFacts.Needs(null, reasons);
     };
   }
 }

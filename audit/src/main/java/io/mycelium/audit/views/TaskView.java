@@ -6,10 +6,11 @@ import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -18,15 +19,17 @@ public final class TaskView {
   private TaskView() {}
 
   public static Resource of(TaskLine line) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("task", line.task());
-    facts.put("kind", line.submission().kind());
-    facts.put("state", line.state());
-    facts.put("attempt", line.attempt());
-    facts.put("node", line.node());
-    facts.put("progress", line.state().equals("succeeded") ? 1.0 : 0.0);
-    facts.put("reason", line.reason());
-    return submitted(new Resource(line.task(), facts), line);
+    double progress = line.state().equals("succeeded") ? 1 : 0;
+    TaskStatusFacts summary =
+        new TaskStatusFacts.Summary(
+            line.task(),
+            line.submission().kind(),
+            line.state(),
+            line.attempt(),
+            line.node(),
+            progress,
+            line.reason());
+    return submitted(Resource.of(line.task(), summary), line);
   }
 
   /** A task as its entity describes it, with what only the log knows. */
@@ -41,44 +44,40 @@ public final class TaskView {
   }
 
   static Resource submitted(Resource task, String component, Instant time) {
-    Map<String, Object> facts = new LinkedHashMap<>(task.facts());
-    facts.put("component", component);
-    facts.put("submitted", time.toString());
-    return new Resource(task.name(), facts);
+    return task.with(new TaskStatusFacts.Origin(component, time));
   }
 
   public static Resource of(TaskReply.Description task, String lastNode) {
     Work work = task.body().work();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("task", task.task().value());
-    facts.put("kind", TaskLine.kindOf(task.body()));
-    facts.put("state", task.phase().name().toLowerCase(Locale.ROOT));
-    facts.put("attempt", task.attempt());
-    facts.put("node", task.node() == null ? lastNode : task.node().value());
-    facts.put("progress", task.fraction());
-    facts.put("reason", task.detail());
-    facts.put("loads", task.body().loads().stream().map(Object::toString).toList());
-    facts.put("operation", work.operation());
-    facts.put("input", EventView.ofBytes(work.input()));
-    facts.put("time-limit", work.timeLimit().toString());
-    if (!work.requirements().capabilities().isEmpty()) {
-      facts.put("requires", work.requirements().capabilities());
+    List<String> requires = work.requirements().capabilities();
+    List<String> notOn = work.requirements().notOn().stream().map(NodeId::value).toList();
+    Map<String, String> whyNot = new LinkedHashMap<>();
+    task.nodes().forEach(node -> whyNot.put(node.node().value(), node.reason()));
+    Resource shown =
+        Resource.of(
+                task.task().value(),
+                new TaskStatusFacts.Summary(
+                    task.task().value(),
+                    TaskLine.kindOf(task.body()),
+                    task.phase().name().toLowerCase(Locale.ROOT),
+                    task.attempt(),
+                    task.node() == null ? lastNode : task.node().value(),
+                    task.fraction(),
+                    task.detail()))
+            .with(
+                new TaskStatusFacts.Details(
+                    task.body().loads().stream().map(Object::toString).toList(),
+                    work.operation(),
+                    EventView.ofBytes(work.input()),
+                    work.timeLimit().toString(),
+                    requires.isEmpty() ? null : requires,
+                    notOn.isEmpty() ? null : notOn,
+                    whyNot.isEmpty() ? null : whyNot));
+    if (task.result() == null) {
+      return shown;
     }
-    if (!work.requirements().notOn().isEmpty()) {
-      facts.put("not-on", work.requirements().notOn().stream().map(NodeId::value).toList());
-    }
-    if (!task.nodes().isEmpty()) {
-      Map<String, Object> why = new LinkedHashMap<>();
-      task.nodes().forEach(node -> why.put(node.node().value(), node.reason()));
-      facts.put("why-not", why);
-    }
-    if (task.result() != null) {
-      String shown = EventView.ofBytes(task.result());
-      facts.put("result", shown);
-      if (!Arrays.equals(shown.getBytes(UTF_8), task.result())) {
-        facts.put("result-base64", Base64.getEncoder().encodeToString(task.result()));
-      }
-    }
-    return new Resource(task.task().value(), facts);
+    String text = EventView.ofBytes(task.result());
+    boolean exact = Arrays.equals(text.getBytes(UTF_8), task.result());
+    return shown.with(new TaskStatusFacts.Result(text, exact ? null : task.result()));
   }
 }

@@ -32,7 +32,7 @@ public sealed interface InstanceFacts extends ApiRecord {
       implements InstanceFacts {}
 
   /** The time of its first event. */
-  record Origin(Instant created) implements InstanceFacts {}
+  record Origin(@Nullable Instant created) implements InstanceFacts {}
 
   /** A bundle on the disk. */
   record InstanceBundle(

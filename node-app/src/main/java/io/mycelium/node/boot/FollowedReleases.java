@@ -16,12 +16,12 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyGroup;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.ReleasesApi.WitnessFacts;
+import io.mycelium.fleet.routes.ReleasesApi.WitnessReportFacts;
 import io.mycelium.machine.identity.Expulsion;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -97,22 +97,21 @@ final class FollowedReleases {
                           HeadWitnesses.outside(named, List.of(head)).vouches().getFirst(),
                           signed)));
     }
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("used", registry.lastIndex());
-    facts.put("verified", log.head().lastIndex());
-    facts.put("waits-for", registry.waitsFor());
-    return new Report(facts, items);
+    WitnessReportFacts facts =
+        new WitnessReportFacts(registry.lastIndex(), log.head().lastIndex(), registry.waitsFor());
+    return new Report(facts.fields(), items);
   }
 
   private static Resource witness(String kind, HeadWitnesses.Vouch vouch, byte[] signed) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("witness", vouch.witness());
-    facts.put("kind", kind);
-    facts.put("index", vouch.head().size());
-    facts.put("head", vouch.head().treeHead().hex());
-    facts.put("at", vouch.at().toString());
-    facts.put("signed", Base64.getEncoder().encodeToString(signed));
-    return new Resource(kind + "/" + vouch.witness(), facts);
+    return Resource.of(
+        kind + "/" + vouch.witness(),
+        new WitnessFacts(
+            vouch.witness(),
+            kind,
+            vouch.head().size(),
+            vouch.head().treeHead().hex(),
+            vouch.at(),
+            signed));
   }
 
   private HeadWitnesses members(ReleaseLog log) {

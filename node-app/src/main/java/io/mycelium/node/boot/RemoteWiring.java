@@ -10,6 +10,7 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.AuthorityPin;
+import io.mycelium.fleet.routes.SecurityApi.IdentityFacts;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.FleetTokens;
@@ -27,9 +28,7 @@ import io.mycelium.node.api.http.Tokens;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -80,12 +79,12 @@ final class RemoteWiring {
   }
 
   private static Resource identity(NodeSetup setup) {
-    return new Resource(
+    return Resource.of(
         setup.identity().fleet(),
-        Map.of(
-            "root", setup.root().id().hex(),
-            "root-key", Base64.getEncoder().encodeToString(setup.root().encoded()),
-            "ca-digest", AuthorityPin.digestOf(setup.identity().authority())));
+        new IdentityFacts(
+            setup.root().id().hex(),
+            setup.root().encoded(),
+            AuthorityPin.digestOf(setup.identity().authority())));
   }
 
   /** This machine's tokens. An unknown one may have been created on another machine just now. */

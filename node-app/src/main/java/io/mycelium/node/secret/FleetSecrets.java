@@ -8,13 +8,13 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.SecurityApi.SecretFacts;
 import io.mycelium.node.api.SecretControl;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.runtime.port.SecretPort;
 import io.mycelium.runtime.port.SecretVersions;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -181,11 +181,8 @@ public final class FleetSecrets implements SecretControl {
   }
 
   private static Resource shown(KeyValueStore.Entry entry) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("component", component(entry).value());
-    facts.put("name", name(entry));
-    facts.put("version", entry.version());
-    return new Resource(entry.key(), facts);
+    return Resource.of(
+        entry.key(), new SecretFacts(component(entry).value(), name(entry), entry.version()));
   }
 
   private static ComponentId component(KeyValueStore.Entry entry) {

@@ -12,12 +12,12 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.SecurityApi.SecurityPolicyFacts;
 import io.mycelium.node.api.PolicyControl;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -170,13 +170,14 @@ public final class FleetPolicy implements PolicyControl, PolicyGate {
   }
 
   private static Resource shown(PolicyVersions.Version version) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("version", version.number());
-    facts.put("change", version.rules().isEmpty() ? "cleared" : "set");
-    facts.put("principal", version.principal());
-    facts.put("at", version.time().toString());
-    facts.put("rules", version.rules());
-    return new Resource(Long.toString(version.number()), facts);
+    return Resource.of(
+        Long.toString(version.number()),
+        new SecurityPolicyFacts.Listed(
+            version.number(),
+            version.rules().isEmpty() ? "cleared" : "set",
+            version.principal(),
+            version.time(),
+            version.rules()));
   }
 
   @Override
@@ -208,7 +209,7 @@ public final class FleetPolicy implements PolicyControl, PolicyGate {
     for (int i = 0; i < MAX_WRITES; i++) {
       Known before = read();
       if (before.rules().equals(rules)) {
-        return Outcome.done("policy", Map.of("version", before.version(), "changed", false));
+        return Outcome.done("policy", new SecurityPolicyFacts.Written(before.version(), false));
       }
       if (available(() -> write.apply(before.version()))
           instanceof KeyValueStore.WriteResult.Written(long version)) {
@@ -216,7 +217,7 @@ public final class FleetPolicy implements PolicyControl, PolicyGate {
         record.accept(
             rules.isEmpty() ? "policy.cleared" : "policy.set",
             Map.of("policy", version, "principal", who.name()));
-        return Outcome.done("policy", Map.of("version", version, "changed", true));
+        return Outcome.done("policy", new SecurityPolicyFacts.Written(version, true));
       }
     }
     return new Outcome.Refused(

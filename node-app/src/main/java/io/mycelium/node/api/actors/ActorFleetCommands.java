@@ -25,11 +25,11 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.RolloutOrder;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.NodesApi.DrainFacts;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.ResidentOrder;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -229,13 +229,11 @@ final class ActorFleetCommands implements FleetCommands {
 
   private static Outcome outcome(TaskId task, TaskReply reply) {
     return switch (reply) {
-      case TaskReply.Accepted(var id, var phase, long attempt) -> {
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("task", id.value());
-        facts.put("state", phase.name().toLowerCase(Locale.ROOT));
-        facts.put("attempt", attempt);
-        yield Outcome.done(id.value(), facts);
-      }
+      case TaskReply.Accepted(var id, var phase, long attempt) ->
+          Outcome.done(
+              id.value(),
+              new TaskStatusFacts.Accepted(
+                  id.value(), phase.name().toLowerCase(Locale.ROOT), attempt));
       case TaskReply.Refused(var id, var reason, String text) ->
           refused(
               switch (reason) {
@@ -305,7 +303,7 @@ final class ActorFleetCommands implements FleetCommands {
                       drained, cause(who, drained ? "drain" : "resume"), replyTo));
       return reply instanceof NodeReply.Refused(String reason)
           ? refused(Outcome.Reason.CONFLICT, reason)
-          : Outcome.done(node.value(), Map.of("node", node.value(), "drained", drained));
+          : Outcome.done(node.value(), new DrainFacts(node.value(), drained));
     } catch (UnavailableException e) {
       return unavailable(e);
     }

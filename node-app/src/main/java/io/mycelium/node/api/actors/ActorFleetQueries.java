@@ -44,6 +44,7 @@ import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.ResourcesApi.StatementReportFacts;
 import io.mycelium.node.api.FleetQueries;
 import io.mycelium.node.api.ListFilter;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -157,7 +158,7 @@ final class ActorFleetQueries implements FleetQueries {
   public Report statements(long after) {
     ReleaseLog log = sources.registry().verified();
     return new Report(
-        Map.of("last-index", log.head().lastIndex()),
+        new StatementReportFacts(log.head().lastIndex()).fields(),
         log.entriesFrom(after + 1, MAX_STATEMENTS).stream().map(StatementView::signed).toList());
   }
 

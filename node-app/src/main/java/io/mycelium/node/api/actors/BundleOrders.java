@@ -26,6 +26,8 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.ReleasesApi.BundleCopiesFacts;
+import io.mycelium.fleet.routes.ReleasesApi.UploadFacts;
 import io.mycelium.machine.source.FleetSource;
 import io.mycelium.machine.source.Uploads;
 import io.mycelium.node.api.RemoteApi;
@@ -88,7 +90,7 @@ public final class BundleOrders implements RemoteApi.BundleControl {
   @Override
   public Outcome upload(String upload, long offset, byte[] part) {
     try {
-      return Outcome.done(upload, Map.of("bytes", uploads.write(upload, offset, part)));
+      return Outcome.done(upload, new UploadFacts(uploads.write(upload, offset, part), null));
     } catch (IOException e) {
       return notWritten(e);
     }
@@ -98,7 +100,7 @@ public final class BundleOrders implements RemoteApi.BundleControl {
   public Outcome discard(String upload) {
     try {
       uploads.discard(upload);
-      return Outcome.done(upload, Map.of("discarded", true));
+      return Outcome.done(upload, new UploadFacts(null, true));
     } catch (IOException e) {
       return notWritten(e);
     }
@@ -266,7 +268,7 @@ public final class BundleOrders implements RemoteApi.BundleControl {
   }
 
   private static Outcome progress(boolean done, int machines, String state) {
-    return Outcome.done("bundle", Map.of("done", done, "machines", machines, "state", state));
+    return Outcome.done("bundle", new BundleCopiesFacts(done, machines, state));
   }
 
   private static Outcome noRelease(ComponentId component, Version version) {

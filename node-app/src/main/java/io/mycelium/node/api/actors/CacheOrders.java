@@ -13,15 +13,17 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.NodesApi.CachePlanFacts;
+import io.mycelium.fleet.routes.NodesApi.CacheReportFacts;
+import io.mycelium.fleet.routes.NodesApi.CachedBundleFacts;
 import io.mycelium.node.api.CacheControl;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,17 +62,18 @@ public final class CacheOrders implements CacheControl {
   @Override
   public Report list() {
     DiskUsage now = usage.measure();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("node", node.value());
-    facts.put("content-bytes", now.contentBytes());
-    facts.put("disk-bytes", now.diskBytes());
-    facts.put("shared-bytes", now.sharedBytes());
-    facts.put("duplicate-bytes", now.duplicateBytes());
-    facts.put("file-bytes", now.fileBytes());
-    facts.put("set-aside-bytes", now.setAsideBytes());
-    facts.put("limit-bytes", now.limitBytes());
+    CacheReportFacts facts =
+        new CacheReportFacts(
+            node.value(),
+            now.contentBytes(),
+            now.diskBytes(),
+            now.sharedBytes(),
+            now.duplicateBytes(),
+            now.fileBytes(),
+            now.setAsideBytes(),
+            now.limitBytes());
     return new Report(
-        facts, cache.plan(0).lines().stream().map(line -> bundle(line, false)).toList());
+        facts.fields(), cache.plan(0).lines().stream().map(line -> bundle(line, false)).toList());
   }
 
   @Override
@@ -78,18 +81,19 @@ public final class CacheOrders implements CacheControl {
     long coming =
         comingBytes > 0 ? comingBytes : component.map(this::newestBytes).orElse(comingBytes);
     CachePlan plan = cache.plan(component, coming);
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("node", node.value());
-    component.ifPresent(known -> facts.put("component", known.value()));
-    facts.put("coming-bytes", coming);
-    facts.put("short-bytes", plan.shortBytes());
-    facts.put("short-bundles", plan.shortBundles());
-    facts.put("fits", plan.fits());
+    CachePlanFacts facts =
+        new CachePlanFacts(
+            node.value(),
+            component.map(ComponentId::value).orElse(null),
+            coming,
+            plan.shortBytes(),
+            plan.shortBundles(),
+            plan.fits());
     // In the order in which things go; what stays is last.
     Set<CachePlan.Line> lines = new LinkedHashSet<>(plan.deletions());
     lines.addAll(plan.leaving());
     lines.addAll(plan.lines());
-    return new Report(facts, lines.stream().map(line -> bundle(line, true)).toList());
+    return new Report(facts.fields(), lines.stream().map(line -> bundle(line, true)).toList());
   }
 
   private long newestBytes(ComponentId component) {
@@ -114,21 +118,20 @@ public final class CacheOrders implements CacheControl {
 
   private static Resource bundle(CachePlan.Line line, boolean planned) {
     Holding holding = line.holding();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    if (planned) {
-      facts.put("verdict", verdict(line));
-    }
-    facts.put("bundle", holding.name());
-    facts.put("bytes", holding.contentBytes());
-    facts.put("state", holding.complete() ? "complete" : "unfinished");
-    facts.put("pinned", holding.pinned());
-    facts.put("since", holding.since().toString());
-    facts.put("last-used", holding.lastUsed().toString());
-    holding.cleanupAt().ifPresent(at -> facts.put("retention-ends", at.toString()));
-    facts.put("reason", line.reason().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    facts.put("why", planned ? planned(line) : line.why());
-    facts.put("root", holding.root().hex());
-    return new Resource(holding.root().hex(), facts);
+    return Resource.of(
+        holding.root().hex(),
+        new CachedBundleFacts.Listed(
+            planned ? verdict(line) : null,
+            holding.name(),
+            holding.contentBytes(),
+            holding.complete() ? "complete" : "unfinished",
+            holding.pinned(),
+            holding.since(),
+            holding.lastUsed(),
+            holding.cleanupAt().orElse(null),
+            line.reason().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+            planned ? planned(line) : line.why(),
+            holding.root().hex()));
   }
 
   @Override
@@ -142,7 +145,7 @@ public final class CacheOrders implements CacheControl {
             cache.unpin(holding.root());
           }
           LOG.info("{} {} {}", who.name(), pinned ? "pinned" : "unpinned", holding.name());
-          return done(holding, "pinned", pinned);
+          return done(holding, pinned, null);
         });
   }
 
@@ -177,15 +180,14 @@ public final class CacheOrders implements CacheControl {
       return new Outcome.Refused(Outcome.Reason.CONFLICT, holding.name() + " " + why);
     }
     LOG.info("{} removed {}, {} bytes are free", who.name(), holding.name(), freedBytes);
-    return done(holding, "freed-bytes", freedBytes);
+    return done(holding, null, freedBytes);
   }
 
-  private static Outcome done(Holding holding, String fact, Object value) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("bundle", holding.name());
-    facts.put("root", holding.root().hex());
-    facts.put(fact, value);
-    return Outcome.done(holding.root().hex(), facts);
+  private static Outcome done(
+      Holding holding, @Nullable Boolean pinned, @Nullable Long freedBytes) {
+    String root = holding.root().hex();
+    return Outcome.done(
+        root, new CachedBundleFacts.Changed(holding.name(), root, pinned, freedBytes));
   }
 
   private Outcome onOne(String name, Function<Holding, Outcome> action) {

@@ -8,13 +8,13 @@ import io.mycelium.audit.views.EventView;
 import io.mycelium.fleet.api.EventQuery;
 import io.mycelium.fleet.api.FeedPage;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
 import io.mycelium.node.api.EventFeed;
 import io.mycelium.persistence.FeedScan;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -82,9 +82,7 @@ final class JournalEventFeed implements EventFeed {
       long index = task.linesBefore() + i + 1;
       if (index > from) {
         lines.add(
-            new Resource(
-                Long.toString(index),
-                Map.of("attempt", task.attempt(), "line", task.log().get(i))));
+            Resource.of(Long.toString(index), new LogLineFacts(task.attempt(), task.log().get(i))));
       }
     }
     boolean ended =

@@ -9,11 +9,9 @@ import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.RootOfTrust;
 import io.mycelium.distribution.trust.TrustView;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.ResourcesApi.KeyFacts;
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Whose signatures count for what, from the release log that was verified here. */
@@ -51,54 +49,41 @@ final class KeyView {
   }
 
   private static Resource revoked(String role, String key, long index, String reason) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("key", key);
-    facts.put("role", role);
-    facts.put("signs", "nothing: " + reason);
-    facts.put("revoked-at", index);
-    return new Resource(role + "/" + key, facts);
+    return Resource.of(
+        role + "/" + key, new KeyFacts(key, role, "nothing: " + reason, null, null, null, index));
   }
 
   private static List<Resource> group(String role, long version, KeyGroup group, String said) {
+    String signs = "%d of %d%s".formatted(group.threshold(), group.keys().size(), said);
     return group.keys().stream()
         .map(
-            key -> {
-              Map<String, Object> facts = facts(key.id(), role);
-              facts.put(
-                  "signs", "%d of %d%s".formatted(group.threshold(), group.keys().size(), said));
-              facts.put("root-version", version);
-              facts.put("threshold", group.threshold());
-              facts.put("public", text(key));
-              return new Resource(role + "/" + key.id(), facts);
-            })
+            key ->
+                Resource.of(
+                    role + "/" + key.id(),
+                    new KeyFacts(
+                        key.id().hex(),
+                        role,
+                        signs,
+                        version,
+                        group.threshold(),
+                        key.encoded(),
+                        null)))
         .toList();
   }
 
   private static Resource publisher(KeyId id, TrustView trust) {
-    Map<String, Object> facts = facts(id, "publisher");
-    facts.put(
-        "signs",
+    String signs =
         trust.patternsOf(id).stream()
             .sorted()
             .map(pattern -> signs(pattern, trust))
-            .collect(Collectors.joining(" ")));
-    trust.key(id).ifPresent(key -> facts.put("public", text(key)));
-    return new Resource("publisher/" + id, facts);
+            .collect(Collectors.joining(" "));
+    byte[] key = trust.key(id).map(PublicKeySet::encoded).orElse(null);
+    return Resource.of(
+        "publisher/" + id, new KeyFacts(id.hex(), "publisher", signs, null, null, key, null));
   }
 
   private static String signs(NamePattern pattern, TrustView trust) {
     int threshold = trust.thresholdOf(pattern);
     return threshold == 1 ? pattern.value() : "%s(%d keys)".formatted(pattern.value(), threshold);
-  }
-
-  private static Map<String, Object> facts(KeyId id, String role) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("key", id.hex());
-    facts.put("role", role);
-    return facts;
-  }
-
-  private static String text(PublicKeySet key) {
-    return Base64.getEncoder().encodeToString(key.encoded());
   }
 }

@@ -4,9 +4,9 @@ import io.mycelium.actors.agent.peer.PeerEndpoint;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.NodesApi.LastCopiesFacts;
 import io.mycelium.machine.identity.FleetMember;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +39,7 @@ public record LastCopies(
         own.stream().anyMatch(FleetMember::authority)
             && others.stream().noneMatch(FleetMember::authority);
     List<String> bundles = own.isEmpty() ? List.of() : lastBundles(node, others);
-    return new Resource(node.value(), Map.of("authority-key", lastKey, "bundles", bundles));
+    return Resource.of(node.value(), new LastCopiesFacts(lastKey, bundles));
   }
 
   /** A node that does not answer may have any bundle, and counts as a holder of none. */

@@ -7,10 +7,14 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.NodesApi.HeapMeasurementFacts;
+import io.mycelium.fleet.routes.NodesApi.MemoryReportFacts;
+import io.mycelium.fleet.routes.NodesApi.SlotFigure;
+import io.mycelium.fleet.routes.NodesApi.SlotMemoryFacts;
 import io.mycelium.node.api.MemoryControl;
 import io.mycelium.runtime.leak.RetainedHeap;
 import io.mycelium.runtime.memory.MemoryFigure;
-import java.util.LinkedHashMap;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,47 +49,45 @@ public final class MemoryOrders implements MemoryControl {
   @Override
   public Report slots() {
     MemoryReading now = reading.get();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("node", node.value());
-    facts.put("used-bytes", now.usedBytes());
-    facts.put("idle-bytes", now.idleBytes());
-    facts.put("leaked-bytes", now.leakedBytes());
-    facts.put("target-bytes", now.limits().targetBytes());
-    facts.put("soft-limit-bytes", now.limits().softBytes());
-    facts.put("hard-limit-bytes", now.limits().hardBytes());
-    facts.put("evictions", now.evictions());
-    facts.put("evictions-regretted", now.regretted());
-    facts.put("idle-unloads-regretted", now.idleRegretted());
-    return new Report(facts, now.slots().stream().map(MemoryOrders::slot).toList());
+    MemoryReportFacts facts =
+        new MemoryReportFacts(
+            node.value(),
+            now.usedBytes(),
+            now.idleBytes(),
+            now.leakedBytes(),
+            now.limits().targetBytes(),
+            now.limits().softBytes(),
+            now.limits().hardBytes(),
+            now.evictions(),
+            now.regretted(),
+            now.idleRegretted());
+    return new Report(facts.fields(), now.slots().stream().map(MemoryOrders::slot).toList());
   }
 
   private static Resource slot(SlotMemory slot) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("component", slot.slot().component().value());
-    facts.put("generation", slot.slot().generation());
-    facts.put("version", slot.version().toString());
-    facts.put("state", slot.state());
-    facts.put("users", slot.users());
-    facts.put("bytes", slot.bytes());
-    for (MemoryFigure figure : slot.figures()) {
-      facts.put(part(figure), figure.bytes());
-    }
-    facts.put("figures", slot.figures().stream().map(MemoryOrders::figure).toList());
-    return new Resource(
-        "%s-%d".formatted(slot.slot().component(), slot.slot().generation()), facts);
+    Map<MemoryFigure.Kind, Long> parts = new EnumMap<>(MemoryFigure.Kind.class);
+    slot.figures().forEach(figure -> parts.put(figure.kind(), figure.bytes()));
+    return Resource.of(
+        "%s-%d".formatted(slot.slot().component(), slot.slot().generation()),
+        new SlotMemoryFacts(
+            slot.slot().component().value(),
+            slot.slot().generation(),
+            slot.version().toString(),
+            slot.state(),
+            slot.users(),
+            slot.bytes(),
+            parts.get(MemoryFigure.Kind.CLASSES),
+            parts.get(MemoryFigure.Kind.HEAP),
+            parts.get(MemoryFigure.Kind.ARENAS),
+            parts.get(MemoryFigure.Kind.THREADS),
+            parts.get(MemoryFigure.Kind.PROCESSES),
+            parts.get(MemoryFigure.Kind.PROGRAMS),
+            slot.figures().stream().map(MemoryOrders::figure).toList()));
   }
 
-  private static Map<String, Object> figure(MemoryFigure figure) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("part", part(figure));
-    facts.put("bytes", figure.bytes());
-    facts.put("method", figure.method());
-    facts.put("error", figure.error());
-    return facts;
-  }
-
-  private static String part(MemoryFigure figure) {
-    return figure.kind().name().toLowerCase(Locale.ROOT);
+  private static SlotFigure figure(MemoryFigure figure) {
+    String part = figure.kind().name().toLowerCase(Locale.ROOT);
+    return new SlotFigure(part, figure.bytes(), figure.method(), figure.error());
   }
 
   @Override
@@ -96,11 +98,8 @@ public final class MemoryOrders implements MemoryControl {
         List<Long> sizes = List.copyOf(byLoader.values());
         yield Outcome.done(
             node.value(),
-            Map.of(
-                "slots",
-                sizes.size(),
-                "heap-bytes",
-                sizes.stream().mapToLong(Long::longValue).sum()));
+            new HeapMeasurementFacts(
+                sizes.size(), sizes.stream().mapToLong(Long::longValue).sum()));
       }
       case RetainedHeap.Answer.NoDump(String reason) ->
           new Outcome.Refused(

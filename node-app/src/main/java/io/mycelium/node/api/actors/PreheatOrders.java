@@ -17,6 +17,8 @@ import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.PreheatOrder;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.ReleasesApi.PreheatCopy;
+import io.mycelium.fleet.routes.ReleasesApi.PreheatFacts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -173,29 +175,23 @@ final class PreheatOrders {
     return reply instanceof PreheatReply.Refused(String reason, boolean retryable) ? reason : "";
   }
 
-  private static Map<String, Object> facts(
-      Manifest release, CopyPlan plan, List<PreheatReply> replies) {
-    List<Map<String, Object>> copies = new ArrayList<>();
+  private static PreheatFacts facts(Manifest release, CopyPlan plan, List<PreheatReply> replies) {
+    List<PreheatCopy> copies = new ArrayList<>();
     for (int i = 0; i < replies.size(); i++) {
       CopyPlan.Place place = plan.places().get(i);
-      Map<String, Object> copy = new LinkedHashMap<>();
-      copy.put("instance", new InstanceId(place.node(), release.component()).toString());
-      copy.put("zone", place.zone());
-      copy.put(
-          "state",
+      String instance = new InstanceId(place.node(), release.component()).toString();
+      String state =
           replies.get(i) instanceof PreheatReply.Accepted(var phase)
               ? phase.name().toLowerCase(Locale.ROOT)
-              : "refused");
-      copy.put("reason", reason(replies.get(i)));
-      copies.add(copy);
+              : "refused";
+      copies.add(new PreheatCopy(instance, place.zone(), state, reason(replies.get(i))));
     }
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("component", release.component().value());
-    facts.put("version", release.version().toString());
-    facts.put("bytes", release.contentBytes());
-    facts.put("root", release.root().hex());
-    facts.put("copies", copies);
-    facts.put("shortages", plan.shortages());
-    return facts;
+    return new PreheatFacts(
+        release.component().value(),
+        release.version().toString(),
+        release.contentBytes(),
+        release.root().hex(),
+        copies,
+        plan.shortages());
   }
 }

@@ -15,11 +15,10 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.PinOrder;
 import io.mycelium.fleet.api.PolicyOrder;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.ReleasesApi.UpdateRulesFacts;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -128,20 +127,17 @@ final class ReleaseOrders {
     }
   }
 
-  private static Map<String, Object> facts(ComponentId component, UpdateRules rules) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("component", component.value());
-    facts.put("policy", lower(rules.policy()));
-    facts.put("windows", rules.windows().stream().map(MaintenanceWindow::toString).toList());
-    facts.put("current", rules.ceiling().map(Version::toString).orElse("newest"));
-    facts.put("pinned", rules.pin(null).map(Version::toString).orElse("no"));
-    facts.put(
-        "pinned-nodes",
+  private static UpdateRulesFacts facts(ComponentId component, UpdateRules rules) {
+    return new UpdateRulesFacts(
+        component.value(),
+        lower(rules.policy()),
+        rules.windows().stream().map(MaintenanceWindow::toString).toList(),
+        rules.ceiling().map(Version::toString).orElse("newest"),
+        rules.pin(null).map(Version::toString).orElse("no"),
         rules.nodePins().entrySet().stream()
             .map(pin -> pin.getKey() + " " + pin.getValue())
             .sorted()
             .toList());
-    return facts;
   }
 
   private static String lower(UpdatePolicy policy) {

@@ -11,10 +11,11 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.NodesApi.NodeRoleFacts;
+import io.mycelium.fleet.routes.NodesApi.RoleReportFacts;
 import io.mycelium.node.api.FleetRoles;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -31,11 +32,10 @@ final class RoleOrders implements FleetRoles {
   @Override
   public Report roles() {
     RoleReply.Status status = status();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("sclerotia-wanted", status.wanted());
-    facts.put("witnesses", status.witnesses().nodes().stream().map(NodeId::value).toList());
-    facts.put("witness-majority-runs", status.hasMajority());
-    return new Report(facts, status.nodes().stream().map(node -> shown(status, node)).toList());
+    List<String> witnesses = status.witnesses().nodes().stream().map(NodeId::value).toList();
+    return new Report(
+        new RoleReportFacts(status.wanted(), witnesses, status.hasMajority()).fields(),
+        status.nodes().stream().map(node -> shown(status, node)).toList());
   }
 
   @Override
@@ -85,17 +85,18 @@ final class RoleOrders implements FleetRoles {
   }
 
   private static Resource shown(RoleReply.Status status, RoleReply.NodeRole node) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("node", node.node().value());
-    facts.put("kind", lower(node.kind()));
-    facts.put("term", node.term());
-    facts.put("ready", node.notReady().isEmpty());
-    facts.put("reason", node.notReady());
-    facts.put("witness", status.witnesses().nodes().contains(node.node()));
-    facts.put("preference", lower(node.preference()));
-    facts.put("change", change(status.promotion(), node.node()));
-    facts.put("last-failure", node.failure());
-    return new Resource(node.node().value(), facts);
+    return Resource.of(
+        node.node().value(),
+        new NodeRoleFacts(
+            node.node().value(),
+            lower(node.kind()),
+            node.term(),
+            node.notReady().isEmpty(),
+            node.notReady(),
+            status.witnesses().nodes().contains(node.node()),
+            lower(node.preference()),
+            change(status.promotion(), node.node()),
+            node.failure()));
   }
 
   private static String change(FleetEvent.@Nullable PromotionStarted promotion, NodeId node) {

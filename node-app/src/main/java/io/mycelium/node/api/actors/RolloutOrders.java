@@ -16,11 +16,11 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.RolloutOrder;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.ReleasesApi.RolloutFacts;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -98,7 +98,7 @@ final class RolloutOrders {
   Optional<Resource> status(ComponentId component) {
     return ask(component, ReleaseCommand.Describe::new) instanceof ReleaseReply.Description is
             && is.state().rollout() != null
-        ? Optional.of(new Resource(component.value(), facts(is.state())))
+        ? Optional.of(Resource.of(component.value(), facts(is.state())))
         : Optional.empty();
   }
 
@@ -145,21 +145,18 @@ final class RolloutOrders {
   }
 
   /** What a rollout would touch, first on the canaries, then everywhere. */
-  private Map<String, Object> radius(
+  private RolloutFacts radius(
       ComponentId component, Version to, RolloutPlan plan, List<ComponentDescription> loaded) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("component", component.value());
-    facts.put("to", to.toString());
-    facts.put("canaries", plan.canaries().stream().map(NodeId::value).toList());
-    facts.put(
-        "canary-tasks",
-        tasks(loaded.stream().filter(is -> plan.canaries().contains(is.node())).toList(), to));
-    facts.put("nodes", loaded.stream().map(is -> is.node().value()).toList());
-    facts.put("instances", loaded.stream().map(is -> is.node() + "/" + is.component()).toList());
-    facts.put("tasks", tasks(loaded, to));
-    facts.put("dependents", dependents.apply(component, to));
-    facts.put("stages", stages(plan));
-    return facts;
+    return new RolloutFacts.Plan(
+        component.value(),
+        to.toString(),
+        plan.canaries().stream().map(NodeId::value).toList(),
+        tasks(loaded.stream().filter(is -> plan.canaries().contains(is.node())).toList(), to),
+        loaded.stream().map(is -> is.node().value()).toList(),
+        loaded.stream().map(is -> is.node() + "/" + is.component()).toList(),
+        tasks(loaded, to),
+        dependents.apply(component, to),
+        stages(plan));
   }
 
   /** The tasks that hold another version; they are placed again if they hold it for too long. */
@@ -180,23 +177,19 @@ final class RolloutOrders {
         "rollback " + Rollout.ROLLBACK);
   }
 
-  private static Map<String, Object> facts(ReleaseState state) {
-    Rollout rollout = state.rollout();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    if (rollout == null) {
-      return facts;
-    }
-    facts.put("from", rollout.from().toString());
-    facts.put("to", rollout.to().toString());
-    facts.put("stage", rollout.stage().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    facts.put("since", Instant.ofEpochMilli(rollout.sinceEpochMs()).toString());
-    facts.put("reason", rollout.reason());
-    facts.put("canaries", rollout.plan().canaries().stream().map(NodeId::value).toList());
-    facts.put("proven", rollout.proven().stream().map(NodeId::value).toList());
-    facts.put("failures", rollout.failures());
-    facts.put("error-budget", rollout.plan().errorBudget());
-    facts.put("evidence", EvidenceView.of(state.evidence(), rollout.to()));
-    facts.put("stages", stages(rollout.plan()));
-    return facts;
+  private static RolloutFacts facts(ReleaseState state) {
+    Rollout rollout = Objects.requireNonNull(state.rollout());
+    return new RolloutFacts.Status(
+        rollout.from().toString(),
+        rollout.to().toString(),
+        rollout.stage().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        Instant.ofEpochMilli(rollout.sinceEpochMs()),
+        rollout.reason(),
+        rollout.plan().canaries().stream().map(NodeId::value).toList(),
+        rollout.proven().stream().map(NodeId::value).toList(),
+        rollout.failures(),
+        rollout.plan().errorBudget(),
+        EvidenceView.of(state.evidence(), rollout.to()),
+        stages(rollout.plan()));
   }
 }

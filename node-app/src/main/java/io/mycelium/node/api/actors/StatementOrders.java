@@ -17,10 +17,9 @@ import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.ReleasesApi.AppendedStatementFacts;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -88,18 +87,19 @@ final class StatementOrders {
           agent.tell(read);
         }
         boolean known = removesThisNode || KnownLog.await(registry, index) || registry.obeys(index);
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("index", index);
-        facts.put("fresh", fresh);
-        facts.put("head", head.root().hex());
-        facts.put("known", known);
-        if (!known) {
-          facts.put("waits-for", registry.waitsFor());
-        }
-        publication(index)
-            .flatMap(is -> releases.outlook(is.component(), is.version(), barrier(is)))
-            .ifPresent(text -> facts.put("policy", text));
-        yield Outcome.done(Long.toString(index), facts);
+        String policy =
+            publication(index)
+                .flatMap(is -> releases.outlook(is.component(), is.version(), barrier(is)))
+                .orElse(null);
+        yield Outcome.done(
+            Long.toString(index),
+            new AppendedStatementFacts(
+                index,
+                fresh,
+                head.root().hex(),
+                known,
+                known ? null : registry.waitsFor(),
+                policy));
       }
       case ReleaseLogReply.Refused(String reason, String text) ->
           new Outcome.Refused(reasonOf(reason), reason + ": " + text);

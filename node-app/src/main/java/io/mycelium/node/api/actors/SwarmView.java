@@ -6,6 +6,7 @@ import io.mycelium.distribution.download.DownloadReport.SourceUse;
 import io.mycelium.distribution.download.Swarm;
 import io.mycelium.distribution.source.SourceKind;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.SwarmFacts;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -17,25 +18,26 @@ final class SwarmView {
   static Resource of(Swarm swarm) {
     DownloadReport report = swarm.report();
     long elapsedMs = report.elapsed().toMillis();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("swarm", swarm.bundle());
-    facts.put("state", swarm.state().name().toLowerCase(Locale.ROOT));
-    facts.put("progress", percent(swarm.verifiedBytes(), swarm.contentBytes()));
-    facts.put("bytes", swarm.contentBytes());
-    facts.put("from-peers", bytes(report, false));
-    facts.put("from-sources", bytes(report, true));
-    facts.put("bytes-per-second", report.transferredBytes() * 1000 / Math.max(1, elapsedMs));
-    facts.put("efficiency", efficiency(report));
-    facts.put("elapsed-ms", elapsedMs);
-    facts.put("duplicate-bytes", report.duplicateBytes());
-    facts.put("resumed-bytes", report.resumedBytes());
-    facts.put("reused-bytes", report.reusedBytes());
-    facts.put("links", links(report));
-    Map<String, Object> sources = new LinkedHashMap<>();
+    Map<String, SwarmFacts.SwarmSource> sources = new LinkedHashMap<>();
     report.sources().forEach((id, use) -> sources.put(id.value(), source(use)));
-    facts.put("sources", sources);
-    facts.put("wrong", report.blamed().stream().map(DownloadReport.Blame::toString).toList());
-    return new Resource(swarm.bundle(), facts);
+    return Resource.of(
+        swarm.bundle(),
+        new SwarmFacts(
+            swarm.bundle(),
+            swarm.state().name().toLowerCase(Locale.ROOT),
+            percent(swarm.verifiedBytes(), swarm.contentBytes()),
+            swarm.contentBytes(),
+            bytes(report, false),
+            bytes(report, true),
+            report.transferredBytes() * 1000 / Math.max(1, elapsedMs),
+            efficiency(report),
+            elapsedMs,
+            report.duplicateBytes(),
+            report.resumedBytes(),
+            report.reusedBytes(),
+            links(report),
+            sources,
+            report.blamed().stream().map(DownloadReport.Blame::toString).toList()));
   }
 
   /** Nothing where nothing had to come. */
@@ -68,15 +70,12 @@ final class SwarmView {
         .sum();
   }
 
-  private static Map<String, Object> source(SourceUse use) {
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("link", DownloadView.link(use.kind()));
-    facts.put("bytes", use.verifiedBytes());
-    facts.put("chunks", use.chunks());
-    facts.put("busy-ms", use.busyMs());
-    if (!use.trouble().isEmpty()) {
-      facts.put("trouble", use.trouble());
-    }
-    return facts;
+  private static SwarmFacts.SwarmSource source(SourceUse use) {
+    return new SwarmFacts.SwarmSource(
+        DownloadView.link(use.kind()),
+        use.verifiedBytes(),
+        use.chunks(),
+        use.busyMs(),
+        use.trouble().isEmpty() ? null : use.trouble());
   }
 }

@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.ViewsApi.TimelineView;
 import io.mycelium.node.api.ListFilter;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
@@ -77,12 +78,14 @@ public final class Timeline {
     lock.lock();
     try {
       if (!EntityClient.reading(this::catchUp)) {
-        return Map.of("indexed-events", events);
+        return new TimelineView.Indexing(events).fields();
       }
-      answer.put("time", time.toString());
-      answer.put("period", index.period(clock.millis()));
-      if (time.toEpochMilli() >= index.horizonMs()) {
-        answer.putAll(indexed(time.toEpochMilli(), query));
+      boolean tooOld = time.toEpochMilli() < index.horizonMs();
+      answer.putAll(
+          new TimelineView.Frame(time, index.period(clock.millis()), tooOld ? true : null)
+              .fields());
+      if (!tooOld) {
+        answer.putAll(indexed(time.toEpochMilli(), query).fields());
         return answer;
       }
     } catch (EventFormatException | IllegalStateException e) {
@@ -94,8 +97,7 @@ public final class Timeline {
     } finally {
       lock.unlock();
     }
-    answer.put("replayed", true);
-    answer.putAll(replayed(time, query));
+    answer.putAll(replayed(time, query).fields());
     return answer;
   }
 
@@ -131,7 +133,7 @@ public final class Timeline {
     return rows.size() < PAGE;
   }
 
-  private Map<String, Object> indexed(long timeMs, ListQuery query) {
+  private TimelineView indexed(long timeMs, ListQuery query) {
     List<TaskLine> lines = index.tasks(timeMs);
     TaskIndex.Page page = TaskIndex.page(lines, query);
     List<String> notes =
@@ -140,7 +142,7 @@ public final class Timeline {
             : List.of(
                 "Tasks that ended before %s are left out."
                     .formatted(Instant.ofEpochMilli(index.horizonMs())));
-    return fields(
+    return new TimelineView.State(
         index.nodes(timeMs),
         index.instances(timeMs),
         new ListPage(page.lines().stream().map(TaskView::of).toList(), page.next()),
@@ -148,12 +150,12 @@ public final class Timeline {
         notes);
   }
 
-  private Map<String, Object> replayed(Instant time, ListQuery query) {
+  private TimelineView replayed(Instant time, ListQuery query) {
     List<ResourceKind> kinds =
         List.of(ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS);
     Map<String, Object> past = audit.answer(new AuditQuery.At(time, kinds, ""), _ -> {});
     List<Resource> tasks = list(past, "tasks", Resource.class);
-    return fields(
+    return new TimelineView.State(
         list(past, "nodes", Resource.class),
         list(past, "instances", Resource.class),
         ListFilter.page(ResourceKind.TASKS, tasks, query),
@@ -170,24 +172,5 @@ public final class Timeline {
   private static <T> Map<String, Long> counts(List<T> tasks, Function<T, String> state) {
     return new TreeMap<>(
         tasks.stream().collect(Collectors.groupingBy(state, Collectors.counting())));
-  }
-
-  private static Map<String, Object> fields(
-      List<Resource> nodes,
-      List<Resource> instances,
-      ListPage tasks,
-      Map<String, Long> counts,
-      List<String> notes) {
-    return Map.of(
-        "nodes",
-        nodes,
-        "instances",
-        instances,
-        "tasks",
-        tasks,
-        "task-counts",
-        counts,
-        "notes",
-        notes);
   }
 }

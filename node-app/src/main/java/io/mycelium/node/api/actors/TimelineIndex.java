@@ -16,6 +16,8 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.RecordedViews;
 import io.mycelium.audit.views.TaskLine;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.ViewsApi.NodeLoss;
+import io.mycelium.fleet.routes.ViewsApi.TimelinePeriod;
 import io.mycelium.persistence.StoredRow;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -23,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +53,7 @@ final class TimelineIndex {
   private final Map<String, Track<Held>> instances = new HashMap<>();
   private final Map<String, Track<TaskLine>> tasks = new HashMap<>();
   private final NavigableMap<Long, Track<TaskLine>> tasksInOrder = new TreeMap<>();
-  private final Deque<Map<String, String>> losses = new ArrayDeque<>();
+  private final Deque<NodeLoss> losses = new ArrayDeque<>();
   private final Deque<Long> segmentEndsMs = new ArrayDeque<>();
   private long weight;
   private long beginsMs = Long.MAX_VALUE;
@@ -156,7 +158,7 @@ final class TimelineIndex {
     fleet.add(envelope.time().wallMs(), fleet.last().after(event));
     weight += 4 + fleet.last().nodes().size() / 4;
     if (event instanceof FleetEvent.NodeLost lost) {
-      losses.add(Map.of("node", lost.node().value(), "time", envelope.time().wall().toString()));
+      losses.add(new NodeLoss(lost.node().value(), envelope.time().wall()));
       if (losses.size() > MAX_LOSSES) {
         losses.remove();
       }
@@ -183,16 +185,15 @@ final class TimelineIndex {
   }
 
   /** The period from the first event to now, with its losses of nodes and its changes. */
-  Map<String, Object> period(long nowMs) {
+  TimelinePeriod period(long nowMs) {
     long fromMs = Math.min(beginsMs, nowMs);
     int[] changes = new int[BUCKETS];
     tracks().forEach(track -> track.countChanges(Math.max(fromMs, 1), nowMs, changes));
-    Map<String, Object> period = new LinkedHashMap<>();
-    period.put("from", Instant.ofEpochMilli(fromMs).toString());
-    period.put("to", Instant.ofEpochMilli(nowMs).toString());
-    period.put("changes", changes);
-    period.put("losses", List.copyOf(losses));
-    return period;
+    return new TimelinePeriod(
+        Instant.ofEpochMilli(fromMs),
+        Instant.ofEpochMilli(nowMs),
+        IntStream.of(changes).boxed().toList(),
+        List.copyOf(losses));
   }
 
   List<Resource> nodes(long timeMs) {
@@ -209,10 +210,7 @@ final class TimelineIndex {
       for (ComponentId component : node(node, timeMs).instances()) {
         InstanceId id = new InstanceId(node, component);
         Held held = at(instances.get(id.toString()), timeMs, new Held(ComponentState.EMPTY, 0));
-        Map<String, Object> facts =
-            new LinkedHashMap<>(RecordedViews.instance(id, held.shape()).facts());
-        facts.put("leases", held.leases());
-        shown.add(new Resource(id.toString(), facts));
+        shown.add(RecordedViews.instance(id, held.shape(), held.leases()));
       }
     }
     return shown;

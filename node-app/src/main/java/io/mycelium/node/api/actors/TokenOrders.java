@@ -11,12 +11,12 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.fleet.routes.SecurityApi.TokenFacts;
 import io.mycelium.machine.identity.FleetTokens;
 import io.mycelium.node.api.RemoteApi;
 import io.mycelium.persistence.JournalReader;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -124,7 +124,7 @@ public final class TokenOrders implements RemoteApi.TokenControl {
     ApiToken token = new ApiToken(owner, ApiToken.hash(text));
     return order(List.of(hash(token)), List.of(), Cause.of(who.name(), "token-create"))
             .contains(token)
-        ? Outcome.done(owner.name(), Map.of("token", text))
+        ? Outcome.done(owner.name(), new TokenFacts.Created(text))
         : new Outcome.Refused(
             Outcome.Reason.CONFLICT, "another token was created at the same time; try again");
   }
@@ -140,7 +140,7 @@ public final class TokenOrders implements RemoteApi.TokenControl {
       return refused(known ? Outcome.Reason.CONFLICT : Outcome.Reason.NOT_FOUND, e);
     }
     var _ = order(List.of(), List.of(token.sha256()), Cause.of(who.name(), "token-revoke"));
-    return Outcome.done(name, Map.of("revoked", true));
+    return Outcome.done(name, new TokenFacts.Revoked(true));
   }
 
   /** The list after the change; the copy has it too, unless the fleet has stopped answering. */

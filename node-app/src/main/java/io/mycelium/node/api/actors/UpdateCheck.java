@@ -17,12 +17,12 @@ import io.mycelium.actors.version.SeenEvidence;
 import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.ResourcesApi.UpdateFacts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -130,20 +130,18 @@ final class UpdateCheck {
       ComponentUpdate update, boolean loaded, Map<ComponentId, ReleaseState> states) {
     String instance = update.node() + "/" + update.component();
     String name = instance + "@" + update.fromVersion();
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("update", name);
-    facts.put("from", update.fromVersion().toString());
-    facts.put("to", update.toVersion().toString());
-    facts.put("decision", update.updateType().name().toLowerCase(Locale.ROOT));
-    facts.put("reason", update.reason());
-    facts.put("loaded", loaded);
-    facts.put("component", update.component().value());
-    facts.put("node", update.node().value());
-    facts.put(
-        "evidence",
-        EvidenceView.of(
-            states.getOrDefault(update.component(), ReleaseState.EMPTY).evidence(),
-            update.toVersion()));
-    return new Resource(name, facts);
+    ReleaseState state = states.getOrDefault(update.component(), ReleaseState.EMPTY);
+    return Resource.of(
+        name,
+        new UpdateFacts(
+            name,
+            update.fromVersion().toString(),
+            update.toVersion().toString(),
+            update.updateType().name().toLowerCase(Locale.ROOT),
+            update.reason(),
+            loaded,
+            update.component().value(),
+            update.node().value(),
+            EvidenceView.of(state.evidence(), update.toVersion())));
   }
 }

@@ -7,12 +7,11 @@ import io.mycelium.actors.keyvalue.KeyValueEntry;
 import io.mycelium.actors.keyvalue.KeyValueReply;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.ViewsApi.VolumeFacts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -42,7 +41,7 @@ final class VolumeList {
       for (KeyValueEntry entry : page.entries()) {
         Json.readObject(entry.value(), "the record " + entry.key())
             .forEachEntry(
-                (name, record) -> volumes.add(new Resource(name, facts(name, record, up))));
+                (name, record) -> volumes.add(Resource.of(name, facts(name, record, up))));
         after = entry.key();
       }
       if (!page.more() || page.entries().isEmpty()) {
@@ -52,9 +51,9 @@ final class VolumeList {
     }
   }
 
-  private static Map<String, Object> facts(String name, JsonNode record, Collection<String> up) {
+  private static VolumeFacts facts(String name, JsonNode record, Collection<String> up) {
     if (record.path("format").asInt() != FORMAT) {
-      return Map.of("volume", name, "state", "unknown", "detail", "see 'mycelium volume list'");
+      return new VolumeFacts(name, "unknown", null, null, null, null, "see 'mycelium volume list'");
     }
     JsonNode copies = record.path("copies");
     String primary = copies.path("primary").asText();
@@ -71,18 +70,15 @@ final class VolumeList {
     String health =
         !record.path("ready").asBoolean() ? "creating" : complete ? "healthy" : "degraded";
     boolean free = record.at("/claim/state").asText().equals("FREE");
-    Map<String, Object> facts = new LinkedHashMap<>();
-    facts.put("volume", name);
-    facts.put("state", up.contains(primary) && fault.isEmpty() ? health : "unavailable");
-    facts.put("size-bytes", record.path("size").asLong());
-    facts.put("replicas", replicas);
-    facts.put("nodes", current);
-    facts.put("user", free ? "" : record.at("/claim/user").asText());
-    facts.put(
-        "detail",
+    return new VolumeFacts(
+        name,
+        up.contains(primary) && fault.isEmpty() ? health : "unavailable",
+        record.path("size").asLong(),
+        replicas,
+        current,
+        free ? "" : record.at("/claim/user").asText(),
         !fault.isEmpty()
             ? fault
             : !difference.isEmpty() ? difference : copies.path("note").asText());
-    return facts;
   }
 }
