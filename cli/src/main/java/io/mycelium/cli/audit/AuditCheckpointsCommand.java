@@ -5,6 +5,7 @@ import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.routes.AuditApi;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Spec;
         "Lists each node's latest checkpoint. Exits with 1 if a node has raised an alarm.",
     mixinStandardHelpOptions = true)
 final class AuditCheckpointsCommand implements Callable<Integer> {
-  private static final String PATH = "/v1/audit/checkpoints";
+
   private static final List<String> COLUMNS =
       List.of("node", "events", "index", "merkle-root", "at", "alarm");
 
@@ -49,10 +50,10 @@ final class AuditCheckpointsCommand implements Callable<Integer> {
 
   private JsonNode report() throws IOException {
     if (sign) {
-      return fleet.client().post(PATH, "application/json", new byte[0]);
+      return fleet.client().json(AuditApi.SIGN_CHECKPOINT.at());
     }
     return LocalLog.isNeeded(fleet)
         ? LocalLog.with(fleet.data(), (log, _) -> Json.MAPPER.valueToTree(log.checkpoints(false)))
-        : fleet.client().get(PATH);
+        : fleet.client().json(AuditApi.LIST_CHECKPOINTS.at());
   }
 }

@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.routes.AuditApi;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,7 +21,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -139,16 +139,12 @@ final class AuditExportCommand implements Callable<Integer> {
                 return true;
               });
     } else {
-      fleet
-          .client()
-          .download(
-              "/v1/audit/export?format=%s&from=%s&to=%s&skip-archives=%s"
-                  .formatted(
-                      order.format(),
-                      Objects.toString(from, ""),
-                      Objects.toString(to, ""),
-                      skipArchives),
-              out);
+      var export =
+          AuditApi.EXPORT_LOG
+              .at()
+              .query("format", order.format())
+              .query("skip-archives", skipArchives);
+      fleet.client().download(export.query("from", from).query("to", to).target(), out);
     }
   }
 

@@ -5,20 +5,19 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.NameSource;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.NodeNames;
-import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.Call;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -45,7 +44,7 @@ final class AuditSource implements NameSource {
   JsonNode ask(AuditQuery query) {
     PrintWriter progress = spec.commandLine().getErr();
     return file == null
-        ? follow(fleet.client(), path(query), progress)
+        ? follow(fleet.client(), call(query), progress)
         : ExportAudit.answer(file, query, progress);
   }
 
@@ -79,10 +78,10 @@ final class AuditSource implements NameSource {
   }
 
   /** Calls an audit route, prints its progress, and returns its result. */
-  static JsonNode follow(ApiClient client, String path, PrintWriter progress) {
+  static JsonNode follow(ApiClient client, Call<Void, ?> call, PrintWriter progress) {
     List<JsonNode> last = new ArrayList<>();
     client.follow(
-        path,
+        call,
         event -> {
           if (event.has("events")) {
             progress.printf("%d events read%n", event.path("events").asLong());
@@ -103,30 +102,31 @@ final class AuditSource implements NameSource {
     return last.getFirst().path("result");
   }
 
-  private static String path(AuditQuery query) {
+  private static Call<Void, ?> call(AuditQuery query) {
     return switch (query) {
       case AuditQuery.At(Instant time, List<ResourceKind> kinds, String name) ->
-          "/v1/audit/at?time=%s&kind=%s&name=%s"
-              .formatted(
-                  time, kinds.size() == 1 ? kinds.getFirst().path() : "", Protocol.encode(name));
+          AuditApi.GET_FLEET_AT
+              .at()
+              .query("time", time)
+              .query("kind", kinds.size() == 1 ? kinds.getFirst().path() : "")
+              .query("name", name);
       case AuditQuery.Diff(Instant from, Instant to) ->
-          "/v1/audit/diff?from=%s&to=%s".formatted(from, to);
+          AuditApi.DIFF_FLEET.at().query("from", from).query("to", to);
       case AuditQuery.WhyTask(TaskId task, Instant time) ->
-          "/v1/audit/why/tasks/%s?at=%s".formatted(Names.part(task.value()), time);
+          AuditApi.EXPLAIN_TASK.at(task).query("at", time);
       case AuditQuery.WhyNode(String node, Instant time) ->
-          "/v1/audit/why/nodes/%s?at=%s".formatted(Names.part(node), time);
+          AuditApi.EXPLAIN_NODE.at(node).query("at", time);
       case AuditQuery.WhyInstance(String node, ComponentId component, Instant time) ->
-          "/v1/audit/why/instances/%s/%s?at=%s"
-              .formatted(Names.part(node), Names.part(component.value()), time);
+          AuditApi.EXPLAIN_INSTANCE.at(node, component).query("at", time);
       case AuditQuery.WhyResident(var resident, Instant time) ->
-          "/v1/audit/why/residents/%s?at=%s".formatted(resident, time);
+          AuditApi.EXPLAIN_RESIDENT.at(resident).query("at", time);
       case AuditQuery.WhatIf limits ->
-          "/v1/audit/what-if?retention=%s&memory-limit=%s&idle-grace=%s&at=%s"
-              .formatted(
-                  Objects.toString(limits.retention(), ""),
-                  Objects.toString(limits.memoryBytes(), ""),
-                  Objects.toString(limits.idleGrace(), ""),
-                  limits.time());
+          AuditApi.REPLAY_WHAT_IF
+              .at()
+              .query("retention", limits.retention())
+              .query("memory-limit", limits.memoryBytes())
+              .query("idle-grace", limits.idleGrace())
+              .query("at", limits.time());
     };
   }
 }

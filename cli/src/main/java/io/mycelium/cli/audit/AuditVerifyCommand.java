@@ -14,6 +14,7 @@ import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.routes.AuditApi;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -115,7 +116,7 @@ final class AuditVerifyCommand implements Callable<Integer> {
     }
     return AuditSource.follow(
         fleet.client(),
-        "/v1/audit/verify?skip-archives=" + skipArchives,
+        AuditApi.VERIFY_LOG.at().query("skip-archives", skipArchives),
         spec.commandLine().getErr());
   }
 

@@ -7,10 +7,14 @@ import io.mycelium.distribution.bundle.BundleCopy;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ReleasesApi.BundleCopiesFacts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,8 +38,6 @@ public final class BundleTransfer {
 
   /** The wait for a copy grows by a second for each of these. */
   private static final long SLOWEST_BYTES_PER_SECOND = 1 << 20;
-
-  private static final byte[] NO_BODY = new byte[0];
 
   private final ApiClient fleet;
   private final Consumer<String> status;
@@ -80,18 +82,18 @@ public final class BundleTransfer {
       throw new UndecidedException(
           e.getMessage() + "; the release may or may not be published: publish it again", e);
     } catch (RefusedException e) {
-      node.postIdempotent("/v1/uploads/%s/discard".formatted(upload), NO_BODY);
+      node.json(ReleasesApi.DISCARD_UPLOAD.at(upload));
       throw e;
     }
-    finish(node, release, "/store/" + upload);
+    finish(node, release, store(release, upload));
     return withSecondCopy(node, release, answer);
   }
 
   /** Uploads the bundle of a release that the log has. */
   void put(Path file, Manifest release) throws IOException {
     ApiClient node = fleet.ofOneNode();
-    finish(node, release, "/store/" + upload(node, file));
-    finish(node, release, "/copy");
+    finish(node, release, store(release, upload(node, file)));
+    finish(node, release, copy(release));
   }
 
   /** Waits for the second copy of a bundle in this machine's source, and adds it to an answer. */
@@ -100,7 +102,7 @@ public final class BundleTransfer {
   }
 
   private JsonNode withSecondCopy(ApiClient node, Manifest release, JsonNode answer) {
-    int machines = finish(node, release, "/copy");
+    int machines = finish(node, release, copy(release));
     if (answer.path("facts") instanceof ObjectNode facts) {
       facts.put("machines", machines);
     }
@@ -116,8 +118,7 @@ public final class BundleTransfer {
       while (part.length > 0) {
         status.accept(
             "%s uploading %d bytes".formatted(ProgressBar.of((double) offset / size), size));
-        node.postIdempotent(
-            "/v1/uploads/%s/parts/%d".formatted(upload, offset), "application/octet-stream", part);
+        node.json(ReleasesApi.UPLOAD_PART.at(upload, offset).body(part));
         offset += part.length;
         part = in.readNBytes(Protocol.MAX_PART_BYTES);
       }
@@ -125,7 +126,7 @@ public final class BundleTransfer {
     return upload;
   }
 
-  private int finish(ApiClient node, Manifest release, String step) {
+  private int finish(ApiClient node, Manifest release, Call<Void, Resource> step) {
     try {
       return repeat(node, release, step);
     } catch (RefusedException e) {
@@ -137,15 +138,15 @@ public final class BundleTransfer {
   }
 
   /** Repeats a step until it is done; returns how many machines have the bundle. */
-  private int repeat(ApiClient node, Manifest release, String step) {
+  private int repeat(ApiClient node, Manifest release, Call<Void, Resource> step) {
     Duration limit = patience.plusSeconds(release.contentBytes() / SLOWEST_BYTES_PER_SECOND);
     long end = System.nanoTime() + limit.toNanos();
     while (true) {
-      JsonNode facts = node.postIdempotent(path(release) + step, NO_BODY).path("facts");
-      if (facts.path("done").asBoolean()) {
-        return facts.path("machines").asInt();
+      BundleCopiesFacts facts = node.send(step).as(BundleCopiesFacts.class);
+      if (facts.done()) {
+        return facts.machines();
       }
-      String state = facts.path("state").asText();
+      String state = facts.state();
       if (System.nanoTime() - end > 0) {
         patience = SHORT_WAIT;
         throw new RefusedException("no copy after %d s (%s)".formatted(limit.toSeconds(), state));
@@ -158,8 +159,11 @@ public final class BundleTransfer {
   /** The chunks of a release, from a node that first fetches the bundle if it has to. */
   BundleCopy.Chunks chunks(Manifest release) {
     ApiClient node = fleet.ofOneNode();
-    repeat(node, release, "/copy?machines=1");
-    return (index, target) -> node.download(path(release) + "/chunks/" + index, into(target));
+    repeat(node, release, copy(release).query("machines", 1));
+    return (index, target) ->
+        node.download(
+            ReleasesApi.GET_CHUNK.at(release.component(), release.version(), index).target(),
+            into(target));
   }
 
   private static OutputStream into(ByteBuffer target) {
@@ -179,9 +183,11 @@ public final class BundleTransfer {
     };
   }
 
-  private static String path(Manifest release) {
-    return "/v1/releases/%s/%s"
-        .formatted(
-            Names.part(release.component().value()), Names.part(release.version().toString()));
+  private static Call<Void, Resource> store(Manifest release, String upload) {
+    return ReleasesApi.STORE_BUNDLE.at(release.component(), release.version(), upload);
+  }
+
+  private static Call<Void, Resource> copy(Manifest release) {
+    return ReleasesApi.COPY_BUNDLE.at(release.component(), release.version());
   }
 }

@@ -10,6 +10,9 @@ import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.NodeNameFiles;
 import io.mycelium.machine.warden.OrphanNodes;
@@ -177,7 +180,7 @@ public final class FleetOptions implements NameSource {
     if (url == null) {
       throw noFleet();
     }
-    String key = Names.fact(client().get("/v1/identity"), "root-key");
+    String key = Names.fact(client().json(SecurityApi.GET_IDENTITY.at()), "root-key");
     return PublicKeySet.decode(Base64.getDecoder().decode(key));
   }
 
@@ -249,7 +252,9 @@ public final class FleetOptions implements NameSource {
 
   private static boolean isServedBy(URI url, String authority) {
     try {
-      return ApiClient.ofAny(List.of(url), "none", authority).get("/health/live").isObject();
+      return ApiClient.ofAny(List.of(url), "none", authority)
+          .json(NodesApi.GET_LIVENESS.at())
+          .isObject();
     } catch (RefusedException e) {
       return !(e.getCause() instanceof SSLHandshakeException);
     }
@@ -299,7 +304,8 @@ public final class FleetOptions implements NameSource {
     if (local.isPresent()) {
       return clientOf(local.get());
     }
-    String address = Names.fact(anyNode().get("/v1/nodes/" + id), "address");
+    String address =
+        Names.fact(anyNode().json(ResourcesApi.one(ResourceKind.NODES, id)), "address");
     String authority =
         context()
             .map(Context::caDigest)
@@ -390,7 +396,7 @@ public final class FleetOptions implements NameSource {
 
   /** The list of nodes; the context learns their addresses from it. */
   private JsonNode nodesOverHttp() {
-    JsonNode nodes = anyNode().get("/v1/nodes").path("items");
+    JsonNode nodes = anyNode().json(ResourcesApi.all(ResourceKind.NODES)).path("items");
     context().ifPresent(known -> Contexts.ofUser().learn(known, nodes));
     return nodes;
   }

@@ -20,9 +20,12 @@ import io.mycelium.distribution.source.SourceSession;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.source.FleetSource;
 import java.io.IOException;
@@ -73,7 +76,10 @@ public final class FleetReleases {
     ReleaseLog log = ReleaseLog.replay(first.id(), first, List.of());
     try {
       while (true) {
-        JsonNode items = client.get("/v1/statements?after=" + log.head().lastIndex()).path("items");
+        JsonNode items =
+            client
+                .json(ResourcesApi.LIST_STATEMENTS.at().query("after", log.head().lastIndex()))
+                .path("items");
         if (items.isEmpty()) {
           return log;
         }
@@ -88,13 +94,15 @@ public final class FleetReleases {
 
   /** Sends a statement. The gate is asked here too: an older node would pass it on unread. */
   public static JsonNode send(ApiClient client, SignedStatement signed) {
-    new VersionGate(() -> Names.resources(client.get("/v1/nodes")), () -> NodeNames.NONE)
+    new VersionGate(
+            () -> Names.resources(client.json(ResourcesApi.all(ResourceKind.NODES))),
+            () -> NodeNames.NONE)
         .refusal(signed.cose())
         .ifPresent(
             refused -> {
               throw new RefusedException(refused.message());
             });
-    return client.post("/v1/releases", "application/octet-stream", signed.cose());
+    return client.json(ReleasesApi.APPEND_STATEMENT.at().body(signed.cose()));
   }
 
   private static byte[] bytes(JsonNode statement) throws IOException {

@@ -7,11 +7,11 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 
 /** Names as people type them. */
 public final class Names {
@@ -21,16 +21,14 @@ public final class Names {
 
   /** The path of all of a kind. */
   public static String path(ResourceKind kind) {
-    return "/v1/" + kind.path();
+    return ResourcesApi.all(kind).target();
   }
 
-  /** The path of one, whose name may be cut where that leaves no doubt. */
-  public static String path(ApiClient client, ResourceKind kind, String name) {
+  /** The whole name of a resource, for a name that may be cut where that leaves no doubt. */
+  public static String whole(ApiClient client, ResourceKind kind, String name) {
     List<String> names =
-        StreamSupport.stream(client.get(path(kind)).path("items").spliterator(), false)
-            .map(item -> item.path("name").asText())
-            .toList();
-    return path(kind) + "/" + part(whole(names, name));
+        client.send(ResourcesApi.all(kind)).items().stream().map(Resource::name).toList();
+    return whole(names, name);
   }
 
   /**

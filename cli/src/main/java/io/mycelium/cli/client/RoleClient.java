@@ -2,9 +2,9 @@ package io.mycelium.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.NodesApi;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -26,28 +26,23 @@ public final class RoleClient {
 
   /** The report of {@code /v1/roles}. */
   public JsonNode roles() {
-    return client.get("/v1/roles");
+    return client.json(NodesApi.LIST_ROLES.at());
   }
 
   /** One node's item. */
   public JsonNode readiness(String node) {
-    return client.get("/v1/nodes/%s/readiness".formatted(Names.part(node)));
+    return client.json(NodesApi.GET_PROMOTION_READINESS.at(node));
   }
 
   /** Starts a promotion; an empty {@code replace} lets the fleet choose. */
   public JsonNode promote(String node, String replace, boolean dedicated) {
-    return post(
-        node, "promote?replace=%s&dedicated=%s".formatted(Protocol.encode(replace), dedicated));
+    return client.json(
+        NodesApi.PROMOTE_NODE.at(node).query("replace", replace).query("dedicated", dedicated));
   }
 
   /** Starts a demotion. */
   public JsonNode demote(String node) {
-    return post(node, "demote");
-  }
-
-  private JsonNode post(String node, String verb) {
-    return client.post(
-        "/v1/nodes/%s/%s".formatted(Names.part(node), verb), "application/json", new byte[0]);
+    return client.json(NodesApi.DEMOTE_NODE.at(node));
   }
 
   /**

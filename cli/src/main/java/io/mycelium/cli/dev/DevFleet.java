@@ -14,9 +14,13 @@ import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ComponentFacts;
+import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.source.FleetSource;
 import io.mycelium.machine.warden.WardenClient;
@@ -142,10 +146,10 @@ final class DevFleet {
   private static void awaitKnown(
       String name, ApiClient node, ComponentId component, Version version) {
     for (int poll = 0; poll < MAX_POLLS; poll++) {
-      for (JsonNode item : node.get("/v1/components").path("items")) {
-        JsonNode facts = item.path("facts");
-        if (facts.path("component").asText().equals(component.value())
-            && facts.path("latest").asText().equals(version.toString())) {
+      for (Resource item : node.send(ResourcesApi.all(ResourceKind.COMPONENTS)).items()) {
+        ComponentFacts.Summary facts = item.as(ComponentFacts.Summary.class);
+        if (facts.component().equals(component.value())
+            && facts.latest().equals(version.toString())) {
           return;
         }
       }
@@ -192,7 +196,8 @@ final class DevFleet {
 
   /** A pin or an update policy may keep new tasks on another version. */
   private void reportHold(ComponentId component, Version version) {
-    for (JsonNode item : fleet.client().get("/v1/updates").path("items")) {
+    for (JsonNode item :
+        fleet.client().json(ResourcesApi.all(ResourceKind.UPDATES)).path("items")) {
       JsonNode facts = item.path("facts");
       if (facts.path("component").asText().equals(component.value())
           && !(facts.path("decision").asText().equals("automatic")

@@ -11,7 +11,8 @@ import io.mycelium.cli.task.TaskWaiting;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
-import io.mycelium.fleet.routes.TaskJson;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import io.mycelium.machine.backup.ComponentBackup;
 import io.mycelium.machine.backup.ComponentBackup.Instance;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -72,7 +73,7 @@ record BackupTasks(FleetOptions options, FleetDirectory fleet, Duration limit, C
             ComponentBackup.OPERATION,
             "{}".getBytes(UTF_8),
             Map.of("node", fleet.identity(instance.node()).nodeId()));
-    var _ = options.client().postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
+    var _ = options.client().json(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task)));
     return task.id();
   }
 
@@ -84,10 +85,7 @@ record BackupTasks(FleetOptions options, FleetDirectory fleet, Duration limit, C
               .await(options.client(), task, new PrintWriter(Writer.nullWriter()));
     } catch (RefusedException e) {
       // It must not write into the folder during a later backup.
-      var _ =
-          options
-              .client()
-              .post("/v1/tasks/%s/cancel".formatted(task), "application/json", new byte[0]);
+      var _ = options.client().json(TasksApi.CANCEL_TASK.at(task));
       throw e;
     }
     if (!Names.fact(ended, "state").equals("succeeded")) {

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.NodesApi;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -44,7 +44,7 @@ public final class CacheCommand implements Runnable {
   int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     return show(
         output,
-        fleet.clientOfOneNode("a cache").get("/v1/cache"),
+        fleet.clientOfOneNode("a cache").json(NodesApi.GET_CACHE.at()),
         List.of("bundle", "root", "bytes", "state", "pinned", "last-used"));
   }
 
@@ -75,9 +75,8 @@ public final class CacheCommand implements Runnable {
         output,
         fleet
             .clientOfOneNode("a cache")
-            .get(
-                "/v1/cache/plan?need=%d&component=%s"
-                    .formatted(bytes(need), Protocol.encode(component))),
+            .json(
+                NodesApi.PLAN_CACHE.at().query("need", bytes(need)).query("component", component)),
         List.of("verdict", "bundle", "bytes", "reason", "why"));
   }
 
@@ -89,7 +88,7 @@ public final class CacheCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "BUNDLE", description = BUNDLE) String bundle) {
-    return tell(fleet, output, bundle, "pin");
+    return tell(fleet, output, NodesApi.PIN_BUNDLE.at(bundle));
   }
 
   @Command(
@@ -100,7 +99,7 @@ public final class CacheCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "BUNDLE", description = BUNDLE) String bundle) {
-    return tell(fleet, output, bundle, "unpin");
+    return tell(fleet, output, NodesApi.UNPIN_BUNDLE.at(bundle));
   }
 
   @Command(
@@ -117,7 +116,7 @@ public final class CacheCommand implements Runnable {
                   "Deletes it even if the retention settings, including min-copies,"
                       + " would keep it.")
           boolean force) {
-    return tell(fleet, output, bundle, force ? "remove?force=true" : "remove");
+    return tell(fleet, output, NodesApi.REMOVE_BUNDLE.at(bundle).query("force", force));
   }
 
   private int show(OutputOptions output, JsonNode report, List<String> columns) {
@@ -125,14 +124,8 @@ public final class CacheCommand implements Runnable {
     return ExitCodes.DONE;
   }
 
-  private int tell(FleetOptions fleet, OutputOptions output, String bundle, String verb) {
-    JsonNode answer =
-        fleet
-            .clientOfOneNode("a cache")
-            .post(
-                "/v1/cache/%s/%s".formatted(Names.part(bundle), verb),
-                "application/json",
-                new byte[0]);
+  private int tell(FleetOptions fleet, OutputOptions output, Call<?, ?> call) {
+    JsonNode answer = fleet.clientOfOneNode("a cache").json(call);
     spec.commandLine().getOut().println(output.one(answer));
     return ExitCodes.DONE;
   }

@@ -5,6 +5,7 @@ import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,8 +41,10 @@ public final class DescribeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ApiClient client = fleet.client();
-    String path = Names.path(client, what.kind(), fleet.resourceName(what.kind(), name));
-    spec.commandLine().getOut().println(output.one(client.get(path), trace));
+    String whole = Names.whole(client, what.kind(), fleet.resourceName(what.kind(), name));
+    spec.commandLine()
+        .getOut()
+        .println(output.one(client.json(ResourcesApi.one(what.kind(), whole)), trace));
     return ExitCodes.DONE;
   }
 }

@@ -10,9 +10,14 @@ import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.WriteProbe;
@@ -231,7 +236,7 @@ public final class DoctorCommand implements Callable<Integer> {
     Set<String> reasons = new LinkedHashSet<>();
     for (WardenState.NodeState node : started()) {
       try {
-        var _ = fleet.clientOf(node).get("/health/ready");
+        var _ = fleet.clientOf(node).json(NodesApi.GET_READINESS.at());
       } catch (RefusedException e) {
         reasons.add(OperatorWords.of(e));
       }
@@ -256,7 +261,12 @@ public final class DoctorCommand implements Callable<Integer> {
     for (WardenState.NodeState node : started()) {
       try {
         String why =
-            fleet.clientOf(node).get("/v1/witnesses").path("facts").path("waits-for").asText();
+            fleet
+                .clientOf(node)
+                .json(ReleasesApi.LIST_WITNESSES.at())
+                .path("facts")
+                .path("waits-for")
+                .asText();
         if (!why.isEmpty()) {
           waiting.computeIfAbsent(withAdvice(why), text -> new ArrayList<>()).add(node.name());
         }
@@ -280,7 +290,7 @@ public final class DoctorCommand implements Callable<Integer> {
       List<String> alarms =
           fleet
               .client()
-              .get("/v1/audit/checkpoints")
+              .json(AuditApi.LIST_CHECKPOINTS.at())
               .path("items")
               .valueStream()
               .map(node -> node.at("/facts/alarm").asText())
@@ -299,7 +309,12 @@ public final class DoctorCommand implements Callable<Integer> {
     KubernetesReport report = new KubernetesReport();
     for (WardenState.NodeState node : started()) {
       try {
-        report.add(node.name(), fleet.clientOf(node).get("/v1/nodes/" + node.node()).path("facts"));
+        report.add(
+            node.name(),
+            fleet
+                .clientOf(node)
+                .json(ResourcesApi.one(ResourceKind.NODES, node.node()))
+                .path("facts"));
       } catch (RefusedException e) {
         report.add(node.name(), "not known: " + OperatorWords.of(e));
       }

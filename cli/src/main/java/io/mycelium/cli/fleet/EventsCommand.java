@@ -5,8 +5,8 @@ import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
-import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.routes.AuditApi;
 import java.io.PrintWriter;
 import java.time.ZoneId;
 import java.util.concurrent.Callable;
@@ -60,16 +60,19 @@ public final class EventsCommand implements Callable<Integer> {
     if (on == null && !output.isForPrograms()) {
       fleet.nodeHint("see only its events").ifPresent(spec.commandLine().getErr()::println);
     }
-    String filter =
-        "limit=%d&id=%s&node=%s"
-            .formatted(PAGE, Protocol.encode(id), on == null ? "" : fleet.nodeId(on));
+    var events =
+        AuditApi.LIST_EVENTS
+            .at()
+            .query("limit", PAGE)
+            .query("id", id)
+            .query("node", on == null ? null : fleet.nodeId(on));
     if (follow) {
-      client.follow("/v1/events?%s&after=%d".formatted(filter, after), this::print);
+      client.follow(events.query("after", after), this::print);
       return ExitCodes.DONE;
     }
     long from = after;
     while (true) {
-      JsonNode page = client.get("/v1/events?%s&after=%d".formatted(filter, from));
+      JsonNode page = client.json(events.query("after", from));
       long next = page.path("next").asLong();
       for (JsonNode event : page.path("items")) {
         if (!print(event)) {

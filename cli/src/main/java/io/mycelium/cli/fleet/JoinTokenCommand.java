@@ -5,10 +5,8 @@ import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.routes.MachinesApi;
 import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -25,7 +23,7 @@ import picocli.CommandLine.Spec;
     description = "Creates, lists and revokes the tokens with which machines join.",
     mixinStandardHelpOptions = true)
 public final class JoinTokenCommand implements Runnable {
-  private static final String JSON = "application/json";
+
   private static final List<String> COLUMNS =
       List.of("id", "expires", "uses", "used", "zone", "authority", "creator");
 
@@ -71,13 +69,7 @@ public final class JoinTokenCommand implements Runnable {
   int create(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Mixin Limits limits) {
     var order =
         new JoinTokenOrder(limits.ttl.toSeconds(), limits.uses, limits.zone, limits.authority);
-    JsonNode token =
-        fleet
-            .client()
-            .post(
-                MachinesApi.LIST_JOIN_TOKENS.name().path(),
-                JSON,
-                Json.write(order).getBytes(StandardCharsets.UTF_8));
+    JsonNode token = fleet.client().json(MachinesApi.CREATE_JOIN_TOKEN.at().body(order));
     return print(output.done(token, Names.fact(token, "token")));
   }
 
@@ -87,8 +79,7 @@ public final class JoinTokenCommand implements Runnable {
       mixinStandardHelpOptions = true)
   int list(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
     return print(
-        output.list(
-            fleet.client().get(MachinesApi.LIST_JOIN_TOKENS.name().path()).path("items"), COLUMNS));
+        output.list(fleet.client().json(MachinesApi.LIST_JOIN_TOKENS.at()).path("items"), COLUMNS));
   }
 
   @Command(
@@ -99,14 +90,7 @@ public final class JoinTokenCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "ID", description = "As 'join-token list' shows it.") String id) {
-    JsonNode token =
-        fleet
-            .client()
-            .post(
-                "%s/%s/revoke"
-                    .formatted(MachinesApi.LIST_JOIN_TOKENS.name().path(), Names.part(id)),
-                JSON,
-                new byte[0]);
+    JsonNode token = fleet.client().json(MachinesApi.REVOKE_JOIN_TOKEN.at(id));
     return print(output.done(token, "revoked join token " + id));
   }
 

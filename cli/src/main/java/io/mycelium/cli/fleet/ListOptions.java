@@ -3,15 +3,14 @@ package io.mycelium.cli.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.mycelium.cli.audit.TimeConverter;
-import io.mycelium.cli.client.Names;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.ListQuery;
-import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -55,39 +54,32 @@ final class ListOptions {
     ArrayNode items = Json.MAPPER.createArrayNode();
     String next = cursor;
     do {
-      JsonNode page = client.get(Names.path(kind) + query(next));
+      JsonNode page = client.json(call(kind, next));
       page.path("items").forEach(items::add);
       next = page.path("next").textValue();
     } while (next != null && limit == null);
     if (next != null) {
       hints.accept("there are more; continue with --cursor " + next);
     } else if (kind == ResourceKind.TASKS
-        && query(cursor).isEmpty()
+        && call(kind, cursor).target().equals(ResourcesApi.all(kind).target())
         && items.size() >= ListQuery.MAX_LIMIT) {
       hints.accept("older finished tasks are left out; list them with --newest-first or a filter");
     }
     return items;
   }
 
-  private String query(@Nullable String after) {
-    List<String> parts = new ArrayList<>();
-    add(parts, "state", state);
-    add(parts, "component", component);
-    add(parts, "node", node);
-    add(parts, "since", since);
-    add(parts, "until", until);
-    add(parts, "order", newestFirst ? "newest" : null);
-    add(parts, "cursor", after);
-    if (parts.isEmpty() && limit == null) {
-      return "";
-    }
-    add(parts, "limit", limit == null ? ListQuery.MAX_LIMIT : limit);
-    return "?" + String.join("&", parts);
-  }
-
-  private static void add(List<String> parts, String name, @Nullable Object value) {
-    if (value != null) {
-      parts.add(name + "=" + Protocol.encode(value.toString()));
-    }
+  private Call<Void, ListPage> call(ResourceKind kind, @Nullable String after) {
+    Call<Void, ListPage> all = ResourcesApi.all(kind);
+    Call<Void, ListPage> some =
+        all.query("state", state)
+            .query("component", component)
+            .query("node", node)
+            .query("since", since)
+            .query("until", until)
+            .query("order", newestFirst ? "newest" : null)
+            .query("cursor", after);
+    return some.target().equals(all.target()) && limit == null
+        ? all
+        : some.query("limit", limit == null ? ListQuery.MAX_LIMIT : limit);
   }
 }

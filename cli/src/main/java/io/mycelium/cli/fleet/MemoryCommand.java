@@ -10,6 +10,7 @@ import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.routes.NodesApi;
 import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ public final class MemoryCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "COMPONENT", arity = "0..1") @Nullable String component) {
-    JsonNode report = fleet.clientOfOneNode("memory usage").get("/v1/memory");
+    JsonNode report = fleet.clientOfOneNode("memory usage").json(NodesApi.GET_MEMORY.at());
     spec.commandLine()
         .getOut()
         .println(
@@ -95,9 +96,7 @@ public final class MemoryCommand implements Runnable {
         Ticker.during(
             status -> {
               status.accept("writing and analysing a heap dump");
-              return fleet
-                  .clientOfOneNode("memory usage")
-                  .post("/v1/memory/measure", "application/json", new byte[0]);
+              return fleet.clientOfOneNode("memory usage").json(NodesApi.MEASURE_HEAP.at());
             },
             new ProgressLines(err, "measure: "));
     spec.commandLine().getOut().println(output.one(answer));

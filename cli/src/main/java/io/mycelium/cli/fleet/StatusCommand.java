@@ -10,11 +10,16 @@ import io.mycelium.cli.output.TerminalText;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -67,18 +72,22 @@ public final class StatusCommand implements Callable<Integer> {
     Map<String, CompletableFuture<JsonNode>> readiness = new HashMap<>();
     local.stream()
         .filter(node -> node.isReady() && node.isRunning())
-        .forEach(node -> readiness.put(node.name(), ask(fleet.clientOf(node), "/health/ready")));
+        .forEach(
+            node ->
+                readiness.put(node.name(), ask(fleet.clientOf(node), NodesApi.GET_READINESS.at())));
     Map<String, CompletableFuture<JsonNode>> answers = new LinkedHashMap<>();
     Optional<CompletableFuture<JsonNode>> components = Optional.empty();
     if (fleet.isRemote() || !readiness.isEmpty()) {
-      components = Optional.of(ask(fleet.client(), "/v1/components"));
-      for (String path : List.of("nodes", "instances", "tasks", "witnesses")) {
-        answers.put(path, ask(fleet.client(), "/v1/" + path));
+      components = Optional.of(ask(fleet.client(), ResourcesApi.all(ResourceKind.COMPONENTS)));
+      for (ResourceKind kind :
+          List.of(ResourceKind.NODES, ResourceKind.INSTANCES, ResourceKind.TASKS)) {
+        answers.put(kind.path(), ask(fleet.client(), ResourcesApi.all(kind)));
       }
+      answers.put("witnesses", ask(fleet.client(), ReleasesApi.LIST_WITNESSES.at()));
     }
     fleet.context().ifPresent(context -> status.fact("context", context.name()));
     if (fleet.isRemote()) {
-      failure(ask(fleet.client(), "/health/ready")).ifPresent(status::problem);
+      failure(ask(fleet.client(), NodesApi.GET_READINESS.at())).ifPresent(status::problem);
     }
     local.forEach(node -> localNode(node, readiness.get(node.name())));
     answers.forEach(this::take);
@@ -158,7 +167,7 @@ public final class StatusCommand implements Callable<Integer> {
       // Through a proxy, any node may answer.
       throw new RefusedException("it takes no tasks; run 'mycelium doctor' on its machine");
     }
-    return client.get("/health/ready");
+    return client.json(NodesApi.GET_READINESS.at());
   }
 
   private void bundled(JsonNode components) {
@@ -180,8 +189,8 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static CompletableFuture<JsonNode> ask(ApiClient client, String path) {
-    return ask(() -> client.get(path));
+  private static CompletableFuture<JsonNode> ask(ApiClient client, Call<?, ?> call) {
+    return ask(() -> client.json(call));
   }
 
   private static CompletableFuture<JsonNode> ask(Supplier<JsonNode> question) {

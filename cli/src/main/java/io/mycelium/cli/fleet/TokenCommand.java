@@ -65,7 +65,11 @@ public final class TokenCommand implements Runnable {
     String token =
         file(fleet)
             .map(file -> file.create(name, role, new SecureRandom()))
-            .orElseGet(() -> Names.fact(post(fleet, name, "create?role=" + role), "token"));
+            .orElseGet(
+                () ->
+                    Names.fact(
+                        fleet.client().json(SecurityApi.CREATE_TOKEN.at(name).query("role", role)),
+                        "token"));
     Optional<String> unshared = whyNotShared(fleet);
     if (file(fleet)
         .filter(
@@ -94,7 +98,7 @@ public final class TokenCommand implements Runnable {
         file(fleet)
             .map(file -> file.all().stream().map(each -> SecurityApi.shown(each.principal())))
             .<JsonNode>map(tokens -> Json.MAPPER.valueToTree(tokens.toList()))
-            .orElseGet(() -> fleet.client().get("/v1/tokens").path("items"));
+            .orElseGet(() -> fleet.client().json(SecurityApi.LIST_TOKENS.at()).path("items"));
     spec.commandLine().getOut().println(output.list(items, List.of("name", "role")));
     return ExitCodes.DONE;
   }
@@ -109,7 +113,7 @@ public final class TokenCommand implements Runnable {
       @Parameters(paramLabel = "NAME") String name) {
     Optional<FleetTokens> file = file(fleet);
     if (file.isEmpty()) {
-      post(fleet, name, "revoke");
+      fleet.client().json(SecurityApi.REVOKE_TOKEN.at(name));
     } else if (!file.get().isBeingRevoked(name) || !mayHaveOtherMachines(fleet)) {
       file.get().revoke(name);
     }
@@ -135,18 +139,13 @@ public final class TokenCommand implements Runnable {
     return fleet.sharedDirectory().filter(_ -> !fleet.isForeignUrl()).map(FleetDirectory::tokens);
   }
 
-  private static JsonNode post(FleetOptions fleet, String name, String verb) {
-    String path = "/v1/tokens/%s/%s".formatted(Names.part(name), verb);
-    return fleet.client().post(path, "application/json", new byte[0]);
-  }
-
   /** Has a node merge this machine's changed copy; returns why other machines can't know of it. */
   private static Optional<String> whyNotShared(FleetOptions fleet) {
     if (file(fleet).isEmpty() || !mayHaveOtherMachines(fleet)) {
       return Optional.empty();
     }
     try {
-      var _ = DirectoryAccess.asMachine(fleet.data()).get("/v1/tokens");
+      var _ = DirectoryAccess.asMachine(fleet.data()).json(SecurityApi.LIST_TOKENS.at());
       return Optional.empty();
     } catch (RefusedException e) {
       return Optional.of("no node here has passed it on (%s)".formatted(OperatorWords.of(e)));

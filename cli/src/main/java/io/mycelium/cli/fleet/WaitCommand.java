@@ -9,6 +9,7 @@ import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -73,7 +74,7 @@ public final class WaitCommand implements Callable<Integer> {
     String seen = "nothing";
     String shown = "";
     do {
-      JsonNode items = client.get(Names.path(what.kind())).path("items");
+      JsonNode items = client.json(ResourcesApi.all(what.kind())).path("items");
       for (JsonNode item : items) {
         if (item.path("name").asText().equals(whole)) {
           seen = Names.fact(item, fact);

@@ -9,10 +9,13 @@ import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.task.NodeData;
 import io.mycelium.distribution.release.ReleaseStatement;
 import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -101,7 +104,7 @@ public final class NodeRemoveCommand implements Callable<Integer> {
   private void requireNoLastCopy(NodeId id) {
     JsonNode last;
     try {
-      last = fleet.client().get("/v1/nodes/%s/last-copies".formatted(id.value())).path("facts");
+      last = fleet.client().json(NodesApi.GET_LAST_COPIES.at(id.value())).path("facts");
     } catch (RefusedException e) {
       if (ApiError.NOT_FOUND.caused(e)) {
         spec.commandLine()
@@ -139,7 +142,7 @@ public final class NodeRemoveCommand implements Callable<Integer> {
   private String anotherNode(NodeId removed) {
     return fleet
         .client()
-        .get("/v1/nodes")
+        .json(ResourcesApi.all(ResourceKind.NODES))
         .path("items")
         .valueStream()
         .filter(each -> !each.path("name").asText().equals(removed.value()))
@@ -162,7 +165,8 @@ public final class NodeRemoveCommand implements Callable<Integer> {
 
   private static boolean isMember(ApiClient client, NodeId node) {
     try {
-      return !Names.fact(client.get("/v1/nodes/" + node.value()), "state").equals("lost");
+      return !Names.fact(client.json(ResourcesApi.one(ResourceKind.NODES, node.value())), "state")
+          .equals("lost");
     } catch (RefusedException e) {
       // Entities do not answer while they move off the removed node.
       return e instanceof UndecidedException;

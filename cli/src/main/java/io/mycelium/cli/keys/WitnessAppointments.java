@@ -6,7 +6,9 @@ import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.RoleClient;
 import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +27,7 @@ final class WitnessAppointments {
     List<JsonNode> running =
         fleet
             .client()
-            .get("/v1/nodes")
+            .json(ResourcesApi.all(ResourceKind.NODES))
             .path("items")
             .valueStream()
             .filter(node -> Set.of("up", "drained").contains(Names.fact(node, "state")))

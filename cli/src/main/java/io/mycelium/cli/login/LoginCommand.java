@@ -14,9 +14,13 @@ import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.machine.settings.TlsListener;
 import java.io.ByteArrayInputStream;
 import java.io.Console;
@@ -91,11 +95,11 @@ public final class LoginCommand implements Callable<Integer> {
     String authority = authority(url);
     String token = token();
     ApiClient client = ApiClient.ofAny(List.of(url), token, authority);
-    JsonNode who = client.get("/v1/whoami");
-    JsonNode fleet = client.get("/v1/identity");
+    JsonNode who = client.json(SecurityApi.GET_PRINCIPAL.at());
+    JsonNode fleet = client.json(SecurityApi.GET_IDENTITY.at());
     Context context =
         new Context(chosen, List.of(url), authority, token, Names.fact(fleet, "root-key"))
-            .withAddressesOf(client.get("/v1/nodes").path("items"));
+            .withAddressesOf(client.json(ResourcesApi.all(ResourceKind.NODES)).path("items"));
     Contexts contexts = Contexts.ofUser();
     contexts.save(context);
     contexts.use(chosen);
@@ -167,7 +171,7 @@ public final class LoginCommand implements Callable<Integer> {
 
   private static Optional<String> otherAuthority(URI url, String expected) {
     try {
-      ApiClient.ofAny(List.of(url), "none", expected).get("/health/live");
+      ApiClient.ofAny(List.of(url), "none", expected).json(NodesApi.GET_LIVENESS.at());
       return Optional.empty();
     } catch (RefusedException e) {
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
@@ -181,7 +185,7 @@ public final class LoginCommand implements Callable<Integer> {
 
   private static boolean isTrustedBySystem(URI url) {
     try {
-      return new ApiClient(url, "none").get("/health/live").isObject();
+      return new ApiClient(url, "none").json(NodesApi.GET_LIVENESS.at()).isObject();
     } catch (RefusedException e) {
       return false;
     }

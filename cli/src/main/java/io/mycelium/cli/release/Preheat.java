@@ -8,6 +8,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -94,7 +95,7 @@ final class Preheat {
 
   /** Asks the fleet how far they are. */
   void look() {
-    JsonNode instances = client.get(Names.path(ResourceKind.INSTANCES)).path("items");
+    JsonNode instances = client.json(ResourcesApi.all(ResourceKind.INSTANCES)).path("items");
     for (JsonNode instance : instances) {
       for (ObjectNode copy : copies) {
         if (copy.path("name").equals(instance.path("name"))

@@ -3,7 +3,6 @@ package io.mycelium.cli.release;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.ProgressLines;
@@ -28,10 +27,11 @@ import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ReleasesApi.PreheatBody;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -209,21 +209,8 @@ public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
       @Mixin TaskWaiting waiting)
       throws InterruptedException {
     ApiClient client = fleet.client();
-    byte[] order =
-        Json.write(
-                Map.of(
-                    "version",
-                    version,
-                    "zones",
-                    zones == null ? List.of() : zones,
-                    "copies",
-                    copies))
-            .getBytes(StandardCharsets.UTF_8);
-    JsonNode ordered =
-        client.post(
-            "/v1/components/%s/preheat".formatted(Names.part(component)),
-            "application/json",
-            order);
+    PreheatBody order = new PreheatBody(version, zones == null ? List.of() : zones, copies);
+    JsonNode ordered = client.json(ReleasesApi.PREHEAT_RELEASE.at(component).body(order));
     PrintWriter err = copiesSpec.commandLine().getErr();
     ordered.path("facts").path("shortages").forEach(shortage -> err.println(shortage.asText()));
     Preheat preheat = new Preheat(client, ordered);

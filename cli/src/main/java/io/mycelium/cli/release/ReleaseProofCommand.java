@@ -17,6 +17,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ReleasesApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,7 +121,7 @@ final class ReleaseProofCommand implements Callable<Integer> {
     ReleaseLog log = FleetReleases.log(client, first);
     try {
       ReleaseProof proof = ReleaseProof.of(log, new ComponentId(component), Version.parse(version));
-      JsonNode witnesses = client.get("/v1/witnesses").path("items");
+      JsonNode witnesses = client.json(ReleasesApi.LIST_WITNESSES.at()).path("items");
       return ProofFile.of(component + "@" + version, proof, log, witnesses);
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);

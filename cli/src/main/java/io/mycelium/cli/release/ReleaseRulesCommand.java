@@ -2,15 +2,16 @@ package io.mycelium.cli.release;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ResourceKind;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ReleasesApi.PinBody;
+import io.mycelium.fleet.routes.ReleasesApi.PolicyBody;
+import io.mycelium.fleet.routes.ReleasesApi.UnpinBody;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,11 +54,9 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
               description =
                   "The base version for the policy (default: the fleet's current version).")
           @Nullable String from) {
-    Map<String, Object> order = new LinkedHashMap<>();
-    order.put("policy", policy);
-    order.put("windows", windows == null ? List.of() : windows);
-    order.put("from", from == null ? "" : from);
-    return post(fleet, output, component, "policy", order);
+    PolicyBody order =
+        new PolicyBody(policy, windows == null ? List.of() : windows, from == null ? "" : from);
+    return post(fleet, output, ReleasesApi.SET_UPDATE_POLICY.at(component).body(order));
   }
 
   @Command(
@@ -74,10 +73,8 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
               paramLabel = "NODE",
               description = "On this node only: an id, or a name like node-2.")
           @Nullable String node) {
-    Map<String, Object> order = new LinkedHashMap<>();
-    order.put("version", version);
-    order.put("node", id(fleet, node));
-    return post(fleet, output, component, "pin", order);
+    PinBody order = new PinBody(version, id(fleet, node));
+    return post(fleet, output, ReleasesApi.PIN_VERSION.at(component).body(order));
   }
 
   @Command(name = "unpin", description = "Removes a pin.", mixinStandardHelpOptions = true)
@@ -90,7 +87,10 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
               paramLabel = "NODE",
               description = "Removes the pin for this node: an id, or a name like node-2.")
           @Nullable String node) {
-    return post(fleet, output, component, "unpin", Map.of("node", id(fleet, node)));
+    return post(
+        fleet,
+        output,
+        ReleasesApi.UNPIN_VERSION.at(component).body(new UnpinBody(id(fleet, node))));
   }
 
   @Command(
@@ -100,7 +100,7 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
               + " decision for each.",
       mixinStandardHelpOptions = true)
   public int check(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    JsonNode items = fleet.client().get(Names.path(ResourceKind.UPDATES)).path("items");
+    JsonNode items = fleet.client().json(ResourcesApi.all(ResourceKind.UPDATES)).path("items");
     rulesSpec.commandLine().getOut().println(output.list(items, ResourceKind.UPDATES.columns()));
     return ExitCodes.DONE;
   }
@@ -109,19 +109,8 @@ public abstract sealed class ReleaseRulesCommand extends ReleaseCopiesCommand
     return node == null ? "" : fleet.nodeId(node);
   }
 
-  private int post(
-      FleetOptions fleet,
-      OutputOptions output,
-      String component,
-      String verb,
-      Map<String, Object> order) {
-    JsonNode answer =
-        fleet
-            .client()
-            .post(
-                "/v1/components/%s/%s".formatted(Names.part(component), verb),
-                "application/json",
-                Json.write(order).getBytes(StandardCharsets.UTF_8));
+  private int post(FleetOptions fleet, OutputOptions output, Call<?, ?> call) {
+    JsonNode answer = fleet.client().json(call);
     rulesSpec.commandLine().getOut().println(output.one(answer));
     return ExitCodes.DONE;
   }

@@ -2,15 +2,12 @@ package io.mycelium.cli.release;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.Json;
-import java.nio.charset.StandardCharsets;
+import io.mycelium.fleet.routes.ReleasesApi;
+import io.mycelium.fleet.routes.ReleasesApi.RolloutBody;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -104,21 +101,20 @@ public final class RolloutCommand implements Runnable {
       @Mixin StartOptions options,
       @Parameters(paramLabel = "COMPONENT") String component,
       @Parameters(paramLabel = "VERSION") String version) {
-    Map<String, Object> order = new LinkedHashMap<>();
-    order.put("to", version);
-    order.put(
-        "canaries",
-        options.canaries == null
-            ? List.of()
-            : options.canaries.stream().map(node -> fleet.nodeId(node)).toList());
-    order.put("canary-count", options.count);
-    order.put("error-budget", options.errorBudget);
-    order.put("window-limit", text(options.windowLimit));
-    order.put("canary-limit", text(options.canaryLimit));
-    order.put("soak", text(options.soak));
-    order.put("watch", text(options.watch));
-    order.put("plan", options.plan);
-    return show(output, post(fleet, component, "rollout", Json.write(order)));
+    RolloutBody order =
+        new RolloutBody(
+            version,
+            options.canaries == null
+                ? List.of()
+                : options.canaries.stream().map(node -> fleet.nodeId(node)).toList(),
+            options.count,
+            options.errorBudget,
+            text(options.windowLimit),
+            text(options.canaryLimit),
+            text(options.soak),
+            text(options.watch),
+            options.plan);
+    return show(output, fleet.client().json(ReleasesApi.START_ROLLOUT.at(component).body(order)));
   }
 
   private static String text(@Nullable Duration duration) {
@@ -133,7 +129,7 @@ public final class RolloutCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "COMPONENT") String component) {
-    return show(output, fleet.client().get(path(component, "rollout")));
+    return show(output, fleet.client().json(ReleasesApi.GET_ROLLOUT.at(component)));
   }
 
   @Command(
@@ -144,17 +140,7 @@ public final class RolloutCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "COMPONENT") String component) {
-    return show(output, post(fleet, component, "rollout/abort", ""));
-  }
-
-  private static String path(String component, String verb) {
-    return "/v1/components/%s/%s".formatted(Names.part(component), verb);
-  }
-
-  private static JsonNode post(FleetOptions fleet, String component, String verb, String body) {
-    return fleet
-        .client()
-        .post(path(component, verb), "application/json", body.getBytes(StandardCharsets.UTF_8));
+    return show(output, fleet.client().json(ReleasesApi.ABORT_ROLLOUT.at(component)));
   }
 
   private int show(OutputOptions output, JsonNode answer) {

@@ -2,17 +2,16 @@ package io.mycelium.cli.resident;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.task.InputFile;
-import io.mycelium.fleet.api.Json;
-import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.TasksApi.ResidentBody;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -91,21 +90,14 @@ final class ResidentAddCommand implements Callable<Integer> {
   public Integer call() {
     Map<String, String> all = new HashMap<>(options);
     requires.forEach(each -> all.merge("requires", each, (first, next) -> first + "," + next));
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("name", name);
-    fields.put("on", on);
-    fields.put("component", component);
-    fields.put("versions", versions);
-    fields.put("operation", operation);
-    fields.put(
-        "input",
+    byte[] bytes =
         input.startsWith("@")
             ? InputFile.read(Path.of(input.substring(1)), raw)
-            : input.getBytes(StandardCharsets.UTF_8));
-    fields.put("options", all);
-    fields.put("replace", replace);
-    byte[] body = Json.write(fields).getBytes(StandardCharsets.UTF_8);
-    JsonNode answer = fleet.client().postIdempotent(Names.path(ResourceKind.RESIDENTS), body);
+            : input.getBytes(StandardCharsets.UTF_8);
+    ResidentBody body =
+        new ResidentBody(
+            name, on, replace, component, versions, operation, bytes, null, TaskBody.texts(all));
+    JsonNode answer = fleet.client().json(TasksApi.ADD_RESIDENT.at().body(body));
     spec.commandLine().getOut().println(output.one(answer));
     return ExitCodes.DONE;
   }

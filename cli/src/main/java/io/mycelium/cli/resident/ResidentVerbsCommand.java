@@ -2,10 +2,9 @@ package io.mycelium.cli.resident;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.TasksApi;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,8 +36,7 @@ public final class ResidentVerbsCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = "The resident's whole name.") String name) {
-    String path = "%s/%s/remove".formatted(Names.path(ResourceKind.RESIDENTS), Names.part(name));
-    JsonNode answer = fleet.client().post(path, "application/json", new byte[0]);
+    JsonNode answer = fleet.client().json(TasksApi.REMOVE_RESIDENT.at(name));
     spec.commandLine().getOut().println(output.one(answer));
     return ExitCodes.DONE;
   }

@@ -7,8 +7,12 @@ import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.Operation;
+import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.runtime.port.PortNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +31,6 @@ import picocli.CommandLine.Spec;
     description = "Sets, lists and removes the secrets of components.",
     mixinStandardHelpOptions = true)
 public final class SecretCommand implements Runnable {
-  private static final String BYTES = "application/octet-stream";
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -54,9 +57,9 @@ public final class SecretCommand implements Runnable {
       throw new RefusedException(
           "other users can see arguments: give the value on standard input, or with --file");
     }
-    String path = path(component, name);
+    var call = call(SecurityApi.SET_SECRET, component, name);
     ApiClient client = fleet.client();
-    JsonNode answer = client.post(path, BYTES, input.read());
+    JsonNode answer = client.json(call.body(input.read()));
     return print(output.done(answer, "set secret %s of %s".formatted(name, component)));
   }
 
@@ -71,7 +74,7 @@ public final class SecretCommand implements Runnable {
     List<JsonNode> items =
         fleet
             .client()
-            .get("/v1/secrets")
+            .json(SecurityApi.LIST_SECRETS.at())
             .path("items")
             .valueStream()
             .filter(each -> component == null || Names.fact(each, "component").equals(component))
@@ -87,15 +90,15 @@ public final class SecretCommand implements Runnable {
       @Mixin OutputOptions output,
       @Parameters(index = "0", paramLabel = "COMPONENT") String component,
       @Parameters(index = "1", paramLabel = "NAME") String name) {
-    String path = path(component, name) + "/remove";
-    JsonNode answer = fleet.client().post(path, BYTES, new byte[0]);
+    var call = call(SecurityApi.REMOVE_SECRET, component, name);
+    JsonNode answer = fleet.client().json(call);
     return print(output.done(answer, "removed secret %s of %s".formatted(name, component)));
   }
 
-  private static String path(String component, String name) {
+  private static <B> Call<B, Resource> call(
+      Operation<B, Resource> operation, String component, String name) {
     try {
-      return "/v1/secrets/%s/%s"
-          .formatted(new ComponentId(component), PortNames.checked("secret name", name));
+      return operation.at(new ComponentId(component), PortNames.checked("secret name", name));
     } catch (IllegalArgumentException e) {
       throw new RefusedException(String.valueOf(e.getMessage()), e);
     }

@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.machine.identity.FleetTokens;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -36,7 +37,6 @@ import picocli.CommandLine.Spec;
 public final class CertificateCommand implements Runnable {
 
   private static final String ROUTES = "/certificates";
-  private static final String BYTES = "application/octet-stream";
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -69,15 +69,15 @@ public final class CertificateCommand implements Runnable {
     SecureRandom random = new SecureRandom();
     // A new name, so that an existing authority keeps its secret if this one is refused.
     String secret = "authority-" + Long.toHexString(random.nextLong());
-    String path = "/v1/secrets/%s/%s".formatted(Protocol.POLICY_ENGINE, secret);
-    var _ = client.post(path, BYTES, FleetTokens.newText(random).getBytes(UTF_8));
+    byte[] value = FleetTokens.newText(random).getBytes(UTF_8);
+    var _ = client.json(SecurityApi.SET_SECRET.at(Protocol.POLICY_ENGINE, secret).body(value));
     JsonNode answer;
     try {
       answer =
           post(client, "/init", Map.of("domain", domain, "secret", secret, "replace", replace));
     } catch (RefusedException e) {
       if (!(e instanceof UndecidedException)) {
-        var _ = client.post(path + "/remove", BYTES, new byte[0]);
+        var _ = client.json(SecurityApi.REMOVE_SECRET.at(Protocol.POLICY_ENGINE, secret));
       }
       throw e;
     }
@@ -114,7 +114,8 @@ public final class CertificateCommand implements Runnable {
     ApiClient client = fleet.client();
     List<String> granted = Objects.requireNonNullElse(names, List.of());
     if (!granted.isEmpty()
-        && client.get("/v1/tokens").findValuesAsText("name").stream().noneMatch(token::equals)) {
+        && client.json(SecurityApi.LIST_TOKENS.at()).findValuesAsText("name").stream()
+            .noneMatch(token::equals)) {
       // Not repeated: it may be the token itself.
       throw new RefusedException("no token has this name; see 'mycelium token list'");
     }

@@ -1,13 +1,12 @@
 package io.mycelium.cli.security;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.SecurityApi;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class PolicyCommand implements Runnable {
 
-  private static final String PATH = "/v1/policy";
   private static final String FILE = "The rules; - for standard input.";
 
   @Spec
@@ -73,8 +71,8 @@ public final class PolicyCommand implements Runnable {
       @Mixin FleetOptions fleet,
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "FILE", description = FILE) Path file) {
-    byte[] rules = Documents.read(file).getBytes(UTF_8);
-    JsonNode answer = fleet.client().post(PATH, "text/plain", rules);
+    String rules = Documents.read(file);
+    JsonNode answer = fleet.client().json(SecurityApi.SET_SECURITY_POLICY.at().body(rules));
     String state = isChanged(answer) ? " is in force" : " already has these rules";
     return print(output.done(answer, "security policy " + Names.fact(answer, "version") + state));
   }
@@ -84,7 +82,7 @@ public final class PolicyCommand implements Runnable {
       description = "Removes the policy, even if security-services is down. Needs the role admin.",
       mixinStandardHelpOptions = true)
   int clear(@Mixin FleetOptions fleet, @Mixin OutputOptions output) {
-    JsonNode answer = fleet.client().post(PATH + "/clear", "text/plain", new byte[0]);
+    JsonNode answer = fleet.client().json(SecurityApi.CLEAR_SECURITY_POLICY.at());
     return print(
         output.done(
             answer,
@@ -124,7 +122,7 @@ public final class PolicyCommand implements Runnable {
   }
 
   private static JsonNode versions(FleetOptions fleet) {
-    return fleet.client().get(PATH).path("items");
+    return fleet.client().json(SecurityApi.LIST_SECURITY_POLICIES.at()).path("items");
   }
 
   private static boolean isChanged(JsonNode answer) {

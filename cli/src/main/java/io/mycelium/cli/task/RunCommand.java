@@ -12,9 +12,11 @@ import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -97,7 +99,10 @@ public final class RunCommand implements Callable<Integer> {
 
   private TaskSubmission task(ApiClient client) {
     try {
-      JsonNode facts = client.get("/v1/components/" + new ComponentId(component)).path("facts");
+      JsonNode facts =
+          client
+              .json(ResourcesApi.one(ResourceKind.COMPONENTS, new ComponentId(component)))
+              .path("facts");
       // The operations are those of the latest release, and say nothing about another.
       byte[] input =
           versions.equals("*")

@@ -7,6 +7,7 @@ import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.routes.TasksApi;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,11 +38,11 @@ final class TaskLogsCommand implements Callable<Integer> {
   public Integer call() {
     ApiClient client = fleet.client();
     PrintWriter out = spec.commandLine().getOut();
-    String path = Names.path(client, ResourceKind.TASKS, task) + "/log";
+    var log = TasksApi.GET_TASK_LOG.at(Names.whole(client, ResourceKind.TASKS, task));
     if (wait) {
-      client.follow(path, line -> print(out, line));
+      client.follow(log, line -> print(out, line));
     } else {
-      client.get(path).path("items").forEach(line -> print(out, line));
+      client.json(log).path("items").forEach(line -> print(out, line));
     }
     return ExitCodes.DONE;
   }

@@ -8,6 +8,7 @@ import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.routes.TasksApi;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,8 +36,8 @@ final class TaskRetryCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ApiClient client = fleet.client();
-    String path = Names.path(client, ResourceKind.TASKS, task) + "/retry";
-    JsonNode answer = client.post(path, "application/json", new byte[0]);
+    JsonNode answer =
+        client.json(TasksApi.RETRY_TASK.at(Names.whole(client, ResourceKind.TASKS, task)));
     if (waiting.isWanted()) {
       TaskId whole = new TaskId(answer.path("name").asText());
       answer = waiting.await(client, whole, spec.commandLine().getErr());

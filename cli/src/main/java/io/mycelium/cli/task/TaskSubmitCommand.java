@@ -8,7 +8,8 @@ import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
-import io.mycelium.fleet.routes.TaskJson;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -105,8 +106,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
     JsonNode answer =
         waiting.isWanted()
             ? waiting.run(client, task, spec.commandLine().getErr())
-            : client.postIdempotent(
-                "/v1/tasks", TaskJson.write(task).getBytes(StandardCharsets.UTF_8));
+            : client.json(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task)));
     spec.commandLine().getOut().println(output.one(answer, trace));
     boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("succeeded");
     return good ? ExitCodes.DONE : ExitCodes.FAILED;

@@ -191,6 +191,11 @@ public final class ApiClient {
    * Reads server-sent events until the consumer has enough or the node ends the stream. On another
    * node it continues after the last event.
    */
+  public void follow(Call<Void, ?> call, Predicate<JsonNode> goOn) {
+    follow(call.target(), goOn);
+  }
+
+  /** The same for any path. */
   public void follow(String path, Predicate<JsonNode> goOn) {
     AtomicReference<String> rest = new AtomicReference<>(path);
     Predicate<JsonNode> reader =

@@ -3,17 +3,22 @@ package io.mycelium.fleet.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
-import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
-import io.mycelium.fleet.routes.TaskJson;
+import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.net.ConnectException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +28,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -133,15 +137,15 @@ public final class FleetClient {
 
   /** Asks a task to stop; refused with {@code conflict} if it has ended. */
   public void cancel(TaskId task) {
-    var _ = api.post(path(task) + "/cancel", "application/json", new byte[0]);
+    var _ = api.json(TasksApi.CANCEL_TASK.at(task));
   }
 
   /** Passes on each line of a task's log, and returns when the task has ended. */
   public void followLog(TaskId task, Consumer<String> lines) {
     api.follow(
-        path(task) + "/log",
+        TasksApi.GET_TASK_LOG.at(task),
         line -> {
-          lines.accept(line.at("/facts/line").asText());
+          lines.accept(Records.read(line.path("facts"), LogLineFacts.class).line());
           return true;
         });
   }
@@ -152,7 +156,9 @@ public final class FleetClient {
    * @param after the index of the last event that is known; 0 for none
    */
   public void followEvents(long after, Predicate<Resource> goOn) {
-    api.follow("/v1/events?after=" + after, event -> goOn.test(resource(event)));
+    api.follow(
+        AuditApi.LIST_EVENTS.at().query("after", after),
+        event -> goOn.test(Records.read(event, Resource.class)));
   }
 
   /**
@@ -163,23 +169,15 @@ public final class FleetClient {
   public Stream<Resource> list(ResourceKind kind, Map<String, String> filters) {
     Map<String, String> query = new TreeMap<>(filters);
     query.putIfAbsent("limit", Integer.toString(PAGE));
-    String first =
-        query.entrySet().stream()
-            .map(each -> Protocol.encode(each.getKey()) + "=" + Protocol.encode(each.getValue()))
-            .collect(Collectors.joining("&", "/v1/" + kind.path() + "?", ""));
+    Call<Void, ListPage> first = ResourcesApi.all(kind).query(query);
     return Stream.iterate(
-            Optional.of(api.get(first)),
+            Optional.of(api.send(first)),
             Optional::isPresent,
             page ->
-                page.map(each -> each.path("next").asText())
+                page.map(ListPage::next)
                     .filter(next -> !next.isEmpty())
-                    .map(next -> api.get(first + "&cursor=" + Protocol.encode(next))))
-        .flatMap(page -> page.orElseThrow().path("items").valueStream())
-        .map(FleetClient::resource);
-  }
-
-  private static Resource resource(JsonNode item) {
-    return Json.MAPPER.convertValue(item, Resource.class);
+                    .map(next -> api.send(first.query("cursor", next))))
+        .flatMap(page -> page.orElseThrow().items().stream());
   }
 
   private static Task untilEnded(Duration limit, Function<Duration, Task> request) {
@@ -208,21 +206,16 @@ public final class FleetClient {
   }
 
   private Task post(TaskSubmission task, Duration wait) {
-    byte[] body = TaskJson.write(task).getBytes(StandardCharsets.UTF_8);
-    JsonNode answer = api.postIdempotent("/v1/tasks" + waiting(wait), body);
+    JsonNode answer = api.json(waiting(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task)), wait));
     // A node of version 0.1.0 does not wait, and answers without the details.
     return answer.path("facts").has("operation") ? new Task(answer) : get(task.id(), Duration.ZERO);
   }
 
   private Task get(TaskId task, Duration wait) {
-    return new Task(api.get(path(task) + waiting(wait)));
+    return new Task(api.json(waiting(ResourcesApi.one(ResourceKind.TASKS, task), wait)));
   }
 
-  private static String path(TaskId task) {
-    return "/v1/tasks/" + Protocol.encode(task.value());
-  }
-
-  private static String waiting(Duration wait) {
-    return "?%s=%sms".formatted(Protocol.WAIT, wait.toMillis());
+  private static Call<?, ?> waiting(Call<?, ?> call, Duration wait) {
+    return call.query(Protocol.WAIT, wait.toMillis() + "ms");
   }
 }

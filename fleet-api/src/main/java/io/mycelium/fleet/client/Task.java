@@ -2,9 +2,11 @@ package io.mycelium.fleet.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -22,12 +24,12 @@ public record Task(JsonNode json) {
 
   /** Its state in lower case, such as {@code running} or {@code failed}. */
   public String state() {
-    return json.at("/facts/state").asText();
+    return facts(TaskStatusFacts.Summary.class).state();
   }
 
   /** Why it waits or has failed, or its latest progress message. */
   public String reason() {
-    return json.at("/facts/reason").asText();
+    return facts(TaskStatusFacts.Summary.class).reason();
   }
 
   /** Whether it has succeeded, has failed or was cancelled. */
@@ -49,9 +51,13 @@ public record Task(JsonNode json) {
     if (!hasSucceeded()) {
       throw new RefusedException("task %s is %s: %s".formatted(id(), state(), reason()));
     }
-    JsonNode encoded = json.at("/facts/result-base64");
-    return encoded.isMissingNode()
-        ? json.at("/facts/result").asText().getBytes(StandardCharsets.UTF_8)
-        : Base64.getDecoder().decode(encoded.asText());
+    TaskStatusFacts.Result result = facts(TaskStatusFacts.Result.class);
+    return Objects.requireNonNullElse(
+        result.resultBase64(), result.result().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** One part of its facts. */
+  public <T extends TaskStatusFacts> T facts(Class<T> part) {
+    return Records.read(json.path("facts"), part);
   }
 }

@@ -3,6 +3,7 @@ package io.mycelium.fleet.routes;
 import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.operator.RefusedException;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -65,6 +66,9 @@ public record Operation<B, A>(
     }
     String path = name.path();
     for (int i = 0; i < values.length; i++) {
+      if (values[i].toString().isBlank()) {
+        throw new RefusedException("a name is required, but '%s' was given".formatted(values[i]));
+      }
       path = path.replace("{" + names.get(i) + "}", Protocol.encode(values[i].toString()));
     }
     return new Call<>(this, path, new byte[0]);

@@ -168,4 +168,14 @@ public final class ResourcesApi {
       case UPDATES -> UpdateFacts.class;
     };
   }
+
+  /** A call for all resources of a kind. */
+  public static Call<Void, ListPage> all(ResourceKind kind) {
+    return listOf(kind).at();
+  }
+
+  /** A call for one resource. */
+  public static Call<Void, Resource> one(ResourceKind kind, Object name) {
+    return oneOf(kind).at(name);
+  }
 }

@@ -115,15 +115,12 @@ public final class TasksApi {
       @Field("Any JSON value, instead of input; the task gets it as compact UTF-8 text")
           @Nullable JsonNode inputJson,
       @Field("The only node that may run the task, by name or id") @Nullable String node,
-      @Field(
-              max = TaskSubmission.MAX_OPTIONS,
-              of = {String.class, String[].class})
+      @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a text or a list of texts")
           Map<String, JsonNode> options)
       implements ApiRecord {
     /** The request for a task. */
     public static TaskBody of(TaskSubmission task) {
-      Map<String, JsonNode> options = new TreeMap<>();
-      task.options().forEach((name, value) -> options.put(name, new TextNode(value)));
+
       return new TaskBody(
           task.id().value(),
           task.kind(),
@@ -133,7 +130,14 @@ public final class TasksApi {
           task.input(),
           null,
           null,
-          options);
+          texts(task.options()));
+    }
+
+    /** Options as a request has them. */
+    public static Map<String, JsonNode> texts(Map<String, String> options) {
+      Map<String, JsonNode> json = new TreeMap<>();
+      options.forEach((name, value) -> json.put(name, new TextNode(value)));
+      return json;
     }
 
     /** The task; refuses fields that contradict each other. */
@@ -178,9 +182,7 @@ public final class TasksApi {
       @Field("At most " + TaskContext.MAX_INPUT_BYTES + " bytes") byte @Nullable [] input,
       @Field("Any JSON value, instead of input; the task gets it as compact UTF-8 text")
           @Nullable JsonNode inputJson,
-      @Field(
-              max = TaskSubmission.MAX_OPTIONS,
-              of = {String.class, String[].class})
+      @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a text or a list of texts")
           Map<String, JsonNode> options)
       implements ApiRecord {
     /** The template of its tasks. */

@@ -67,7 +67,7 @@ final class Schemas {
     String resource = of.isEmpty() ? "Resource" : of.getLast().getSimpleName().replace(FACTS, "");
     return switch (raw.getSimpleName()) {
       case "String" -> object("type", "string");
-      case "String[]" -> array(of(String.class, of));
+
       case "int", "long", "Integer", "Long" -> object("type", "integer", "format", "int64");
       case "double", "Double" -> object("type", "number", "format", "double");
       case "boolean", "Boolean" -> object("type", "boolean");
