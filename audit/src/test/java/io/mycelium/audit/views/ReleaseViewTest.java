@@ -27,14 +27,18 @@ final class ReleaseViewTest {
   void component_thatNeedsOthers_namesThemWithoutItself() {
     assertThat(
             ReleaseView.needs(
-                new Resolution.Selected(
-                    List.of(
-                        published("c", "1.4.0"), published("b", "1.1.0"), published("a", "1.0.0")),
-                    List.of())))
+                    new Resolution.Selected(
+                        List.of(
+                            published("c", "1.4.0"),
+                            published("b", "1.1.0"),
+                            published("a", "1.0.0")),
+                        List.of()))
+                .fields())
         .containsOnlyKeys("needs")
         .containsEntry("needs", List.of("c@1.4.0", "b@1.1.0"));
     assertThat(
-            ReleaseView.needs(new Resolution.Selected(List.of(published("a", "1.0.0")), List.of())))
+            ReleaseView.needs(new Resolution.Selected(List.of(published("a", "1.0.0")), List.of()))
+                .fields())
         .containsEntry("needs", List.of());
   }
 
@@ -42,7 +46,7 @@ final class ReleaseViewTest {
   void component_whoseNeedsCantBeMet_saysTheChain() {
     List<String> chain = List.of("a 1.0.0 needs b [2.0.0,3.0.0), of which only 1.9.0 is published");
 
-    assertThat(ReleaseView.needs(new Resolution.Refused(chain)))
+    assertThat(ReleaseView.needs(new Resolution.Refused(chain)).fields())
         .containsOnlyKeys("unresolved")
         .containsEntry("unresolved", chain);
   }
