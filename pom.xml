@@ -23,6 +23,7 @@
     <module>machine</module>
     <module>cli</module>
     <module>component-kit</module>
+    <module>components/support</module>
     <module>components/consensus-api</module>
     <module>components/advanced-consensus</module>
     <module>components/distributed-ram-contract</module>
@@ -161,6 +162,7 @@
       <dependency><groupId>io.mycelium</groupId><artifactId>multi-jvm-tests</artifactId><version>${component-api.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>node-app</artifactId><version>${program.version}</version></dependency>
       <dependency><groupId>io.mycelium</groupId><artifactId>persistence</artifactId><version>${program.version}</version></dependency>
+      <dependency><groupId>io.mycelium</groupId><artifactId>support</artifactId><version>0.1.0</version></dependency>
 
       <!-- Tests use only the prepared bundles of components. A dependency has those built first. -->
       <dependency>

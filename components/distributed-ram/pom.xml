@@ -17,6 +17,7 @@
 
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram-contract</artifactId></dependency>
 
     <dependency><groupId>io.mycelium</groupId><artifactId>component-kit</artifactId><scope>test</scope></dependency>

@@ -17,6 +17,7 @@
 
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>support</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

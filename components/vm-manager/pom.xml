@@ -29,6 +29,7 @@
 
   <dependencies>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.mycelium</groupId><artifactId>support</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>distributed-ram-contract</artifactId></dependency>
     <dependency>
       <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${fabric8.version}</version>

@@ -4,6 +4,7 @@
  */
 module io.mycelium.services.network {
   requires io.mycelium.api;
+  requires io.mycelium.support;
   requires java.management;
   requires static org.jspecify;
 }

@@ -118,7 +118,9 @@ class ArchitectureTest {
         .anyMatch(wrong -> wrong.contains("org.apache.pekko"));
     assertThat(ROOMS.mayUse("component-api")).isEmpty();
     assertThat(ROOMS.mayUse("persistence")).contains("actors", "distribution", "Pekko");
-    assertThat(ROOMS.mayUse("components/text-search")).containsExactly("component-api");
+    assertThat(ROOMS.mayUse("components/support")).containsExactly("component-api");
+    assertThat(ROOMS.mayUse("components/text-search"))
+        .containsExactly("components/support", "component-api");
   }
 
   @Test

@@ -78,7 +78,8 @@ final class Rooms {
 
   /** What a module may use: names of modules, and {@link #PEKKO}. */
   Set<String> mayUse(String module) {
-    String row = module.startsWith(COMPONENTS) ? ANY_COMPONENT : module;
+    String row =
+        module.startsWith(COMPONENTS) && !mayUse.containsKey(module) ? ANY_COMPONENT : module;
     Set<String> names = mayUse.get(row);
     if (names == null) {
       throw new IllegalStateException("module %s has no row in %s".formatted(module, TABLE));

@@ -85,7 +85,9 @@ class TidyTest {
   void sources_callNothingThatIsBanned() {
     List<String> wrong = new ArrayList<>();
     for (Path file : allSources()) {
-      if (file.endsWith("TidyTest.java") || file.endsWith("fleet/client/Polling.java")) {
+      if (file.endsWith("TidyTest.java")
+          || file.endsWith("support/Deadline.java")
+          || file.endsWith("fleet/client/Polling.java")) {
         continue;
       }
       List<String> lines = lines(file).toList();
@@ -111,15 +113,14 @@ class TidyTest {
         .isEmpty();
   }
 
-  // Components see only the API, so they can't use the class.
+  // Components can't see the core, so they have a class of their own.
   @Test
   void atomicReplacement_isImplementedOnce() {
     assertThat(allSources())
         .filteredOn(file -> file.toString().contains("/src/main/"))
-        .filteredOn(file -> !file.startsWith(ROOT.resolve("components")))
         .filteredOn(file -> lines(file).anyMatch(line -> line.contains("ATOMIC_MOVE")))
         .extracting(file -> file.getFileName().toString())
-        .containsExactly("AtomicFile.java");
+        .containsExactly("AtomicFile.java", "AtomicFile.java");
   }
 
   @Test

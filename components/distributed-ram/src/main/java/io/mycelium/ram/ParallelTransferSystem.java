@@ -4,11 +4,12 @@ import static io.mycelium.ram.contract.DistributedRam.PAGE_BYTES;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.mycelium.ram.Wire.Hello;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -19,7 +20,6 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
 /**
@@ -155,10 +155,7 @@ final class ParallelTransferSystem implements AutoCloseable {
       long nanos = (long) (bytes * 1e9 / (double) rate);
       long due = nextFrameAt.updateAndGet(next -> Math.max(next, now) + nanos);
       for (long left = due - now; left > 0 && rate == maxBytesPerSecond; left = due - host.now()) {
-        LockSupport.parkNanos(Math.min(left, 100_000_000));
-        if (Thread.currentThread().isInterrupted()) {
-          throw new InterruptedIOException();
-        }
+        Deadline.pauseIo(Duration.ofNanos(Math.min(left, 100_000_000)));
       }
     }
     sentBytes.addAndGet(bytes);

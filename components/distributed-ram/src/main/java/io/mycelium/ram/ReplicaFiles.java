@@ -1,9 +1,12 @@
 package io.mycelium.ram;
 
+import static io.mycelium.support.AtomicFile.OWNER_ONLY;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.mycelium.support.AtomicFile;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
@@ -14,19 +17,14 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 
 /** The files of a replica: the region, its record, the staged pages, and a lock. */
 final class ReplicaFiles {
   private static final int MAX_LOCK_TRIES = 30_000;
-  private static final FileAttribute<?> OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   /** The record can't be decoded. */
   static final class DamagedException extends IOException {
@@ -75,10 +73,10 @@ final class ReplicaFiles {
     FileChannel channel = FileChannel.open(lock, Set.of(CREATE, WRITE, NOFOLLOW_LINKS), OWNER_ONLY);
     try {
       for (int tries = 0; !tryLock(channel); tries++) {
-        if (tries == MAX_LOCK_TRIES || Thread.currentThread().isInterrupted()) {
+        if (tries == MAX_LOCK_TRIES) {
           throw new InterruptedIOException("another version still holds " + lock);
         }
-        LockSupport.parkNanos(1_000_000);
+        Deadline.pauseIo(Duration.ofMillis(1));
       }
       return channel;
     } catch (IOException e) {
@@ -141,8 +139,7 @@ final class ReplicaFiles {
   }
 
   void write(EpochRecord next) throws IOException {
-    Files.write(createAnew(nextRecord), next.encode(bootId));
-    Files.move(nextRecord, record, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.replace(record, nextRecord, next.encode(bootId));
   }
 
   /** Copies the record's pages into the region, after which they may be staged again. */
@@ -159,7 +156,7 @@ final class ReplicaFiles {
 
   /** Maps a new sparse file; an earlier session can then only write to the unlinked one. */
   MemorySegment mapNewStaging(Arena arena) throws IOException {
-    return Pages.mapWritable(createAnew(staging), bytes, arena);
+    return Pages.mapWritable(AtomicFile.createAnew(staging), bytes, arena);
   }
 
   /** Gives the memory of the staging file back, and keeps its mapping valid. */
@@ -176,11 +173,6 @@ final class ReplicaFiles {
     for (Path file : List.of(region, staging, nextRecord, record, lock)) {
       Files.deleteIfExists(file);
     }
-  }
-
-  private static Path createAnew(Path file) throws IOException {
-    Files.deleteIfExists(file);
-    return Files.createFile(file, OWNER_ONLY);
   }
 
   private static void setLength(Path file, long length) throws IOException {

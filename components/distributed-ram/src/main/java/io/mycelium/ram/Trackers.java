@@ -2,13 +2,13 @@ package io.mycelium.ram;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
+import io.mycelium.support.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
@@ -130,8 +130,7 @@ final class Trackers {
       return Map.of();
     }
     // Replaced each time, since a power failure may have left a truncated file.
-    Path partial = Files.write(Files.createTempFile(directory, "library-", ""), code);
-    Files.move(partial, library, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.replace(library, Files.createTempFile(directory, "library-", ""), code);
     return Map.of("LD_PRELOAD", library.toString(), "MYCELIUM_TRACKED_FILE", file.toString());
   }
 }

@@ -8,8 +8,8 @@ import io.mycelium.api.HttpRoutes;
 import io.mycelium.api.json.Json;
 import io.mycelium.security.certificate.CertificateManager;
 import io.mycelium.security.policy.SecurityPolicyEngine;
-import io.mycelium.security.request.Input;
 import io.mycelium.security.request.RefusedException;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
@@ -21,7 +21,7 @@ record SecurityRoutes(HttpRoutes http) {
   private static final int MAX_BODY_BYTES = 256 * 1024;
 
   private interface Handler {
-    Map<String, Object> answer(Input input, CertificateManager.Caller who)
+    Map<String, Object> answer(Fields input, CertificateManager.Caller who)
         throws GeneralSecurityException, IOException;
   }
 
@@ -73,7 +73,7 @@ record SecurityRoutes(HttpRoutes http) {
         throw new IllegalArgumentException(
             "the body has more than %d bytes, which is the limit".formatted(MAX_BODY_BYTES));
       }
-      return new Reply(200, handler.answer(Input.of(body), who));
+      return new Reply(200, handler.answer(Fields.of(body), who));
     } catch (RefusedException e) {
       return Reply.error(e.status(), e.code(), e);
     } catch (IllegalArgumentException e) {

@@ -7,7 +7,7 @@ import io.mycelium.api.json.Json;
 import io.mycelium.security.audit.AuditLogger;
 import io.mycelium.security.certificate.CertificateManager;
 import io.mycelium.security.policy.SecurityPolicyEngine;
-import io.mycelium.security.request.Input;
+import io.mycelium.support.Fields;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Map;
@@ -37,7 +37,7 @@ public final class SecurityServices implements Component {
   public byte[] run(TaskContext task) throws InterruptedException {
     return Json.bytes(
         switch (task.operation()) {
-          case "policy.test" -> policy.test(Input.of(task.input()));
+          case "policy.test" -> policy.test(Fields.of(task.input()));
           case "audit.search" -> audit.search(task);
           case "audit.forward" -> {
             audit.forward(task);

@@ -1,13 +1,15 @@
 package io.mycelium.storage;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
+
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.Tasks;
 import io.mycelium.api.json.Json;
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
+import io.mycelium.support.Fields;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
@@ -46,7 +48,7 @@ record Forwarding(Storage storage, TaskContext parent) {
     for (int waited = 0; ; ) {
       Tasks.Status status = tasks.await(name, POLL);
       if (status.state() == Tasks.State.SUCCEEDED) {
-        Fields answer = Fields.of(status.result());
+        Fields answer = FIELDS.read(status.result());
         if (answer.has("reason")) {
           throw new VolumeException(Reason.valueOf(answer.text("reason")), answer.text("message"));
         }

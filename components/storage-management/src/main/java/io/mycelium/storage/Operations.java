@@ -1,7 +1,6 @@
 package io.mycelium.storage;
 
 import io.mycelium.api.NodeId;
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.Names;
 import io.mycelium.storage.volume.Sizes;
 import io.mycelium.storage.volume.Snapshot;
@@ -10,6 +9,7 @@ import io.mycelium.storage.volume.Volume;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
 import io.mycelium.storage.volume.Volumes;
+import io.mycelium.support.Fields;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.mycelium.storage;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
+
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.HttpRoutes.Response;
@@ -12,13 +14,13 @@ import io.mycelium.storage.replication.Health;
 import io.mycelium.storage.replication.ReplicationManager;
 import io.mycelium.storage.replication.Trash;
 import io.mycelium.storage.volume.Claim;
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.NodeVolumes;
 import io.mycelium.storage.volume.Sizes;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
 import io.mycelium.storage.volume.WriteBarrier;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -60,7 +62,7 @@ public final class StorageManagement implements Component {
     Storage opened = Objects.requireNonNull(storage);
     ReplicationManager replicas = Objects.requireNonNull(replication);
     NodeVolumes volumes = volumes(task);
-    Fields input = Fields.of(task.input());
+    Fields input = FIELDS.read(task.input());
     return Json.bytes(
         switch (task.operation()) {
           case "serve" -> {

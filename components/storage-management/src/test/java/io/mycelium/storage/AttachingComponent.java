@@ -1,11 +1,11 @@
 package io.mycelium.storage;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
-import io.mycelium.storage.volume.Fields;
 
 /** The component, with operations that attach, detach, and tell the folder of its files. */
 public final class AttachingComponent implements Component {
@@ -20,7 +20,7 @@ public final class AttachingComponent implements Component {
 
   @Override
   public byte[] run(TaskContext task) throws Exception {
-    String user = Fields.of(task.input()).text("user");
+    String user = FIELDS.read(task.input()).text("user");
     return switch (task.operation()) {
       case "attach" -> component.volumes(task).attach("data", user).toString().getBytes(UTF_8);
       case "folder" -> folder.getBytes(UTF_8);

@@ -1,5 +1,6 @@
 package io.mycelium.storage;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,7 +12,6 @@ import io.mycelium.api.json.Json;
 import io.mycelium.kit.harness.ComponentHarness;
 import io.mycelium.kit.harness.HarnessSlot;
 import io.mycelium.kit.harness.HarnessTask;
-import io.mycelium.storage.volume.Fields;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -94,7 +94,7 @@ class ReplicaFaultsTest {
   }
 
   private ProcessBuilder client(NodeId node, String... options) {
-    String uri = Fields.of(run(node, "address", "{'name':'data'}").getBytes(UTF_8)).text("uri");
+    String uri = FIELDS.read(run(node, "address", "{'name':'data'}").getBytes(UTF_8)).text("uri");
     Stream<String> command =
         Stream.of(List.of("qemu-io", "-f", "raw"), List.of(options), List.of(uri))
             .flatMap(List::stream);

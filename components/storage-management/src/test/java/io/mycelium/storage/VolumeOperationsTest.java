@@ -1,12 +1,12 @@
 package io.mycelium.storage;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.HttpRoutes;
 import io.mycelium.kit.harness.ComponentHarness;
-import io.mycelium.storage.volume.Fields;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -109,7 +109,7 @@ class VolumeOperationsTest {
   private String beginImport() {
     String answer = node.run("import", "{\"name\":\"s\",\"size\":1048576}");
     return "/snapshots/s/content?id=%s&offset="
-        .formatted(Fields.of(answer.getBytes(UTF_8)).text("id"));
+        .formatted(FIELDS.read(answer.getBytes(UTF_8)).text("id"));
   }
 
   private int post(String target, byte[] body) {

@@ -7,6 +7,7 @@ import io.mycelium.ram.contract.DistributedRam.Link;
 import io.mycelium.ram.contract.DistributedRam.LinkState;
 import io.mycelium.ram.contract.DistributedRam.Source;
 import io.mycelium.ram.contract.DistributedRam.SourceStatus;
+import io.mycelium.support.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -140,7 +141,7 @@ final class Checkpointer {
       try {
         Deadline end = Deadline.after(hold);
         var _ = ram.preCopy(current, hold);
-        end.await();
+        Deadline.pause(end.left());
       } finally {
         guest.release();
       }

@@ -86,7 +86,7 @@ sealed interface Disk {
   }
 
   /** The disks of a specification. */
-  static List<Disk> listOf(Fields top, boolean kubeVirt) {
+  static List<Disk> listOf(SpecMapping top, boolean kubeVirt) {
     return kubeVirt
         ? top.list("disks", MAX_DISKS, "image", "claim", "readOnly").stream()
             .map(Disk::ofCluster)
@@ -96,7 +96,7 @@ sealed interface Disk {
             .toList();
   }
 
-  private static Disk ofNode(Fields disk) {
+  private static Disk ofNode(SpecMapping disk) {
     if (disk.has("volume")) {
       if (disk.has("file") || disk.has("format")) {
         throw disk.wrong("volume", "given without a file and a format");
@@ -113,7 +113,7 @@ sealed interface Disk {
     return new File(file, format, disk.flag("readOnly", false));
   }
 
-  private static Disk ofCluster(Fields disk) {
+  private static Disk ofCluster(SpecMapping disk) {
     if (disk.has("image") == disk.has("claim")) {
       throw disk.wrong("image", "given unless the disk has a claim, and only then");
     }

@@ -6,6 +6,8 @@ import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Processes;
 import io.mycelium.api.Registration;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.Deadline;
+import io.mycelium.support.QmpClient;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -77,7 +79,7 @@ final class Guest implements QmpClient.Listener {
     this.child = child;
     this.identity = identity;
     this.paused = identity.paused();
-    this.qmp = new QmpClient(channel, LIMIT);
+    this.qmp = new QmpClient(channel, LIMIT, MachineException::new);
     Files.deleteIfExists(identity.folder().resolve(DEVICES));
     this.devices =
         ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(socket(identity, DEVICES));
@@ -108,7 +110,7 @@ final class Guest implements QmpClient.Listener {
   private static SocketChannel awaitSocket(Processes.Child child, Identity identity)
       throws InterruptedException {
     CompletableFuture<Integer> exit = child.exit().toCompletableFuture();
-    for (Deadline limit = Deadline.after(LIMIT); ; Deadline.after(Duration.ofMillis(10)).await()) {
+    for (Deadline limit = Deadline.after(LIMIT); ; Deadline.pause(Duration.ofMillis(10))) {
       try {
         return SocketChannel.open(socket(identity, MachineFolders.QMP));
       } catch (IOException e) {

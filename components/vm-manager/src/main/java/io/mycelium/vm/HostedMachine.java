@@ -2,6 +2,7 @@ package io.mycelium.vm;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.support.Deadline;
 import io.mycelium.vm.Requests.Request;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -218,7 +219,7 @@ final class HostedMachine {
       activity = "starting";
       boolean canResume = !machine.readyNodes().isEmpty();
       // The signal that stops a node may reach QEMU first. The unload then ends this as LEFT.
-      Deadline.after(canResume ? Duration.ZERO : SHUTDOWN_DELAY).await();
+      Deadline.pause(canResume ? Duration.ZERO : SHUTDOWN_DELAY);
       end(Outcome.LOST, guest.failure());
     }
   }
@@ -292,7 +293,7 @@ final class HostedMachine {
           !settled.isOver()
               && !limit.isOver()
               && facilities.requests().pending(spec.name()).equals(Optional.of(request)); ) {
-        Deadline.after(POLL).await();
+        Deadline.pause(POLL);
       }
       return Map.of("node", target.value());
     }

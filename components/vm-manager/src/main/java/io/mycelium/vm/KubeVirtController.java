@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.mycelium.api.TaskContext;
+import io.mycelium.support.Deadline;
 import io.mycelium.vm.Requests.Request;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -293,7 +294,7 @@ final class KubeVirtController {
       throws InterruptedException {
     for (Deadline limit = Deadline.after(request.limit());
         !done.getAsBoolean();
-        Deadline.after(POLL).await()) {
+        Deadline.pause(POLL)) {
       if (limit.isOver()) {
         throw new MachineException(
             "KubeVirt did not finish '%s' within %d s; %s"

@@ -5,6 +5,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Processes;
 import io.mycelium.api.TaskId;
 import io.mycelium.ram.contract.DistributedRam;
+import io.mycelium.support.Deadline;
 import io.mycelium.vm.MachineRecord.Hardware;
 import io.mycelium.vm.MachineRecord.Phase;
 import java.io.IOException;

@@ -55,8 +55,8 @@ record MachineSpec(
 
   /** Reads YAML or JSON. */
   static MachineSpec parse(String text) {
-    Fields top =
-        new Fields(
+    SpecMapping top =
+        new SpecMapping(
             "",
             document(text),
             "name",
@@ -120,7 +120,7 @@ record MachineSpec(
     }
   }
 
-  private static Optional<Kernel> kernel(Fields top, boolean kubeVirt) {
+  private static Optional<Kernel> kernel(SpecMapping top, boolean kubeVirt) {
     return (kubeVirt
             ? top.mapping("kernel", "file", "initrd", "arguments", "image")
             : top.mapping("kernel", "file", "initrd", "arguments"))
@@ -133,7 +133,7 @@ record MachineSpec(
                     kubeVirt ? it.matching("image", ANY_TEXT, "a container image") : ""));
   }
 
-  private static Optional<CloudInit> cloudInit(Fields top) {
+  private static Optional<CloudInit> cloudInit(SpecMapping top) {
     return top.mapping("cloudInit", "userData", "userDataSecret", "networkConfig")
         .map(
             it -> {
@@ -148,7 +148,7 @@ record MachineSpec(
             });
   }
 
-  private static Network network(Fields network, boolean kubeVirt) {
+  private static Network network(SpecMapping network, boolean kubeVirt) {
     boolean outbound = network.flag("outbound", true);
     if (kubeVirt && !outbound) {
       throw network.wrong("outbound", "true under KubeVirt; use a NetworkPolicy there");
@@ -173,7 +173,7 @@ record MachineSpec(
     return new Network(outbound, ports);
   }
 
-  private void requireConsistent(Fields top) {
+  private void requireConsistent(SpecMapping top) {
     if (kernel.isEmpty() && disks.isEmpty()) {
       throw new MachineException("the specification has nothing to boot; give a kernel or a disk");
     }

@@ -3,6 +3,7 @@ package io.mycelium.vm;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.KeyValueStore.Entry;
 import io.mycelium.api.KeyValueStore.WriteResult;
+import io.mycelium.support.Deadline;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -115,7 +116,7 @@ final class MachineStore {
       try {
         return update(name, owner, change);
       } catch (UncheckedIOException e) {
-        Deadline.after(RETRY).await();
+        Deadline.pause(RETRY);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.mycelium.vm;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.support.Deadline;
 import io.mycelium.vm.MachineRecord.Phase;
 import io.mycelium.vm.MachineRecord.Replica;
 import io.mycelium.vm.Requests.Request;
@@ -88,7 +89,7 @@ final class Migration {
       if (held.isPresent()) {
         return held.get();
       }
-      Deadline.after(Duration.ofMillis(2)).await();
+      Deadline.pause(Duration.ofMillis(2));
     }
   }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Processes;
 import io.mycelium.api.TaskId;
+import io.mycelium.support.Executables;
 import io.mycelium.vm.MachineRecord.Hardware;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,10 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds QEMU, chooses the accelerator, and starts processes. */
@@ -101,11 +99,7 @@ final class QemuIntegration {
 
   private String program() {
     String name = context.configuration().text("qemu", PROGRAM);
-    return Stream.of(Objects.requireNonNullElse(System.getenv("PATH"), "").split(":"))
-        .map(folder -> Path.of(folder).resolve(name).toAbsolutePath())
-        .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
-        .findFirst()
-        .map(Path::toString)
+    return Executables.find(name, Executables.PATH)
         .orElseThrow(
             () ->
                 new MachineException(
@@ -131,9 +125,8 @@ final class QemuIntegration {
             .start(
                 new Processes.Spec(task, command, Map.of(), context.scratch().path(), BASE_BYTES));
     try {
-      kvmBoots =
-          probe.exit().toCompletableFuture().get(PROBE_LIMIT.toNanos(), TimeUnit.NANOSECONDS) == 0;
-    } catch (ExecutionException | TimeoutException e) {
+      kvmBoots = Executables.exit(probe, PROBE_LIMIT).orElse(-1) == 0;
+    } catch (IOException e) {
       kvmBoots = false;
     } finally {
       probe.stop(Duration.ZERO);

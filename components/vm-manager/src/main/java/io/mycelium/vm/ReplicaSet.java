@@ -5,6 +5,7 @@ import io.mycelium.api.Tasks;
 import io.mycelium.api.json.Json;
 import io.mycelium.ram.contract.DistributedRam.Link;
 import io.mycelium.ram.contract.DistributedRam.LinkState;
+import io.mycelium.support.Deadline;
 import io.mycelium.vm.MachineRecord.Phase;
 import io.mycelium.vm.MachineRecord.Replica;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
 import io.mycelium.ram.contract.DistributedRam;
+import io.mycelium.support.Deadline;
 import io.mycelium.vm.MachineRecord.Phase;
 import io.mycelium.vm.MachineRecord.Replica;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static io.mycelium.vm.MachineRecord.text;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Tasks;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

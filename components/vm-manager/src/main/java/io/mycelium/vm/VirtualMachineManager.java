@@ -54,7 +54,7 @@ public final class VirtualMachineManager implements Component {
           case "check" -> check(opened, MachineSpec.parse(text(withSpec(task), "spec")));
           case "host" -> Map.of("state", "stopped", "reason", host(opened, local, task));
           case "replica" -> {
-            Fields input = new Fields("input", Json.object(task.input()), "name", "id");
+            SpecMapping input = new SpecMapping("input", Json.object(task.input()), "name", "id");
             String id = input.matching("id", Pattern.compile("[0-9a-f]{12}"), "a replica's id");
             new ReplicaTask(opened, local, task, input.text("name"), id).run();
             yield Map.of();
@@ -109,7 +109,8 @@ public final class VirtualMachineManager implements Component {
 
   private static Map<?, ?> command(Facilities facilities, TaskContext task)
       throws InterruptedException {
-    Fields input = new Fields("input", Json.object(task.input()), "name", "to", "seconds");
+    SpecMapping input =
+        new SpecMapping("input", Json.object(task.input()), "name", "to", "seconds");
     String name = input.matching("name", MachineSpec.NAME, "a machine's name");
     Duration limit = Duration.ofSeconds(input.number("seconds", DEFAULT_SECONDS, 1, MAX_SECONDS));
     MachineRecord machine =

@@ -5,6 +5,7 @@ import io.mycelium.api.Members;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.Tasks;
+import io.mycelium.support.Deadline;
 import io.mycelium.vm.HostedMachine.End;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,7 +72,7 @@ final class VmLifecycleManager {
         }
       } catch (UncheckedIOException e) {
         report("waiting; " + e.getMessage());
-        Deadline.after(RETRY).await();
+        Deadline.pause(RETRY);
       }
     }
     throw new InterruptedException();
@@ -108,7 +109,7 @@ final class VmLifecycleManager {
     switch (Recovery.of(machine, self, members, runsHere)) {
       case Recovery.AwaitAdoption() -> {
         report("running; waits for the previous version of vm-manager to unload");
-        Deadline.after(POLL.multipliedBy(5)).await();
+        Deadline.pause(POLL.multipliedBy(5));
       }
       case Recovery.Follow(NodeId host) -> follow(machine, host);
       case Recovery.Resume(String replica) -> resume(machine, replica);
@@ -130,7 +131,7 @@ final class VmLifecycleManager {
       return;
     }
     if (context.tasks().move(task.task(), task.attempt(), new NodeId(on))) {
-      Deadline.after(Duration.ofMinutes(1)).await();
+      Deadline.pause(Duration.ofMinutes(1));
     }
     throw new MachineException(
         "node %s is down, drained or without QEMU; see 'mycelium describe node', or choose another"
@@ -154,7 +155,7 @@ final class VmLifecycleManager {
       return machines.boot(task.task(), text, Optional.of(machine));
     } catch (MachineException e) {
       report("waiting; " + MachineException.textOf(e));
-      Deadline.after(RETRY).await();
+      Deadline.pause(RETRY);
       return Optional.empty();
     }
   }
@@ -182,7 +183,7 @@ final class VmLifecycleManager {
 
   private void follow(MachineRecord machine, NodeId host) throws InterruptedException {
     if (!informed.isOver()) {
-      Deadline.after(POLL).await();
+      Deadline.pause(POLL);
       return;
     }
     moveTo(host);
@@ -193,7 +194,7 @@ final class VmLifecycleManager {
       report(
           "waiting; for node %s, which has its %s"
               .formatted(host.value(), spec.isBoundToItsNode() ? "writable disk" : "guest"));
-      Deadline.after(POLL.multipliedBy(5)).await();
+      Deadline.pause(POLL.multipliedBy(5));
       return;
     }
     // The host is drained, so the guest comes here.
@@ -209,7 +210,7 @@ final class VmLifecycleManager {
     } catch (MachineException e) {
       unanswered = 0;
       log(MachineException.textOf(e));
-      Deadline.after(RETRY).await();
+      Deadline.pause(RETRY);
     }
   }
 
@@ -223,7 +224,7 @@ final class VmLifecycleManager {
       log("the replica on this node can't resume the machine: " + MachineException.textOf(e));
       if (Files.isDirectory(facilities.folders().of(replica))) {
         report("waiting; " + MachineException.textOf(e));
-        Deadline.after(RETRY).await();
+        Deadline.pause(RETRY);
       } else {
         var _ =
             facilities.store().update(spec.name(), machine.owner().id(), it -> it.without(replica));
@@ -237,13 +238,13 @@ final class VmLifecycleManager {
       moveTo(node);
     }
     report("waiting; for a node with a replica to take the task; see 'mycelium get nodes'");
-    Deadline.after(RETRY).await();
+    Deadline.pause(RETRY);
   }
 
   /** Returns only if the node refuses; otherwise the attempt is cancelled. */
   private void moveTo(NodeId node) throws InterruptedException {
     if (tasks.move(task.task(), task.attempt(), node)) {
-      Deadline.after(Duration.ofMinutes(1)).await();
+      Deadline.pause(Duration.ofMinutes(1));
     }
   }
 
@@ -266,7 +267,7 @@ final class VmLifecycleManager {
         case FAILED -> finish(machine.id(), end.reason());
         case CANCELLED -> Optional.of(end.reason());
         case MOVED, LOST, LEFT -> {
-          Deadline.after(POLL).await();
+          Deadline.pause(POLL);
           yield Optional.empty();
         }
       };

@@ -1,13 +1,12 @@
 package io.mycelium.consensus.bft;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.support.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
@@ -195,23 +194,7 @@ final class ReplicaFile implements AutoCloseable {
   private static void write(Path file, Content content) throws IOException {
     Bytes body =
         new Encoder().small(FORMAT).fixed(content.secret()).optional(content.saved()).toBytes();
-    ByteBuffer all =
-        ByteBuffer.wrap(new Encoder().fixed(body).fixed(body.digest()).toBytes().array());
-    Path next = file.resolveSibling("replica.next");
-    try (FileChannel out =
-        FileChannel.open(
-            next,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.TRUNCATE_EXISTING)) {
-      while (all.hasRemaining()) {
-        out.write(all);
-      }
-      out.force(false);
-    }
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel directory = FileChannel.open(file.resolveSibling(""))) {
-      directory.force(true);
-    }
+    byte[] all = new Encoder().fixed(body).fixed(body.digest()).toBytes().array();
+    AtomicFile.replaceDurably(file, file.resolveSibling("replica.next"), all);
   }
 }

@@ -3,6 +3,7 @@ package io.mycelium.consensus.raft;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.consensus.raft.Roster.Candidate;
 import io.mycelium.consensus.raft.Roster.Charter;
+import io.mycelium.support.Deadline;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -58,7 +59,7 @@ final class GroupClient {
     var _ = awaitCharter();
     boolean writes = command.kind().writes();
     // A leader that has just lost its quorum would append the write, and might commit it later.
-    if (writes && recentlyCommitted.hasPassed() && !hasQuorum(QUORUM_LIMIT)) {
+    if (writes && recentlyCommitted.isOver() && !hasQuorum(QUORUM_LIMIT)) {
       throw noQuorum("this call changed nothing");
     }
     Outcome outcome = send(command, QUORUM_LIMIT).orElse(null);
@@ -78,7 +79,7 @@ final class GroupClient {
   /** Waits for the first group to form. */
   Charter awaitCharter() throws InterruptedException {
     Deadline deadline = Deadline.after(FORMATION_LIMIT);
-    while (!roster.hasFormed() && !deadline.hasPassed()) {
+    while (!roster.hasFormed() && !deadline.isOver()) {
       Deadline.pause(PAUSE);
     }
     return roster
@@ -125,7 +126,7 @@ final class GroupClient {
       throws InterruptedException {
     Deadline deadline = Deadline.after(limit);
     Optional<Peer> target = Optional.ofNullable(leader).or(() -> other(Optional.empty()));
-    while (!deadline.hasPassed()) {
+    while (!deadline.isOver()) {
       Optional<RaftClientReply> reply = target.flatMap(peer -> submit(peer, command));
       if (reply.isPresent() && reply.get().isSuccess()) {
         leader = target.orElseThrow();

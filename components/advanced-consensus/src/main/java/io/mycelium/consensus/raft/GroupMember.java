@@ -8,6 +8,7 @@ import io.mycelium.consensus.raft.MembershipDecisions.Change;
 import io.mycelium.consensus.raft.Roster.Candidate;
 import io.mycelium.consensus.raft.Roster.Charter;
 import io.mycelium.consensus.raft.Roster.Condition;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -173,7 +174,7 @@ final class GroupMember {
       roster.replace(Optional.empty(), new Charter(stored.get(), 0, List.of(), "", 0));
       return;
     }
-    List<Peer> founders = decisions().founders(founding.hasPassed());
+    List<Peer> founders = decisions().founders(founding.isOver());
     if (!founders.isEmpty()) {
       long nowMs = roster.hasOldCandidate() ? 0 : InstantSource.system().millis();
       roster.replace(Optional.empty(), Charter.first(founders, nowMs));
@@ -288,7 +289,7 @@ final class GroupMember {
       }
       // The second check commits an entry after the one that removed this member.
       boolean left = hasQuorum && isRemoved() && client.hasQuorum(QUORUM_CHECK);
-      if (left || limit.hasPassed() || withoutQuorum.hasPassed()) {
+      if (left || limit.isOver() || withoutQuorum.isOver()) {
         closeServer();
         report(left ? "left the group" : "stopped before the group could remove this member");
       } else {

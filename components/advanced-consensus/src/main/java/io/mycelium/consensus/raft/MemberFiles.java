@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.Fields;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -8,6 +8,7 @@ import io.mycelium.api.json.Json;
 import io.mycelium.consensus.api.Coordination;
 import io.mycelium.consensus.api.Coordination.Holder;
 import io.mycelium.consensus.part.Part;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +84,7 @@ public final class RaftCoordinator implements Part {
           case "raft.unlock" -> unlock(store, input.only("name", "token"));
           case "raft.elect" -> elect(store, input.only("name", "candidate", "ttl"));
           case "raft.status" -> administration().status();
-          case "raft.recover" -> administration().recover(input.only("confirm").isTrue("confirm"));
+          case "raft.recover" -> administration().recover(input.only("confirm").flag("confirm"));
           default -> throw Part.unknown(task.operation());
         });
   }

@@ -4,6 +4,7 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.KeyValueStore.Entry;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.Fields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -228,15 +229,15 @@ final class Roster {
         fields.has("problem")
             ? new Condition(
                 fields.text("problem"),
-                fields.isTrue("restored"),
+                fields.flag("restored"),
                 new Position(
-                    fields.isTrue("current"),
+                    fields.flag("current"),
                     fields.number("term"),
                     fields.number("index"),
                     fields.text("group"),
                     fields.number("lastToken")))
             : Condition.SOUND;
     return new Candidate(
-        new Peer(fields.text("id"), fields.text("address")), fields.isTrue("leaving"), condition);
+        new Peer(fields.text("id"), fields.text("address")), fields.flag("leaving"), condition);
   }
 }

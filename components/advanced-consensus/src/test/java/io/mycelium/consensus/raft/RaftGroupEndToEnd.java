@@ -14,6 +14,7 @@ import io.mycelium.consensus.api.Coordination;
 import io.mycelium.kit.harness.ComponentHarness;
 import io.mycelium.kit.harness.HarnessSlot;
 import io.mycelium.kit.harness.HarnessTask;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.mycelium.api.Members;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.Fields;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -29,7 +30,7 @@ record AgentCalls(ComponentContext context) {
 
   /** Answers a question. */
   interface Handler {
-    Map<String, @Nullable Object> answer(String question, Input input) throws InterruptedException;
+    Map<String, @Nullable Object> answer(String question, Fields input) throws InterruptedException;
   }
 
   Registration serve(Handler handler) {
@@ -46,7 +47,8 @@ record AgentCalls(ComponentContext context) {
             });
   }
 
-  Input call(NodeId node, String question, Map<String, @Nullable Object> input) throws IOException {
+  Fields call(NodeId node, String question, Map<String, @Nullable Object> input)
+      throws IOException {
     try (ByteChannel stream = context.messaging().open(node, question, LIMIT)) {
       write(stream, input);
       return read(stream);
@@ -54,17 +56,17 @@ record AgentCalls(ComponentContext context) {
   }
 
   /** Asks all reachable nodes at once; returns the answers of those that gave one. */
-  Map<NodeId, Input> callAll(String question, Map<String, @Nullable Object> input)
+  Map<NodeId, Fields> callAll(String question, Map<String, @Nullable Object> input)
       throws InterruptedException {
-    Map<NodeId, Future<Input>> calls = new TreeMap<>();
+    Map<NodeId, Future<Fields>> calls = new TreeMap<>();
     for (Members.Member member : context.members().all()) {
       if (member.reachable()) {
         calls.put(
             member.node(), context.executor().submit(() -> call(member.node(), question, input)));
       }
     }
-    Map<NodeId, Input> answers = new TreeMap<>();
-    for (Map.Entry<NodeId, Future<Input>> call : calls.entrySet()) {
+    Map<NodeId, Fields> answers = new TreeMap<>();
+    for (Map.Entry<NodeId, Future<Fields>> call : calls.entrySet()) {
       try {
         answers.put(call.getKey(), call.getValue().get());
       } catch (ExecutionException e) {
@@ -80,7 +82,8 @@ record AgentCalls(ComponentContext context) {
         .writeUTF(new String(Json.bytes(value), UTF_8));
   }
 
-  private static Input read(ByteChannel stream) throws IOException {
-    return Input.of(new DataInputStream(Channels.newInputStream(stream)).readUTF().getBytes(UTF_8));
+  private static Fields read(ByteChannel stream) throws IOException {
+    return Fields.of(
+        new DataInputStream(Channels.newInputStream(stream)).readUTF().getBytes(UTF_8));
   }
 }

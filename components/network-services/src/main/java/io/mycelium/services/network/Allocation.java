@@ -1,6 +1,7 @@
 package io.mycelium.services.network;
 
 import io.mycelium.api.json.Json;
+import io.mycelium.support.Fields;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,11 +27,11 @@ record Allocation(Map<String, Member> members) {
     }
   }
 
-  static Allocation of(Input stored) {
+  static Allocation of(Fields stored) {
     Map<String, Member> members = new TreeMap<>();
-    for (String node : stored.fields().keySet()) {
-      Input member = new Input(stored.object(node));
-      members.put(node, new Member(member.text("address"), member.text("key")));
+    for (String node : stored.values().keySet()) {
+      Fields member = stored.object(node);
+      members.put(node, new Member(member.nonBlank("address"), member.nonBlank("key")));
     }
     return new Allocation(members);
   }

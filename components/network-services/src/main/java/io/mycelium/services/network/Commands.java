@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.Processes;
 import io.mycelium.api.TaskId;
+import io.mycelium.support.Executables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,9 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Runs the network's programs through the node, without a shell. */
@@ -33,7 +31,7 @@ record Commands(Processes processes, TaskId task, Path folder) {
     try {
       Processes.Child child =
           processes.start(spec(MEMORY_BYTES, Map.of(), command), output, errors);
-      Optional<Integer> status = exit(child, LIMIT);
+      Optional<Integer> status = Executables.exit(child, LIMIT);
       if (status.isEmpty()) {
         child.stop(Duration.ZERO);
         throw new IOException("'%s' did not end in %s".formatted(String.join(" ", command), LIMIT));
@@ -68,32 +66,16 @@ record Commands(Processes processes, TaskId task, Path folder) {
     return processes.start(spec(memoryBytes, environment, command));
   }
 
-  /** The exit status of a program, if it ends within the limit. */
-  static Optional<Integer> exit(Processes.Child child, Duration limit)
-      throws IOException, InterruptedException {
-    try {
-      return Optional.of(
-          child.exit().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS));
-    } catch (TimeoutException e) {
-      return Optional.empty();
-    } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
-    }
-  }
-
   private Processes.Spec spec(long memoryBytes, Map<String, String> environment, String... command)
       throws IOException {
     List<String> words = new ArrayList<>(List.of(command));
-    words.set(0, find(command[0], PATH).toString());
+    words.set(0, find(command[0], PATH));
     // The scratch folder goes with the slot, which a program may outlive.
     return new Processes.Spec(task, words, environment, Path.of("/"), memoryBytes);
   }
 
-  static Path find(String program, String path) throws IOException {
-    return Stream.of(path.split(":", -1))
-        .map(entry -> Path.of(entry, program))
-        .filter(file -> file.isAbsolute() && Files.isExecutable(file))
-        .findFirst()
+  static String find(String program, String path) throws IOException {
+    return Executables.find(program, path)
         .orElseThrow(
             () ->
                 new IOException(

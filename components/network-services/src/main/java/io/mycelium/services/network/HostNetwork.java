@@ -1,6 +1,7 @@
 package io.mycelium.services.network;
 
 import io.mycelium.api.Processes;
+import io.mycelium.support.Executables;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.SocketException;
@@ -137,7 +138,7 @@ record HostNetwork(Commands commands, String owner) {
 
   private void awaitStart(Processes.Child daemon, String link)
       throws IOException, InterruptedException {
-    for (int i = 0; i < MAX_START_POLLS && Commands.exit(daemon, START_POLL).isEmpty(); i++) {
+    for (int i = 0; i < MAX_START_POLLS && Executables.exit(daemon, START_POLL).isEmpty(); i++) {
       if (List.of(commands.run("wg", "show", "interfaces").split("\\s+", -1)).contains(link)) {
         return;
       }

@@ -2,6 +2,7 @@ package io.mycelium.services.network;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.support.Fields;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,19 +34,19 @@ record HostState(String owner, Map<String, Link> links, List<Route> routes, Set<
   static HostState parse(
       String owner, String interfaces, String addresses, String routes, String tables) {
     Map<String, List<String>> assigned = new HashMap<>();
-    for (Input link : items(addresses)) {
+    for (Fields link : items(addresses)) {
       assigned.put(
           link.printed("ifname"),
           link.objects("addr_info").stream().map(HostState::address).toList());
     }
     Map<String, Link> links = new HashMap<>();
-    for (Input link : items(interfaces)) {
+    for (Fields link : items(interfaces)) {
       links.put(
           link.printed("ifname"),
           new Link(
               link.printed("ifalias"),
-              link.fields().get("flags") instanceof List<?> flags && flags.contains("UP"),
-              link.fields().get("mtu") instanceof Long mtu ? mtu : 0,
+              link.values().get("flags") instanceof List<?> flags && flags.contains("UP"),
+              link.values().get("mtu") instanceof Long mtu ? mtu : 0,
               assigned.getOrDefault(link.printed("ifname"), List.of())));
     }
     return new HostState(
@@ -62,15 +63,15 @@ record HostState(String owner, Map<String, Link> links, List<Route> routes, Set<
             .collect(Collectors.toSet()));
   }
 
-  private static String address(Input address) {
+  private static String address(Fields address) {
     return address.printed("local")
         + "/"
         + address.printed("prefixlen")
-        + (address.fields().containsKey("dynamic") ? " expires" : "");
+        + (address.values().containsKey("dynamic") ? " expires" : "");
   }
 
-  private static List<Input> items(String array) {
-    return Input.of(("{\"items\":" + array + "}").getBytes(UTF_8)).objects("items");
+  private static List<Fields> items(String array) {
+    return Fields.of(("{\"items\":" + array + "}").getBytes(UTF_8)).objects("items");
   }
 
   /** The name of this node's table for an overlay. */

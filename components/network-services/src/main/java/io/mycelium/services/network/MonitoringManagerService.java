@@ -5,12 +5,13 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.KeyValueStore.WriteResult;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.AtomicFile;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -161,12 +162,12 @@ public final class MonitoringManagerService {
   }
 
   /** How often a watch samples, from a task's input; without a number, until it is cancelled. */
-  static long samples(Input input) {
+  static long samples(Fields input) {
     return input.number("samples", MAX_SAMPLES, MAX_SAMPLES);
   }
 
   /** The interval of a watch from a task's input. */
-  static Duration interval(Input input) {
+  static Duration interval(Fields input) {
     return Duration.ofMillis(input.number("intervalMs", 5000, MAX_INTERVAL_MS));
   }
 
@@ -233,8 +234,7 @@ public final class MonitoringManagerService {
         new ArrayList<>(
             before.subList(Math.max(0, before.size() - MAX_HISTORY + 1), before.size()));
     kept.add(line);
-    Path next = history.resolveSibling("samples.next");
-    Files.write(next, kept);
-    Files.move(next, history, StandardCopyOption.ATOMIC_MOVE);
+    byte[] content = (String.join("\n", kept) + "\n").getBytes(StandardCharsets.UTF_8);
+    AtomicFile.replace(history, history.resolveSibling("samples.next"), content);
   }
 }

@@ -7,6 +7,7 @@ import io.mycelium.api.Members;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.Fields;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,11 +51,11 @@ public final class NetworkManagerService {
   }
 
   /** What {@link #apply} would change in the declaration and on each node. */
-  Map<String, Object> plan(Input input) throws InterruptedException {
+  Map<String, Object> plan(Fields input) throws InterruptedException {
     Map<String, Overlay> declared = store.overlays();
     Overlay overlay = Overlay.requested(input, declared);
     Overlay before = declared.get(overlay.name());
-    Map<NodeId, Input> plans = plans(overlay, before == null);
+    Map<NodeId, Fields> plans = plans(overlay, before == null);
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("overlay", overlay.fields());
     result.put("expected", before == null ? 0 : before.revision());
@@ -65,20 +66,20 @@ public final class NetworkManagerService {
   }
 
   /** Stores a declaration that no node objects to, and waits until the nodes have applied it. */
-  Map<String, Object> apply(Input input) throws InterruptedException {
+  Map<String, Object> apply(Fields input) throws InterruptedException {
     Map<String, Overlay> planned = store.overlays();
     Overlay overlay = Overlay.requested(input, planned);
     String name = overlay.name();
     Overlay before = planned.get(name);
     Long revision = before == null ? 0 : before.revision();
-    Object expected = input.fields().getOrDefault("expected", revision);
+    Object expected = input.values().getOrDefault("expected", revision);
     // An earlier attempt of this task may have stored it already.
     if (!revision.equals(expected) && !overlay.equals(before)) {
       throw new IllegalArgumentException(
           "the plan was for revision %s, but '%s' is at revision %d: plan again"
               .formatted(expected, name, revision));
     }
-    Map<NodeId, Input> plans = plans(overlay, before == null);
+    Map<NodeId, Fields> plans = plans(overlay, before == null);
     overlay.changesFrom(before).forEach(task::log);
     grouped(plans).forEach(group -> task.log(new String(Json.bytes(group), UTF_8)));
     Set<NodeId> awaited = before == null ? plans.keySet() : inState(name, "up");
@@ -137,8 +138,8 @@ public final class NetworkManagerService {
    * The steps or the problem of each node that answers. A problem refuses a new overlay, but a
    * change only if that node is up: one that can't join must not keep the others' ports open.
    */
-  private Map<NodeId, Input> plans(Overlay overlay, boolean isNew) throws InterruptedException {
-    Map<NodeId, Input> plans = required(agents.callAll(AgentCalls.PLAN, overlay.fields()));
+  private Map<NodeId, Fields> plans(Overlay overlay, boolean isNew) throws InterruptedException {
+    Map<NodeId, Fields> plans = required(agents.callAll(AgentCalls.PLAN, overlay.fields()));
     Set<NodeId> deciding = isNew ? plans.keySet() : inState(overlay.name(), "up");
     Set<String> machines = new HashSet<>();
     plans.forEach(
@@ -158,7 +159,7 @@ public final class NetworkManagerService {
     return plans;
   }
 
-  private static Map<NodeId, Input> required(Map<NodeId, Input> answers) {
+  private static Map<NodeId, Fields> required(Map<NodeId, Fields> answers) {
     if (answers.isEmpty()) {
       throw new IllegalStateException(
           "no node runs network.serve: mycelium resident add overlays --component network-services"
@@ -169,33 +170,33 @@ public final class NetworkManagerService {
   }
 
   private Set<NodeId> inState(String name, String state) throws InterruptedException {
-    Map<NodeId, Input> states = states(name);
+    Map<NodeId, Fields> states = states(name);
     states.values().removeIf(each -> !each.printed("state").equals(state));
     return states.keySet();
   }
 
-  private List<Map<String, @Nullable Object>> grouped(Map<NodeId, Input> plans) {
-    Map<Input, Set<String>> hosts = new LinkedHashMap<>();
+  private List<Map<String, @Nullable Object>> grouped(Map<NodeId, Fields> plans) {
+    Map<Fields, Set<String>> hosts = new LinkedHashMap<>();
     plans.forEach(
         (node, plan) -> hosts.computeIfAbsent(plan, _ -> new TreeSet<>()).add(host(node)));
     List<Map<String, @Nullable Object>> groups = new ArrayList<>();
     hosts.forEach(
         (plan, alike) -> {
-          Map<String, @Nullable Object> group = new TreeMap<>(plan.fields());
+          Map<String, @Nullable Object> group = new TreeMap<>(plan.values());
           group.put("hosts", alike);
           groups.add(group);
         });
     return groups;
   }
 
-  private Map<NodeId, Input> states(String name) throws InterruptedException {
+  private Map<NodeId, Fields> states(String name) throws InterruptedException {
     return agents.callAll(AgentCalls.STATUS, Map.of("name", name));
   }
 
   /** Waits until these nodes are up with this revision, and all know each other's keys. */
   private Map<String, Object> settled(Overlay overlay, Set<NodeId> nodes)
       throws InterruptedException {
-    Supplier<Predicate<Input>> isUp =
+    Supplier<Predicate<Fields>> isUp =
         () -> {
           String members;
           try {
@@ -204,10 +205,10 @@ public final class NetworkManagerService {
             return _ -> false;
           }
           return state -> {
-            if (!(state.fields().get("revision") instanceof Long at) || at < overlay.revision()) {
+            if (!(state.values().get("revision") instanceof Long at) || at < overlay.revision()) {
               return false;
             }
-            if (state.fields().get("reverts") instanceof Long reverts && reverts >= MAX_REVERTS) {
+            if (state.values().get("reverts") instanceof Long reverts && reverts >= MAX_REVERTS) {
               throw new IllegalStateException(
                   "a node has reverted '%s': %s. Run network.remove, and choose another subnet"
                       .formatted(overlay.name(), state.printed("problem")));
@@ -218,15 +219,16 @@ public final class NetworkManagerService {
     return shown(overlay, await(overlay.name(), nodes, isUp));
   }
 
-  private Map<NodeId, Input> await(String name, Set<NodeId> nodes, Supplier<Predicate<Input>> goal)
+  private Map<NodeId, Fields> await(
+      String name, Set<NodeId> nodes, Supplier<Predicate<Fields>> goal)
       throws InterruptedException {
     long end = System.nanoTime() + SETTLE_LIMIT.toNanos();
     while (true) {
-      Map<NodeId, Input> states = states(name);
-      Predicate<Input> done = goal.get();
+      Map<NodeId, Fields> states = states(name);
+      Predicate<Fields> done = goal.get();
       Map<String, String> waiting = new TreeMap<>();
       for (NodeId node : nodes) {
-        Input state = states.getOrDefault(node, new Input(Map.of("state", "no answer")));
+        Fields state = states.getOrDefault(node, Fields.of(Map.of("state", "no answer")));
         if (!done.test(state)) {
           waiting.put(
               host(node), (state.printed("state") + " " + state.printed("problem")).strip());
@@ -244,14 +246,14 @@ public final class NetworkManagerService {
     }
   }
 
-  private Map<String, Object> shown(Overlay overlay, Map<NodeId, Input> states) {
+  private Map<String, Object> shown(Overlay overlay, Map<NodeId, Fields> states) {
     List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
     states.forEach(
         (node, state) -> {
           Map<String, @Nullable Object> line = new LinkedHashMap<>();
           line.put("host", host(node));
           line.put("node", node.shortForm());
-          line.putAll(state.fields());
+          line.putAll(state.values());
           line.remove("members");
           nodes.add(line);
         });

@@ -4,6 +4,7 @@ import io.mycelium.api.Component;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ public final class NetworkServices implements Component {
   public byte[] run(TaskContext task) throws Exception {
     MonitoringManagerService monitor = started(monitoring);
     ConfigurationManagerService config = started(configuration);
-    Input input = Input.of(task.input());
+    Fields input = Fields.of(task.input());
     return switch (task.operation()) {
       case "monitor.sample" -> Json.bytes(monitor.sample());
       case "monitor.fleet" -> Json.bytes(Map.of("nodes", monitor.fleet()));
@@ -51,8 +52,8 @@ public final class NetworkServices implements Component {
                       input.number("limit", 20, MonitoringManagerService.MAX_HISTORY))));
       case "monitor.alerts" -> Json.bytes(Map.of("alerts", monitor.alerts()));
       case "monitor.thresholds" -> {
-        if (input.fields().containsKey("thresholds")) {
-          monitor.thresholds(input.object("thresholds"));
+        if (input.values().containsKey("thresholds")) {
+          monitor.thresholds(input.object("thresholds").values());
         }
         yield Json.bytes(Map.of("thresholds", monitor.thresholds()));
       }
@@ -63,7 +64,8 @@ public final class NetworkServices implements Component {
               MonitoringManagerService.samples(input));
       case "config.set" ->
           Json.bytes(
-              config.set(input.object("settings"), revision(input, "expected"), author(task)));
+              config.set(
+                  input.object("settings").values(), revision(input, "expected"), author(task)));
       case "config.get" -> Json.bytes(config.get(revision(input, "revision")));
       case "config.history" -> Json.bytes(Map.of("revisions", config.history()));
       case "config.rollback" ->
@@ -74,15 +76,15 @@ public final class NetworkServices implements Component {
   }
 
   /** These services are made for each task, so that loading the component costs nothing more. */
-  private Map<String, Object> manage(TaskContext task, Input input, ComponentContext node)
+  private Map<String, Object> manage(TaskContext task, Fields input, ComponentContext node)
       throws IOException, InterruptedException {
     return switch (task.operation()) {
       case "network.plan" -> new NetworkManagerService(node, task).plan(input);
       case "network.apply" -> new NetworkManagerService(node, task).apply(input);
       case "network.list" -> new NetworkManagerService(node, task).list();
-      case "network.status" -> new NetworkManagerService(node, task).status(input.text("name"));
-      case "network.rotate" -> new NetworkManagerService(node, task).rotate(input.text("name"));
-      case "network.remove" -> new NetworkManagerService(node, task).remove(input.text("name"));
+      case "network.status" -> new NetworkManagerService(node, task).status(input.nonBlank("name"));
+      case "network.rotate" -> new NetworkManagerService(node, task).rotate(input.nonBlank("name"));
+      case "network.remove" -> new NetworkManagerService(node, task).remove(input.nonBlank("name"));
       case "network.serve" -> {
         new OverlayAgent(node, task, clock).serve(interval(input, 10_000));
         yield Map.of();
@@ -109,7 +111,7 @@ public final class NetworkServices implements Component {
     return new UpdateManagerService(node.updates(), node.members(), task);
   }
 
-  private static Duration interval(Input input, long defaultMs) {
+  private static Duration interval(Fields input, long defaultMs) {
     return Duration.ofMillis(
         input.number("intervalMs", defaultMs, MonitoringManagerService.MAX_INTERVAL_MS));
   }
@@ -125,8 +127,8 @@ public final class NetworkServices implements Component {
     return new ConfigurationManagerService.Author(task.task(), task.attempt());
   }
 
-  private static @Nullable Long revision(Input input, String name) {
-    return switch (input.fields().get(name)) {
+  private static @Nullable Long revision(Fields input, String name) {
+    return switch (input.values().get(name)) {
       case null -> null;
       case Long number when number >= 0 -> number;
       case Object other ->

@@ -1,5 +1,6 @@
 package io.mycelium.services.network;
 
+import io.mycelium.support.Fields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,9 +70,9 @@ record Overlay(
   }
 
   /** The declaration that an operator's input asks for; omitted fields keep their values. */
-  static Overlay requested(Input input, Map<String, Overlay> declared) {
-    input.requireOnly(FIELDS);
-    String name = input.text("name");
+  static Overlay requested(Fields input, Map<String, Overlay> declared) {
+    var _ = input.only(FIELDS.toArray(String[]::new));
+    String name = input.nonBlank("name");
     checkName(name);
     Overlay before = declared.get(name);
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
@@ -84,8 +85,8 @@ record Overlay(
     } else {
       fields.putAll(before.fields());
     }
-    fields.putAll(input.fields());
-    Overlay wanted = of(new Input(fields));
+    fields.putAll(input.values());
+    Overlay wanted = of(Fields.of(fields));
     declared.values().forEach(wanted::checkBeside);
     if (before == null && declared.size() >= MAX_OVERLAYS) {
       throw new IllegalArgumentException(
@@ -117,15 +118,15 @@ record Overlay(
   }
 
   /** Reads what {@link #fields} wrote. */
-  static Overlay of(Input input) {
+  static Overlay of(Fields input) {
     return new Overlay(
-        input.text("name"),
-        Subnet.parse(input.text("subnet")),
+        input.nonBlank("name"),
+        Subnet.parse(input.nonBlank("subnet")),
         input.number("port", FIRST_PORT, 65_535),
         input.number("mtu", 1420, 9000),
-        Firewall.parse(input.text("allow", "icmp")),
+        Firewall.parse(input.nonBlank("allow", "icmp")),
         input.number("rotateDays", 30, 3650),
-        input.text("rotation", ""),
+        input.nonBlank("rotation", ""),
         input.number("revision", 1, Long.MAX_VALUE));
   }
 

@@ -3,6 +3,7 @@ package io.mycelium.services.network;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskContext;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -85,11 +86,11 @@ final class OverlayAgent {
     return new NodeOverlay(context, network, keys, clock, task::log);
   }
 
-  private Map<String, @Nullable Object> answer(String question, Input input)
+  private Map<String, @Nullable Object> answer(String question, Fields input)
       throws InterruptedException {
     Map<String, @Nullable Object> answer = new LinkedHashMap<>();
     if (question.equals(AgentCalls.STATUS)) {
-      NodeOverlay overlay = overlays.get(input.text("name"));
+      NodeOverlay overlay = overlays.get(input.nonBlank("name"));
       answer.putAll(overlay == null ? Map.of("state", "absent") : overlay.status());
     } else if (question.equals(AgentCalls.PLAN)) {
       changing.lockInterruptibly();

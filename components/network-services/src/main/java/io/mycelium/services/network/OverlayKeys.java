@@ -2,10 +2,10 @@ package io.mycelium.services.network;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.support.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -41,14 +41,10 @@ record OverlayKeys(Path folder, InstantSource clock) {
       return valid.get();
     }
     Key key = generate(overlay.rotation());
-    Path next = Files.createTempFile(folder, "key", ".tmp");
-    try {
-      Files.write(
-          next, List.of(key.secret(), key.publicKey(), key.rotation(), key.made().toString()));
-      Files.move(next, file(overlay.name()), StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(next);
-    }
+    String lines =
+        String.join("\n", key.secret(), key.publicKey(), key.rotation(), key.made() + "\n");
+    AtomicFile.replace(
+        file(overlay.name()), Files.createTempFile(folder, "key", ".tmp"), lines.getBytes(UTF_8));
     return key;
   }
 

@@ -2,6 +2,8 @@ package io.mycelium.services.network;
 
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.Fields;
+import io.mycelium.support.StoredValue;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -50,32 +52,32 @@ record OverlayStore(KeyValueStore store) {
         change(MEMBERS + overlay, stored -> change.apply(Allocation.of(stored)).fields()));
   }
 
-  private static Map<String, Overlay> overlaysOf(Input stored) {
+  private static Map<String, Overlay> overlaysOf(Fields stored) {
     Map<String, Overlay> overlays = new TreeMap<>();
-    for (String name : stored.fields().keySet()) {
-      overlays.put(name, Overlay.of(new Input(stored.object(name))));
+    for (String name : stored.values().keySet()) {
+      overlays.put(name, Overlay.of(stored.object(name)));
     }
     return overlays;
   }
 
-  private static Input read(Optional<KeyValueStore.Entry> entry) {
-    return Input.of(entry.map(KeyValueStore.Entry::value).orElse(new byte[0]));
+  private static Fields read(Optional<KeyValueStore.Entry> entry) {
+    return Fields.of(entry.map(KeyValueStore.Entry::value).orElse(new byte[0]));
   }
 
   /** Writes nothing if the value stays the same. */
-  private Input change(String key, Function<Input, Map<String, @Nullable Object>> change) {
-    for (int i = 0; i < MAX_TRIES; i++) {
-      Optional<KeyValueStore.Entry> entry = store.get(key);
-      Input before = read(entry);
-      Input after = new Input(change.apply(before));
-      long version = entry.map(KeyValueStore.Entry::version).orElse(0L);
-      if (after.equals(before)
-          || store.put(key, Json.bytes(after.fields()), version)
-              instanceof KeyValueStore.WriteResult.Written) {
-        return after;
-      }
-    }
-    throw new IllegalStateException(
-        "key '%s' was changed by others %d times in a row: try again".formatted(key, MAX_TRIES));
+  private Fields change(String key, Function<Fields, Map<String, @Nullable Object>> change) {
+    UnaryOperator<byte[]> changed =
+        stored -> {
+          Map<String, @Nullable Object> after = change.apply(Fields.of(stored));
+          return after.equals(Json.object(stored)) ? stored : Json.bytes(after);
+        };
+    return Fields.of(
+        new StoredValue(store, key)
+            .update(MAX_TRIES, changed)
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "key '%s' was changed by others %d times in a row: try again"
+                            .formatted(key, MAX_TRIES))));
   }
 }

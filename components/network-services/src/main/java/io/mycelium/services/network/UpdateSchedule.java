@@ -3,6 +3,9 @@ package io.mycelium.services.network;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Updates;
+import io.mycelium.support.Fields;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,21 +32,21 @@ record UpdateSchedule(
           "components window zones canaries errorBudget canaryLimit soak watch intervalMs"
               .split(" ", -1));
 
-  static UpdateSchedule of(Input input) {
-    input.requireOnly(FIELDS);
-    List<String> components = words(input.text("components"));
+  static UpdateSchedule of(Fields input) {
+    var _ = input.only(FIELDS.toArray(String[]::new));
+    List<String> components = words(input.nonBlank("components"));
     components.stream().filter(name -> !name.equals("*")).forEach(ComponentId::new);
-    boolean noBudget = Objects.equals(input.fields().getOrDefault("errorBudget", 0L), 0L);
+    boolean noBudget = Objects.equals(input.values().getOrDefault("errorBudget", 0L), 0L);
     return new UpdateSchedule(
         components,
-        input.text("window", ""),
-        words(input.text("zones", "")),
+        input.nonBlank("window", ""),
+        words(input.nonBlank("zones", "")),
         input.number("canaries", 1, 64),
         new Updates.Limits(
             noBudget ? 0 : (int) input.number("errorBudget", 0, 1000),
-            input.duration("canaryLimit", "PT15M"),
-            input.duration("soak", "PT10M"),
-            input.duration("watch", "PT10M")));
+            duration(input, "canaryLimit", "PT15M"),
+            duration(input, "soak", "PT10M"),
+            duration(input, "watch", "PT10M")));
   }
 
   private static List<String> words(String text) {
@@ -82,5 +85,20 @@ record UpdateSchedule(
             .filter(nodes -> !nodes.isEmpty())
             .toList();
     return new Updates.Plan(update.component(), update.to(), first, waves, limits);
+  }
+
+  /** A time like PT10M, of at most 14 days. */
+  private static Duration duration(Fields input, String name, String orElse) {
+    String text = input.nonBlank(name, orElse);
+    String invalid = "field '%s' must be a time like PT10M, up to P14D, it is %s";
+    try {
+      Duration time = Duration.parse(text);
+      if (time.isNegative() || time.compareTo(Duration.ofDays(14)) > 0) {
+        throw new IllegalArgumentException(invalid.formatted(name, text));
+      }
+      return time;
+    } catch (DateTimeParseException e) {
+      throw new IllegalArgumentException(invalid.formatted(name, text), e);
+    }
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ class OverlayTest {
   private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
 
   private static Overlay requested(String fields, Map<String, Overlay> declared) {
-    return Overlay.requested(Input.of(("{" + fields + "}").getBytes(UTF_8)), declared);
+    return Overlay.requested(Fields.of(("{" + fields + "}").getBytes(UTF_8)), declared);
   }
 
   @ParameterizedTest

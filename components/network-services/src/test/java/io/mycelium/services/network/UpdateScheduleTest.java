@@ -8,6 +8,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Updates;
 import io.mycelium.api.Version;
+import io.mycelium.support.Fields;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ class UpdateScheduleTest {
   }
 
   private static UpdateSchedule schedule(String json) {
-    return UpdateSchedule.of(Input.of(json.getBytes(UTF_8)));
+    return UpdateSchedule.of(Fields.of(json.getBytes(UTF_8)));
   }
 
   @Test

@@ -8,7 +8,7 @@ import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.json.Json;
 import io.mycelium.security.request.Digests;
-import io.mycelium.security.request.Input;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -44,8 +44,8 @@ public final class AuditLogger {
 
   /** The most recent records that pass all filters and fit into a result, oldest first. */
   public Map<String, Object> search(TaskContext task) {
-    Input input =
-        Input.of(task.input())
+    Fields input =
+        Fields.of(task.input())
             .only("component", "type", "node", "text", "since", "before", "limit");
     Predicate<Audit.Entry> wanted = filter(input);
     long before = input.number("before", Long.MAX_VALUE, Long.MAX_VALUE);
@@ -89,7 +89,7 @@ public final class AuditLogger {
     return records.reversed();
   }
 
-  private static Predicate<Audit.Entry> filter(Input input) {
+  private static Predicate<Audit.Entry> filter(Fields input) {
     String component = lower(input.text("component", ""));
     String type = lower(input.text("type", ""));
     String node = lower(input.text("node", ""));
@@ -123,7 +123,7 @@ public final class AuditLogger {
 
   /** Sends each record at least once, until the task is cancelled. Failures are retried. */
   public void forward(TaskContext task) throws InterruptedException {
-    Input input = Input.of(task.input()).only("to", "format");
+    Fields input = Fields.of(task.input()).only("to", "format");
     Destination to = Destination.parse(input.text("to"), context.data().path().resolve("audit"));
     boolean local = to instanceof Destination.File;
     Format format = Format.of(input.text("format", local ? "json" : "syslog"));

@@ -3,8 +3,8 @@ package io.mycelium.security.certificate;
 import io.mycelium.api.Secrets;
 import io.mycelium.api.json.Json;
 import io.mycelium.security.request.Digests;
-import io.mycelium.security.request.Input;
 import io.mycelium.security.request.RefusedException;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -48,7 +48,7 @@ record Authority(
   }
 
   static Authority decode(byte[] stored) {
-    Input fields = Input.of(stored);
+    Fields fields = Fields.of(stored);
     return new Authority(
         fields.text("domain"),
         fields.text("root"),

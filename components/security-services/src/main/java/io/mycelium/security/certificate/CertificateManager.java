@@ -4,8 +4,8 @@ import io.mycelium.api.Audit;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Secrets;
 import io.mycelium.security.request.Digests;
-import io.mycelium.security.request.Input;
 import io.mycelium.security.request.RefusedException;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -49,7 +49,7 @@ public final class CertificateManager {
   }
 
   /** Creates the authority, with its key wrapped under the named {@code secret}. */
-  public Map<String, Object> init(Input input, Caller who)
+  public Map<String, Object> init(Fields input, Caller who)
       throws GeneralSecurityException, IOException {
     input.only("domain", "secret", "replace");
     String domain = Names.checked("domain", input.text("domain", DEFAULT_DOMAIN));
@@ -78,7 +78,7 @@ public final class CertificateManager {
   }
 
   /** Replaces the {@code names} for which a {@code token} may get certificates. */
-  public Map<String, Object> grant(Input input, Caller who) {
+  public Map<String, Object> grant(Fields input, Caller who) {
     String token = input.only("token", "names").text("token");
     if (!token.matches("[a-z][a-z0-9-]{0,63}")) {
       throw new IllegalArgumentException(
@@ -102,7 +102,7 @@ public final class CertificateManager {
   }
 
   /** Certifies the key of a {@code request} under a {@code name}. */
-  public Map<String, Object> issue(Input input, Caller who)
+  public Map<String, Object> issue(Fields input, Caller who)
       throws GeneralSecurityException, IOException {
     String name = Names.checked("name", input.only("name", "request", "seconds").text("name"));
     requireGrant(who, name);
@@ -113,7 +113,7 @@ public final class CertificateManager {
   }
 
   /** Certifies the name and key of a valid {@code certificate} again. */
-  public Map<String, Object> renew(Input input, Caller who)
+  public Map<String, Object> renew(Fields input, Caller who)
       throws GeneralSecurityException, IOException {
     X509CertificateHolder old =
         Pem.certificate(input.only("certificate", "seconds").text("certificate"));
@@ -133,7 +133,7 @@ public final class CertificateManager {
         who);
   }
 
-  private static Duration lifetime(Input input, Duration otherwise) {
+  private static Duration lifetime(Fields input, Duration otherwise) {
     long seconds = input.number("seconds", otherwise.toSeconds(), Long.MAX_VALUE);
     if (seconds > MAX_LIFETIME.toSeconds()) {
       throw new IllegalArgumentException(
@@ -174,9 +174,9 @@ public final class CertificateManager {
   }
 
   /** Revokes the key of a {@code certificate}, or of the one with a {@code serial}, for good. */
-  public Map<String, Object> revoke(Input input, Caller who) {
+  public Map<String, Object> revoke(Fields input, Caller who) {
     String serial =
-        input.only("serial", "certificate").fields().containsKey("certificate")
+        input.only("serial", "certificate").values().containsKey("certificate")
             ? Pem.certificate(input.text("certificate")).getSerialNumber().toString(16)
             : input.text("serial").replace(":", "").toLowerCase(Locale.ROOT);
     Authority authority = authority();

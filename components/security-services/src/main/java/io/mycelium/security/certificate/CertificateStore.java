@@ -3,8 +3,9 @@ package io.mycelium.security.certificate;
 import io.mycelium.api.Audit;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.json.Json;
-import io.mycelium.security.request.Input;
 import io.mycelium.security.request.RefusedException;
+import io.mycelium.support.Fields;
+import io.mycelium.support.StoredValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +57,9 @@ final class CertificateStore {
 
   /** The patterns of each token that has any. */
   Map<String, List<String>> grants() {
-    Input all = new Input(object(store.get(GRANTS)));
+    Fields all = Fields.of(object(store.get(GRANTS)));
     Map<String, List<String>> grants = new TreeMap<>();
-    for (Object token : all.fields().keySet()) {
+    for (Object token : all.values().keySet()) {
       String name = String.valueOf(token);
       grants.put(name, all.list(name).stream().map(String::valueOf).toList());
     }
@@ -112,7 +114,7 @@ final class CertificateStore {
         if (onlyOld) {
           expiredUpTo = entry.cursor();
         } else if (entry.type().equals(Issued.TYPE)) {
-          issued.add(Issued.of(Input.of(entry.event())));
+          issued.add(Issued.of(Fields.of(entry.event())));
         }
         readUpTo = entry.cursor();
       }
@@ -127,16 +129,15 @@ final class CertificateStore {
   }
 
   private void update(String key, Consumer<Map<String, @Nullable Object>> change) {
-    for (int i = 0; i < MAX_WRITES; i++) {
-      Optional<KeyValueStore.Entry> entry = store.get(key);
-      Map<String, @Nullable Object> value = new LinkedHashMap<>(object(entry));
-      change.accept(value);
-      long version = entry.map(KeyValueStore.Entry::version).orElse(0L);
-      if (store.put(key, Json.bytes(value), version) instanceof KeyValueStore.WriteResult.Written) {
-        return;
-      }
+    UnaryOperator<byte[]> changed =
+        stored -> {
+          Map<String, @Nullable Object> value = new LinkedHashMap<>(Json.object(stored));
+          change.accept(value);
+          return Json.bytes(value);
+        };
+    if (new StoredValue(store, key).update(MAX_WRITES, changed).isEmpty()) {
+      throw RefusedException.conflict("others keep changing %s; try again".formatted(key));
     }
-    throw RefusedException.conflict("others keep changing %s; try again".formatted(key));
   }
 
   private static Map<String, @Nullable Object> object(Optional<KeyValueStore.Entry> entry) {

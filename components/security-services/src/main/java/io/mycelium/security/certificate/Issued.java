@@ -1,6 +1,6 @@
 package io.mycelium.security.certificate;
 
-import io.mycelium.security.request.Input;
+import io.mycelium.support.Fields;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,7 +18,7 @@ record Issued(
 
   static final String TYPE = "certificate.issued";
 
-  static Issued of(Input fields) {
+  static Issued of(Fields fields) {
     return new Issued(
         fields.text("serial"),
         fields.text("workload"),

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.Audit;
 import io.mycelium.security.request.Digests;
-import io.mycelium.security.request.Input;
 import io.mycelium.security.request.RefusedException;
+import io.mycelium.support.Fields;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ public final class SecurityPolicyEngine {
    * Finds the first of {@code checks} that a policy denies. The policy is given as {@code rules},
    * or by its SHA-256 {@code digest} if it was the last one given.
    */
-  public Map<String, Object> check(Input input) {
+  public Map<String, Object> check(Fields input) {
     Policy policy = policy(input);
     List<?> checks = input.list("checks");
     for (int i = 0; i < checks.size(); i++) {
@@ -52,12 +52,12 @@ public final class SecurityPolicyEngine {
     return Map.of("allowed", true, "rules", policy.size());
   }
 
-  private Policy policy(Input input) {
+  private Policy policy(Fields input) {
     Cached last = cached;
     if (last != null && last.digest().equals(input.text("digest", ""))) {
       return last.policy();
     }
-    if (!input.fields().containsKey("rules")) {
+    if (!input.values().containsKey("rules")) {
       throw RefusedException.conflict("this policy is not compiled here; send its rules");
     }
     String rules = input.text("rules");
@@ -67,7 +67,7 @@ public final class SecurityPolicyEngine {
   }
 
   /** Reports which of the most recent tasks the {@code rules} would have denied. */
-  public Map<String, Object> test(Input input) {
+  public Map<String, Object> test(Fields input) {
     Policy policy = Policy.compile(input.only("rules", "tasks").text("rules"));
     long limit = input.number("tasks", DEFAULT_TASKS, MAX_TASKS);
     List<Map<String, Object>> shown = new ArrayList<>();

@@ -9,7 +9,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Registration;
-import io.mycelium.security.request.Input;
+import io.mycelium.support.Fields;
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -103,7 +103,7 @@ final class CertificateManagerTest {
   void names_needAGrant() throws Exception {
     String request = request(ec());
     String foreign = issue("db", request(ec()), ADMIN);
-    manager.grant(new Input(Map.of("token", "shop", "names", List.of("*.shop"))), ADMIN);
+    manager.grant(Fields.of(Map.of("token", "shop", "names", List.of("*.shop"))), ADMIN);
 
     validate(issue("web.shop", request, SHOP));
     for (String name : List.of("shop", "workshop", "web.shop.db")) {
@@ -114,7 +114,7 @@ final class CertificateManagerTest {
         .hasMessageContaining("has no grant");
     assertThatThrownBy(() -> manager.revoke(input("certificate", foreign), SHOP))
         .hasMessageContaining("has no grant");
-    manager.grant(new Input(Map.of("token", "shop", "names", List.of())), ADMIN);
+    manager.grant(Fields.of(Map.of("token", "shop", "names", List.of())), ADMIN);
     assertThatThrownBy(() -> issue("web.shop", request, SHOP)).hasMessageContaining("has no grant");
   }
 
@@ -140,7 +140,8 @@ final class CertificateManagerTest {
                 assertThatThrownBy(() -> issue("web", request, ADMIN))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining(message));
-    Input tooLong = new Input(Map.of("name", "web", "request", request(ec()), "seconds", 604_801L));
+    Fields tooLong =
+        Fields.of(Map.of("name", "web", "request", request(ec()), "seconds", 604_801L));
     assertThatThrownBy(() -> manager.issue(tooLong, ADMIN)).hasMessageContaining("limit is 7 days");
     assertThat(log.entries).hasSize(records);
   }
@@ -188,7 +189,7 @@ final class CertificateManagerTest {
 
   private String issue(String name, String request, CertificateManager.Caller who)
       throws Exception {
-    return pem(manager.issue(new Input(Map.of("name", name, "request", request)), who));
+    return pem(manager.issue(Fields.of(Map.of("name", name, "request", request)), who));
   }
 
   private void validate(String chain) throws Exception {
@@ -215,8 +216,8 @@ final class CertificateManagerTest {
     return String.valueOf(((Map<?, ?>) resource.getOrDefault("facts", Map.of())).get("pem"));
   }
 
-  private static Input input(String field, String value) {
-    return new Input(Map.of(field, value));
+  private static Fields input(String field, String value) {
+    return Fields.of(Map.of(field, value));
   }
 
   private static KeyPair ec() throws GeneralSecurityException {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.mycelium.api.Audit;
 import io.mycelium.api.json.Json;
-import io.mycelium.security.request.Input;
+import io.mycelium.support.Fields;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +109,7 @@ final class PolicyTest {
                     cursor + "+"));
 
     Map<String, Object> report =
-        engine.test(new Input(Map.of("rules", "deny task r: principal.name == 'ci'", "tasks", 5L)));
+        engine.test(Fields.of(Map.of("rules", "deny task r: principal.name == 'ci'", "tasks", 5L)));
 
     assertThat(new String(Json.bytes(report), StandardCharsets.UTF_8))
         .contains("\"tested\":5,\"denied\":3,\"by-rule\":{\"r\":3}", "\"task\":\"a++\"")

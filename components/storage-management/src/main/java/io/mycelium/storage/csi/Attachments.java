@@ -2,24 +2,23 @@ package io.mycelium.storage.csi;
 
 import static io.grpc.Status.Code.FAILED_PRECONDITION;
 import static io.mycelium.storage.csi.Calls.refusal;
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.json.Json;
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.Names;
+import io.mycelium.support.AtomicFile;
+import io.mycelium.support.Deadline;
+import io.mycelium.support.Fields;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** The loop devices of this node's volumes, with one small file of state for each volume. */
@@ -130,7 +129,7 @@ final class Attachments {
             "%s of volume %s is still open, or mounted in another namespace; stop its user"
                 .formatted(device.orElse("the device"), volume));
       }
-      LockSupport.parkNanos(POLL.toNanos());
+      Deadline.pause(POLL);
     }
   }
 
@@ -185,20 +184,11 @@ final class Attachments {
   }
 
   private Fields load(String volume) throws IOException {
-    return knows(volume) ? Fields.of(Files.readAllBytes(state(volume))) : new Fields(Map.of());
+    return knows(volume) ? FIELDS.read(Files.readAllBytes(state(volume))) : FIELDS.read(Map.of());
   }
 
   private void store(String volume, Map<String, ?> state) throws IOException {
     Path partial = folder().resolve(volume + ".partial");
-    Files.write(
-        partial,
-        Json.bytes(state),
-        StandardOpenOption.CREATE,
-        StandardOpenOption.TRUNCATE_EXISTING,
-        StandardOpenOption.SYNC);
-    Files.move(partial, state(volume), StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel folder = FileChannel.open(folder())) {
-      folder.force(true);
-    }
+    AtomicFile.replaceDurably(state(volume), partial, Json.bytes(state));
   }
 }

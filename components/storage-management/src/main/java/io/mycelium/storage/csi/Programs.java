@@ -10,23 +10,21 @@ import io.grpc.StatusRuntimeException;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Processes;
 import io.mycelium.api.TaskId;
+import io.mycelium.support.Executables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Runs the programs that make and mount file systems. Arguments never pass through a shell. */
 final class Programs {
   private static final TaskId OWNER = new TaskId("csi");
-  private static final String PATH = System.getenv().getOrDefault("PATH", "") + ":/usr/sbin:/sbin";
+  private static final String PATH = Executables.PATH + ":/usr/sbin:/sbin";
   private static final Pattern LARGE = Pattern.compile("mkfs.*|e2fsck|resize2fs");
   private static final long LARGE_BYTES = 128L << 20;
   private static final long SMALL_BYTES = 16L << 20;
@@ -76,17 +74,13 @@ final class Programs {
           case "cmp" -> "diffutils";
           default -> "util-linux";
         };
-    return Stream.of(searchPath.split(":"))
-        .map(folder -> Path.of(folder, program))
-        .filter(file -> file.isAbsolute() && Files.isExecutable(file))
-        .findFirst()
+    return Executables.find(program, searchPath)
         .orElseThrow(
             () ->
                 refusal(
                     FAILED_PRECONDITION,
                     "%s is not on the node's PATH; install the package %s"
-                        .formatted(program, debianPackage)))
-        .toString();
+                        .formatted(program, debianPackage)));
   }
 
   /** Runs a program that must succeed, and returns its output. */
@@ -123,10 +117,11 @@ final class Programs {
     try {
       Processes.Child child = context.processes().start(spec, output, output);
       try {
-        return child.exit().toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-      } catch (ExecutionException | TimeoutException e) {
-        throw new IOException(
-            "%s has not ended within %s".formatted(spec.command().getFirst(), LIMIT), e);
+        return Executables.exit(child, LIMIT)
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "%s has not ended within %s".formatted(spec.command().getFirst(), LIMIT)));
       } finally {
         child.stop(Duration.ofSeconds(1));
       }

@@ -1,12 +1,13 @@
 package io.mycelium.storage.longhorn;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.json.Json;
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
+import io.mycelium.support.Fields;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -94,18 +95,11 @@ final class LonghornApi implements AutoCloseable {
     return collection(send("POST", path(volume) + "?action=snapshotCRList", Map.of()));
   }
 
-  /** The objects of an array, which Longhorn may leave out or send as null if it is empty. */
-  static List<Fields> objects(Fields parent, String key) {
-    return parent.values().get(key) instanceof List<?> list
-        ? list.stream().map(it -> new Fields(it instanceof Map<?, ?> map ? map : Map.of())).toList()
-        : List.of();
-  }
-
   private List<Fields> collection(Fields answer) {
     if (!answer.text("type").equals("collection")) {
       throw notLonghorn(200);
     }
-    return objects(answer, "data");
+    return answer.objects("data");
   }
 
   private static String path(String volume) {
@@ -150,7 +144,7 @@ final class LonghornApi implements AutoCloseable {
     }
     Fields answer;
     try {
-      answer = Fields.of(response.body());
+      answer = FIELDS.read(response.body());
     } catch (IllegalArgumentException e) {
       throw notLonghorn(status);
     }

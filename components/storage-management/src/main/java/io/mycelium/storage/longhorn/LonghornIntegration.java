@@ -2,7 +2,6 @@ package io.mycelium.storage.longhorn;
 
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.TaskContext;
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.Sizes;
 import io.mycelium.storage.volume.Snapshot;
 import io.mycelium.storage.volume.Source;
@@ -10,6 +9,7 @@ import io.mycelium.storage.volume.Volume;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
 import io.mycelium.storage.volume.Volumes;
+import io.mycelium.support.Fields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package io.mycelium.storage.longhorn;
 
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.Snapshot;
 import io.mycelium.storage.volume.Source;
 import io.mycelium.storage.volume.Volume;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
+import io.mycelium.support.Fields;
 import java.time.Instant;
 import java.util.List;
 
@@ -20,7 +20,7 @@ final class LonghornResources {
         volume.text("name"),
         sizeBytes(volume),
         (int) volume.number("numberOfReplicas"),
-        LonghornApi.objects(volume, "replicas").stream()
+        volume.objects("replicas").stream()
             .filter(replica -> replica.text("failedAt").isEmpty())
             .map(replica -> replica.text("hostId"))
             .filter(host -> !host.isEmpty())
@@ -61,7 +61,7 @@ final class LonghornResources {
     if (!List.of("attaching", "attached", "detaching").contains(volume.text("state"))) {
       return "";
     }
-    return LonghornApi.objects(volume, "controllers").stream()
+    return volume.objects("controllers").stream()
         .map(engine -> engine.text("hostId"))
         .filter(host -> !host.isEmpty())
         .findFirst()

@@ -5,6 +5,7 @@ import io.mycelium.storage.replication.Nbd.Request;
 import io.mycelium.storage.volume.Claim;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -2,13 +2,14 @@ package io.mycelium.storage.replication;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.Copies;
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.ReplacedBlocks;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
 import io.mycelium.storage.volume.VolumeRecord;
+import io.mycelium.support.Deadline;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.nio.channels.ByteChannel;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import io.mycelium.api.Processes;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.json.Json;
 import io.mycelium.storage.volume.VolumeRecord;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

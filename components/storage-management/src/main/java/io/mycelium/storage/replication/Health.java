@@ -1,14 +1,16 @@
 package io.mycelium.storage.replication;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
+
 import io.mycelium.api.NodeId;
 import io.mycelium.api.json.Json;
 import io.mycelium.storage.volume.Copies;
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.SnapshotFiles;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.Volume;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
+import io.mycelium.support.Fields;
 import java.io.IOException;
 import java.nio.channels.ByteChannel;
 import java.nio.file.Path;
@@ -93,7 +95,7 @@ public final class Health {
 
   private Optional<Fields> ask(NodeId node) {
     if (node.equals(storage.self())) {
-      return Optional.of(Fields.of(Json.bytes(report(storage, primaries, only))));
+      return Optional.of(FIELDS.read(Json.bytes(report(storage, primaries, only))));
     }
     try (ByteChannel stream =
         new Peers(storage).open(node, Peers.ROOM, Map.of("report", only), Peers.ROOM_TIMEOUT)) {

@@ -3,6 +3,7 @@ package io.mycelium.storage.replication;
 import io.mycelium.storage.replication.Nbd.Reply;
 import io.mycelium.storage.replication.Nbd.Request;
 import io.mycelium.storage.volume.Label;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 

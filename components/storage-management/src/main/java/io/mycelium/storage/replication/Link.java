@@ -2,6 +2,7 @@ package io.mycelium.storage.replication;
 
 import io.mycelium.storage.replication.Nbd.Reply;
 import io.mycelium.storage.replication.Nbd.Request;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;

@@ -11,6 +11,7 @@ import io.mycelium.storage.volume.Label;
 import io.mycelium.storage.volume.Records;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

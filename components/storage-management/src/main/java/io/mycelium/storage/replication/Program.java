@@ -3,13 +3,13 @@ package io.mycelium.storage.replication;
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Processes;
 import io.mycelium.api.TaskId;
+import io.mycelium.support.Executables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** A program on the node's {@code PATH}, with its output in a file. */
@@ -21,22 +21,19 @@ record Program(Processes.Child child, Path log) {
   static Program start(
       ComponentContext context, TaskId task, long memoryBytes, List<String> command)
       throws IOException {
-    String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
     String name = command.getFirst();
     String program =
-        Stream.of(path.split(":"))
-            .map(folder -> Path.of(folder).resolve(name).toAbsolutePath())
-            .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
-            .findFirst()
+        Executables.find(name, Executables.PATH)
             .orElseThrow(
                 () ->
                     Wire.unavailable(
                         "%s is not on the PATH of node %s; 'mycelium describe node' names the package"
-                            .formatted(name, context.node())))
-            .toString();
+                            .formatted(name, context.node())));
     Path log = Files.createTempFile(context.scratch().path(), name, ".log");
     List<String> words = Stream.concat(Stream.of(program), command.stream().skip(1)).toList();
-    var spec = new Processes.Spec(task, words, Map.of("PATH", path), Path.of("/"), memoryBytes);
+    var spec =
+        new Processes.Spec(
+            task, words, Map.of("PATH", Executables.PATH), Path.of("/"), memoryBytes);
     try {
       return new Program(context.processes().start(spec, log, log), log);
     } catch (IllegalStateException e) {

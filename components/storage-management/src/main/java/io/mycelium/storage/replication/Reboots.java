@@ -1,6 +1,7 @@
 package io.mycelium.storage.replication;
 
 import io.mycelium.api.ComponentContext;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

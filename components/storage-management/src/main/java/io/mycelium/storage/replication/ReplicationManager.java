@@ -15,6 +15,7 @@ import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeException.Reason;
 import io.mycelium.storage.volume.VolumeRecord;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.channels.ByteChannel;

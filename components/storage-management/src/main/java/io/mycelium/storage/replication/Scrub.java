@@ -5,6 +5,7 @@ import io.mycelium.storage.volume.Copies;
 import io.mycelium.storage.volume.Storage;
 import io.mycelium.storage.volume.VolumeException;
 import io.mycelium.storage.volume.VolumeRecord;
+import io.mycelium.support.Deadline;
 import java.io.IOException;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.FileChannel;

@@ -1,18 +1,13 @@
 package io.mycelium.storage.replication;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.mycelium.api.ComponentContext;
 import io.mycelium.api.Registration;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Timers;
-import io.mycelium.api.json.Json;
-import io.mycelium.storage.volume.Fields;
-import java.io.BufferedReader;
+import io.mycelium.support.Deadline;
+import io.mycelium.support.QmpClient;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,16 +20,17 @@ final class StorageDaemon {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(10);
 
+  /** Closing a file flushes it, which takes as long as the disk needs. */
+  private static final Duration NO_ANSWER_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
+
   private final Program program;
   private final Sockets sockets;
-  private final SocketChannel monitor;
-  private final BufferedReader replies;
+  private final QmpClient qmp;
 
   private StorageDaemon(Program program, Sockets sockets, SocketChannel monitor) {
     this.program = program;
     this.sockets = sockets;
-    this.monitor = monitor;
-    this.replies = new BufferedReader(Channels.newReader(monitor, UTF_8));
+    this.qmp = new QmpClient(monitor, NO_ANSWER_LIMIT, IllegalStateException::new);
   }
 
   static StorageDaemon start(ComponentContext context, TaskId task, Sockets sockets)
@@ -56,6 +52,7 @@ final class StorageDaemon {
     boolean started = false;
     try {
       StorageDaemon daemon = new StorageDaemon(program, sockets, awaitMonitor(program, sockets));
+      context.executor().execute(() -> daemon.qmp.read(new QmpClient.Listener() {}));
       daemon.require("qmp_capabilities", Map.of());
       started = true;
       return daemon;
@@ -86,7 +83,8 @@ final class StorageDaemon {
   }
 
   /** Exports a file under a new name, and returns a connection that is past its negotiation. */
-  SocketChannel export(String name, Path file, Timers timers) throws IOException {
+  SocketChannel export(String name, Path file, Timers timers)
+      throws IOException, InterruptedException {
     require(
         "blockdev-add",
         Map.of(
@@ -108,7 +106,7 @@ final class StorageDaemon {
     var _ = execute("block-export-del", Map.of("id", name, "mode", "hard"));
     for (Deadline limit = Deadline.after(LIMIT); ; Deadline.pause(POLL)) {
       String error = execute("blockdev-del", Map.of("node-name", name));
-      if (error.isEmpty() || error.startsWith("Failed to find node")) {
+      if (error.isEmpty() || error.contains("Failed to find node")) {
         return;
       }
       if (limit.isOver()) {
@@ -117,35 +115,37 @@ final class StorageDaemon {
     }
   }
 
-  private void require(String command, Map<String, ?> arguments) throws IOException {
+  private void require(String command, Map<String, ?> arguments)
+      throws IOException, InterruptedException {
     String error = execute(command, arguments);
     if (!error.isEmpty()) {
-      throw new IOException("%s refused %s: %s".formatted(Program.DAEMON, command, error));
+      throw new IOException(Program.DAEMON + ": " + error);
     }
   }
 
   /** The error of a QMP command; empty if it has succeeded. */
-  private synchronized String execute(String command, Map<String, ?> arguments) throws IOException {
-    Wire.write(
-        monitor, ByteBuffer.wrap(Json.bytes(Map.of("execute", command, "arguments", arguments))));
-    for (String line = replies.readLine(); line != null; line = replies.readLine()) {
-      Fields reply = Fields.of(line.getBytes(UTF_8));
-      if (reply.has("return") || reply.has("error")) {
-        return reply.object("error").text("desc");
+  private String execute(String command, Map<String, ?> arguments)
+      throws IOException, InterruptedException {
+    try {
+      var _ = qmp.execute(command, arguments);
+      return "";
+    } catch (IllegalStateException e) {
+      if (qmp.whyClosed().isPresent()) {
+        throw new IOException(Program.DAEMON + " has ended", e);
       }
+      return String.valueOf(e.getMessage());
     }
-    throw new IOException(Program.DAEMON + " has ended");
   }
 
   /** Throws if the process has ended. */
   void check() throws IOException {
-    if (program.hasEnded() || !monitor.isOpen()) {
+    if (program.hasEnded() || qmp.whyClosed().isPresent()) {
       throw Wire.unavailable("%s has ended: %s".formatted(Program.DAEMON, program.output()));
     }
   }
 
   void stop() throws InterruptedException {
-    Wire.close(monitor);
+    qmp.close("it was stopped");
     program.child().stop(Duration.ofSeconds(3));
   }
 }

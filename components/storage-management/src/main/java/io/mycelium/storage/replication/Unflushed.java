@@ -1,6 +1,7 @@
 package io.mycelium.storage.replication;
 
 import io.mycelium.storage.replication.Nbd.Request;
+import io.mycelium.support.Deadline;
 import java.time.Duration;
 
 /** Since when a client has had acknowledged writes that no flush has covered. */
@@ -27,6 +28,6 @@ final class Unflushed {
   }
 
   synchronized boolean isOlderThan(Duration time) {
-    return written > flushed && new Deadline(since.nanos() + time.toNanos()).isOver();
+    return written > flushed && since.elapsed().compareTo(time) >= 0;
   }
 }

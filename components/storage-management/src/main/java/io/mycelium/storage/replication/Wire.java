@@ -1,8 +1,10 @@
 package io.mycelium.storage.replication;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
+
 import io.mycelium.api.json.Json;
-import io.mycelium.storage.volume.Fields;
 import io.mycelium.storage.volume.VolumeException;
+import io.mycelium.support.Fields;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -59,7 +61,7 @@ final class Wire {
 
   /** Reads a frame; throws it if it is a refusal. */
   static Fields receive(ByteChannel channel) throws IOException {
-    Fields frame = Fields.of(bytes(channel, read(channel, 4).getInt(), MAX_FRAME_BYTES));
+    Fields frame = FIELDS.read(bytes(channel, read(channel, 4).getInt(), MAX_FRAME_BYTES));
     if (frame.has("reason")) {
       throw new VolumeException(
           VolumeException.Reason.valueOf(frame.text("reason")), frame.text("message"));

@@ -1,6 +1,7 @@
 package io.mycelium.storage.volume;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.support.Fields;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

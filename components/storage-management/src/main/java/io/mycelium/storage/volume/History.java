@@ -1,5 +1,6 @@
 package io.mycelium.storage.volume;
 
+import io.mycelium.support.Fields;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

@@ -1,11 +1,15 @@
 package io.mycelium.storage.volume;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
+
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.json.Json;
+import io.mycelium.support.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** A list of ids under one key of the component's store. */
 public record IdList(KeyValueStore store, String key) {
@@ -24,7 +28,7 @@ public record IdList(KeyValueStore store, String key) {
 
   public List<String> load() {
     return Records.answered(() -> store.get(key))
-        .map(entry -> Fields.of(entry.value()).texts("ids"))
+        .map(entry -> FIELDS.read(entry.value()).texts("ids"))
         .orElse(List.of());
   }
 
@@ -33,16 +37,12 @@ public record IdList(KeyValueStore store, String key) {
   }
 
   private void change(Consumer<List<String>> change) {
-    while (true) {
-      var before = Records.answered(() -> store.get(key));
-      List<String> ids = new ArrayList<>();
-      before.ifPresent(entry -> ids.addAll(Fields.of(entry.value()).texts("ids")));
-      change.accept(ids);
-      long version = before.map(KeyValueStore.Entry::version).orElse(0L);
-      if (Records.answered(() -> store.put(key, Json.bytes(Map.of("ids", ids)), version))
-          instanceof KeyValueStore.WriteResult.Written) {
-        return;
-      }
-    }
+    UnaryOperator<byte[]> changed =
+        stored -> {
+          List<String> ids = new ArrayList<>(FIELDS.read(stored).texts("ids"));
+          change.accept(ids);
+          return Json.bytes(Map.of("ids", ids));
+        };
+    var _ = Records.answered(() -> new StoredValue(store, key).update(Integer.MAX_VALUE, changed));
   }
 }

@@ -1,11 +1,14 @@
 package io.mycelium.storage.volume;
 
+import static io.mycelium.storage.volume.VolumeException.FIELDS;
+
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.KeyValueStore.Entry;
 import io.mycelium.api.KeyValueStore.WriteResult;
 import io.mycelium.api.Registration;
 import io.mycelium.api.json.Json;
 import io.mycelium.storage.volume.VolumeException.Reason;
+import io.mycelium.support.Fields;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
@@ -118,7 +121,7 @@ public final class Records {
   }
 
   private void learn(Entry entry) {
-    Fields json = Fields.of(entry.value());
+    Fields json = FIELDS.read(entry.value());
     Map<String, VolumeRecord> records = new TreeMap<>();
     for (Object key : json.values().keySet()) {
       String name = String.valueOf(key);

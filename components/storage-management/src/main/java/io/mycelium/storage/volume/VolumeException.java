@@ -1,8 +1,14 @@
 package io.mycelium.storage.volume;
 
+import io.mycelium.support.Fields;
+
 /** A refusal or failure whose message is written for the operator; it has no stack trace. */
 public final class VolumeException extends RuntimeException {
   private static final long serialVersionUID = 1;
+
+  /** Reads JSON objects: an absent field is empty, and a wrong one is {@link Reason#INVALID}. */
+  public static final Fields.Rules FIELDS =
+      new Fields.Rules(true, message -> new VolumeException(Reason.INVALID, message));
 
   /** Why an operation was not done. */
   public enum Reason {

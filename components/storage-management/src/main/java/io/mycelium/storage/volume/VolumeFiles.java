@@ -7,6 +7,7 @@ import io.mycelium.api.ComponentLog;
 import io.mycelium.api.Directory;
 import io.mycelium.api.NodeId;
 import io.mycelium.storage.volume.VolumeException.Reason;
+import io.mycelium.support.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -14,7 +15,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -290,25 +290,17 @@ public final class VolumeFiles {
 
   /** Opens a file for writing; a new one is private and durably in its folder. */
   FileChannel create(Path file) throws IOException {
-    var ownerOnly =
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-    FileChannel.open(file, Set.of(CREATE, WRITE), ownerOnly).close();
-    forceFolder();
+    FileChannel.open(file, Set.of(CREATE, WRITE), AtomicFile.OWNER_ONLY).close();
+    AtomicFile.force(folder);
     return FileChannel.open(file, WRITE);
   }
 
   private void rename(Path from, Path to) {
     try {
       Files.move(from, to);
-      forceFolder();
+      AtomicFile.force(folder);
     } catch (IOException e) {
       throw failure(e);
-    }
-  }
-
-  private void forceFolder() throws IOException {
-    try (FileChannel parent = FileChannel.open(folder)) {
-      parent.force(true);
     }
   }
 

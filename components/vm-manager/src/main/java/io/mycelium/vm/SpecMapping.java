@@ -11,21 +11,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One mapping of a specification. Keys match whatever their case, hyphens and underscores. */
-final class Fields {
+final class SpecMapping {
   private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,7}) *([MG])(?:i?B|i)?");
 
   private final String path;
   private final Map<String, Object> values = new HashMap<>();
 
   /** Refuses a value that is not a mapping, and keys other than the known ones. */
-  Fields(String path, @Nullable Object value, String... known) {
+  SpecMapping(String path, @Nullable Object value, String... known) {
     this.path = path;
     String place = path.isEmpty() ? "the specification" : path;
     if (!(value instanceof Map<?, ?> map)) {
       throw new MachineException(
           "%s must be a mapping with the keys %s".formatted(place, List.of(known)));
     }
-    List<String> keys = List.of(known).stream().map(Fields::normal).toList();
+    List<String> keys = List.of(known).stream().map(SpecMapping::normal).toList();
     map.forEach(
         (key, each) -> {
           String name = normal(String.valueOf(key));
@@ -114,20 +114,20 @@ final class Fields {
     return value;
   }
 
-  Optional<Fields> mapping(String key, String... known) {
+  Optional<SpecMapping> mapping(String key, String... known) {
     return Optional.ofNullable(values.get(normal(key)))
-        .map(value -> new Fields(name(key), value, known));
+        .map(value -> new SpecMapping(name(key), value, known));
   }
 
-  List<Fields> list(String key, int max, String... known) {
+  List<SpecMapping> list(String key, int max, String... known) {
     if (!(values.getOrDefault(normal(key), List.of()) instanceof List<?> items)
         || items.size() > max) {
       throw new MachineException(
           "%s must be a list of at most %d entries".formatted(name(key), max));
     }
-    List<Fields> entries = new ArrayList<>();
+    List<SpecMapping> entries = new ArrayList<>();
     for (Object item : items) {
-      entries.add(new Fields("%s[%d]".formatted(name(key), entries.size()), item, known));
+      entries.add(new SpecMapping("%s[%d]".formatted(name(key), entries.size()), item, known));
     }
     return entries;
   }

@@ -1,4 +1,4 @@
-package io.mycelium.vm;
+package io.mycelium.support;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,14 +28,13 @@ class QmpClientTest implements QmpClient.Listener {
     events.add(name + data);
   }
 
-  @Override
-  public void closed() {}
-
   /** A client whose server answers each command with the next of these texts. */
   private QmpClient answering(Duration limit, String... answers) throws IOException {
     try (ServerSocketChannel listener = ServerSocketChannel.open()) {
       listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      QmpClient client = new QmpClient(SocketChannel.open(listener.getLocalAddress()), limit);
+      QmpClient client =
+          new QmpClient(
+              SocketChannel.open(listener.getLocalAddress()), limit, IllegalStateException::new);
       SocketChannel server = listener.accept();
       Thread.ofVirtual().start(() -> client.read(this));
       Thread.ofVirtual().start(() -> serve(server, answers));

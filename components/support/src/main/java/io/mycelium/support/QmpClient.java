@@ -1,4 +1,4 @@
-package io.mycelium.vm;
+package io.mycelium.support;
 
 import io.mycelium.api.json.Json;
 import java.io.ByteArrayOutputStream;
@@ -13,38 +13,45 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client of the QEMU Machine Protocol, with one command in flight. Anything that breaks the
  * protocol closes it for good, since the state of the guest is then unknown.
  */
-final class QmpClient {
+public final class QmpClient {
   /** The reason when QEMU has closed the connection. */
-  static final String ENDED = "QEMU has ended";
+  public static final String ENDED = "QEMU has ended";
 
   static final int MAX_LINE_BYTES = 1 << 20;
 
   /** Hears events on the reading thread, before the reply that follows them. */
-  interface Listener {
-    void event(String name, Map<?, ?> data);
+  public interface Listener {
+    /** QEMU has sent an event. */
+    default void event(String name, Map<?, ?> data) {}
 
-    void closed();
+    /** The connection has ended. */
+    default void closed() {}
   }
 
   private final ByteChannel channel;
   private final Duration answerLimit;
+  private final Function<String, RuntimeException> failure;
   private final BlockingQueue<Map<?, ?>> replies = new LinkedBlockingQueue<>(2);
   private final AtomicReference<@Nullable String> closed = new AtomicReference<>();
   private long lastId;
 
-  QmpClient(ByteChannel channel, Duration answerLimit) {
+  /** A client whose commands fail with the exception that {@code failure} makes for a message. */
+  public QmpClient(
+      ByteChannel channel, Duration answerLimit, Function<String, RuntimeException> failure) {
     this.channel = channel;
     this.answerLimit = answerLimit;
+    this.failure = failure;
   }
 
   /** Reads until the connection ends; give it a thread of its own. */
-  void read(Listener listener) {
+  public void read(Listener listener) {
     ByteBuffer buffer = ByteBuffer.allocate(8192);
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try {
@@ -84,12 +91,13 @@ final class QmpClient {
         .formatted(detail);
   }
 
-  Object execute(String command) throws InterruptedException {
+  /** Runs a command without arguments. */
+  public Object execute(String command) throws InterruptedException {
     return execute(command, Map.of());
   }
 
   /** The command's return value; an error reply throws and leaves the client open. */
-  synchronized Object execute(String command, Map<String, ?> arguments)
+  public synchronized Object execute(String command, Map<String, ?> arguments)
       throws InterruptedException {
     long id = ++lastId;
     byte[] request = Json.bytes(Map.of("execute", command, "arguments", arguments, "id", id));
@@ -107,16 +115,16 @@ final class QmpClient {
       close("QEMU did not answer '%s' within %d s".formatted(command, answerLimit.toSeconds()));
     } else if (Objects.equals(reply.get("id"), id)
         && reply.get("error") instanceof Map<?, ?> error) {
-      throw new MachineException("QEMU refused '%s': %s".formatted(command, error.get("desc")));
+      throw failure.apply("QEMU refused '%s': %s".formatted(command, error.get("desc")));
     } else if (Objects.equals(reply.get("id"), id) && reply.get("return") != null) {
       return reply.get("return");
     }
     close(garbage("a wrong reply to '%s'".formatted(command)));
-    throw new MachineException(whyClosed().orElseThrow());
+    throw failure.apply(whyClosed().orElseThrow());
   }
 
   /** Closes the connection; the first reason stays. */
-  void close(String reason) {
+  public void close(String reason) {
     if (closed.compareAndSet(null, reason)) {
       var _ = replies.offer(Map.of());
       try {
@@ -127,7 +135,8 @@ final class QmpClient {
     }
   }
 
-  Optional<String> whyClosed() {
+  /** Why the connection is closed; empty while it is open. */
+  public Optional<String> whyClosed() {
     return Optional.ofNullable(closed.get());
   }
 }
