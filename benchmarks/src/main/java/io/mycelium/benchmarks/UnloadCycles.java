@@ -17,6 +17,7 @@ import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.layer.LoadedComponent;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.nio.file.Files;
@@ -28,6 +29,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 
 /** Loads network-services as a node does, runs one task and unloads it, again and again. */
 final class UnloadCycles implements AutoCloseable {
@@ -87,7 +92,30 @@ final class UnloadCycles implements AutoCloseable {
 
   /** The same for a rival: the same jar, and the same work between load and unload. */
   PluginBaseline.Plugin plugin() {
-    return new PluginBaseline.Plugin(jars.getFirst(), mainClass, this::use);
+    return new PluginBaseline.Plugin(mergedJar(), mainClass, this::use);
+  }
+
+  /** The classes of the bundle's jars in one, because a rival loads one file. */
+  private Path mergedJar() {
+    Path merged = folder.resolve("merged.jar");
+    try {
+      Files.createDirectories(folder);
+      try (var out = new JarOutputStream(Files.newOutputStream(merged), new Manifest())) {
+        for (Path jar : jars) {
+          try (ZipInputStream in = new ZipInputStream(Files.newInputStream(jar))) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+              if (entry.getName().startsWith("io/") && !entry.isDirectory()) {
+                out.putNextEntry(new ZipEntry(entry.getName()));
+                in.transferTo(out);
+              }
+            }
+          }
+        }
+      }
+      return merged;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void use(Component component) throws Exception {
