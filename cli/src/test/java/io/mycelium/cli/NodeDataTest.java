@@ -7,19 +7,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.routes.DrainWork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The verbs of a node, in a fleet whose component {@code store} declares {@code mycelium.drain}.
+ * The verbs of a node, in a fleet whose component {@code store} declares {@code mycelium.drain}. A
+ * node of a released version leaves the steps to the command.
  */
 final class NodeDataTest {
   private static final String NODE = "a".repeat(64);
@@ -38,9 +41,7 @@ final class NodeDataTest {
           drain --wait         | last   | 1 | check              | volume a; move it.*--force
           drain --wait         | none   | 0 | check ORDER drain  |
           drain --wait --force | last   | 0 | ORDER drain        | note: .*volume a
-          drain --move         | last   | 1 | ORDER drain move   | volume a; move it.*--force
-          drain --move         | none   | 0 | ORDER drain move   |
-          drain --move --force | last   | 0 | ORDER drain move   | note: .*volume a
+          drain --move         | none   | 1 | ''                 | older version.*Nothing was changed
           resume               | last   | 0 | ORDER resume       |
           remove               | last   | 1 | check              | volume a; move it.*--force
           remove               | failed | 1 | check              | no answer.*--force
@@ -64,6 +65,57 @@ final class NodeDataTest {
         assertThat(ran.said()).containsPattern(said);
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          drain                | note  | 0 | note: a last copy
+          resume               | note  | 0 | note: a last copy
+          drain --move         | note  | 1 | drained, but a last copy. --force
+          drain --move --force | note  | 0 | note: a last copy
+          drain --move --force | tasks | 1 | still has 1 tasks after 10 s
+          drain --move         | early | 1 | ended early: resumed
+          drain --move         | none  | 0 | drained: +true
+          """)
+  void command_onlyFollows_aNodeThatDoesTheWork(String command, String end, int code, String said)
+      throws IOException {
+    Object api =
+        Map.of(
+            "paths",
+            Map.of(
+                "/v1/nodes/{node}/drain",
+                Map.of("post", Map.of("parameters", List.of(Map.of("name", "move"))))));
+    BiFunction<String, JsonNode, Object> script =
+        (path, _) ->
+            path.equals("/openapi.json")
+                ? api
+                : path.matches(".*/(drain|resume)") ? progress(path, end) : items();
+    try (var node = new ScriptedNode(temp.resolve("fleet"), script)) {
+      ScriptedNode.Ran ran = node.run("node %s %s".formatted(command, NODE));
+
+      assertThat(ran.code()).as(ran.said()).isEqualTo(code);
+      assertThat(ran.said())
+          .containsPattern(said)
+          .containsOnlyOnce("migrating")
+          .doesNotContain("work");
+      assertThat(steps).hasSize(2);
+    }
+  }
+
+  private Object progress(String path, String end) {
+    steps.add(path);
+    var work =
+        new DrainWork(
+            steps.size() == 1 ? "running" : "done",
+            List.of(new DrainWork.DrainLine("migrating", null)),
+            0,
+            end.equals("note") ? List.of("a last copy") : List.of(),
+            end.equals("tasks") ? List.of("t") : List.of(),
+            end.equals("early") ? "resumed" : "");
+    return resource(NODE, Map.of("drained", path.endsWith("drain"), "work", work));
   }
 
   private Object answer(String store, String path, JsonNode task) {

@@ -140,6 +140,7 @@ final class OpenApiEndToEnd {
     call("removeSecret", NETWORK, "key");
     call("removeResident", "agent");
     Stream.of("waits", "runs").forEach(fleet.tasks()::cancel);
+    check("drainNode", api.post(path("drainNode", node) + "?move=true&timeout=1&id=a"));
     Stream.of("drainNode", "resumeNode").forEach(id -> call(id, node));
   }
 

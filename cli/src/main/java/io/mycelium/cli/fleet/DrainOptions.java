@@ -1,17 +1,15 @@
 package io.mycelium.cli.fleet;
 
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.SecondsConverter;
 import io.mycelium.cli.task.NodeData;
-import io.mycelium.cli.vm.MachineDrain;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.DrainWork;
+import io.mycelium.fleet.routes.NodesApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -19,9 +17,6 @@ import picocli.CommandLine.Option;
 /** What {@code node drain} does about the tasks that are on the node. */
 final class DrainOptions {
   private static final Duration POLL = Duration.ofMillis(300);
-
-  /** Placement hears of a drain by gossip, so a task is asked to move for this long. */
-  private static final Duration MOVE_PATIENCE = Duration.ofSeconds(10);
 
   private static final int MAX_NAMED = 5;
 
@@ -50,71 +45,76 @@ final class DrainOptions {
           "Lets --wait and --move succeed although the node has the last copy of some data.")
   private boolean force;
 
-  /** Machines leave first, since a drain stops the resident of storage-management 0.1.0. */
-  void prepare(String node, MachineDrain machines, NodeData data) throws InterruptedException {
+  /** Drains the node. Returns when it is empty, or earlier if that was not asked for. */
+  void drain(String node, DrainFollower follower, NodeData data) throws InterruptedException {
     if (move) {
-      var _ = machines.migrateOff(node, limit);
-    } else if (wait && !force) {
+      move(node, follower, data);
+      return;
+    }
+    if (wait && !force) {
       data.requireNoLastCopy("drains the node all the same");
+    }
+    follower.followAndNote(NodesApi.DRAIN_NODE.at(node), data, NodeData.Step.DRAIN);
+    if (wait) {
+      awaitTasks(node, follower, data);
     }
   }
 
-  /** Returns when the node is empty, or at once if that was not asked for. */
-  void empty(
-      ApiClient client,
-      String node,
-      MachineDrain machines,
-      NodeData data,
-      Consumer<String> progress)
-      throws InterruptedException {
-    if (!move) {
-      data.tell(NodeData.Step.DRAIN);
-      if (wait) {
-        awaitTasks(client, node, Set.of(), data, progress);
-      }
-      return;
+  private void move(String node, DrainFollower follower, NodeData data) {
+    // An older node would ignore the parameter, and drain the node with its tasks still on it.
+    if (!offersMove(follower.client())) {
+      throw tooOld("Nothing was changed");
     }
-    // The step that moves reports what is left.
-    var _ = data.run(NodeData.Step.DRAIN, NodeData.STEP_LIMIT);
-    Set<String> staying = machines.migrateOff(node, limit);
-    Optional<String> left = data.run(NodeData.Step.MOVE, limit);
-    try {
-      awaitTasks(client, node, staying, data, progress);
-    } catch (RefusedException e) {
-      left.ifPresent(data::note);
-      throw e;
-    }
-    if (left.isPresent() && !force) {
+    var order =
+        NodesApi.DRAIN_NODE
+            .at(node)
+            .query("move", true)
+            .query("timeout", limit.toSeconds())
+            .query("until-empty", wait);
+    DrainWork work = follower.follow(order, true).orElseThrow(() -> tooOld("The node is drained"));
+    Optional<String> left = follower.notes(work);
+    if (work.reason().isEmpty() && work.tasks().isEmpty() && left.isPresent() && !force) {
       throw new RefusedException(
           "the node is drained, but %s. --force accepts that".formatted(left.get()));
     }
     left.ifPresent(data::note);
+    if (!work.reason().isEmpty()) {
+      throw new RefusedException("the drain has ended early: " + work.reason());
+    }
+    if (!work.tasks().isEmpty()) {
+      throw notEmpty(work.tasks(), wait ? limit : DrainWork.MOVE_PATIENCE);
+    }
   }
 
-  private void awaitTasks(
-      ApiClient client,
-      String node,
-      Set<String> staying,
-      NodeData data,
-      Consumer<String> progress) {
-    Duration patience = wait ? limit : MOVE_PATIENCE;
-    long end = System.nanoTime() + patience.toNanos();
+  private static boolean offersMove(ApiClient client) {
+    return client
+        .json(NodesApi.GET_OPEN_API.at())
+        .path("paths")
+        .path(NodesApi.DRAIN_NODE.name().path())
+        .at("/post/parameters")
+        .valueStream()
+        .anyMatch(parameter -> parameter.path("name").asText().equals("move"));
+  }
+
+  private static RefusedException tooOld(String effect) {
+    return new RefusedException(
+        "the node that was asked is of an older version, which does not move tasks itself. %s; run this command with the 'mycelium' of that version, or give --url the address of an upgraded node"
+            .formatted(effect));
+  }
+
+  private void awaitTasks(String node, DrainFollower follower, NodeData data) {
+    ApiClient client = follower.client();
+    long end = System.nanoTime() + limit.toNanos();
     int shown = 0;
     for (List<String> open = open(client, node, data);
         !open.isEmpty();
         open = open(client, node, data)) {
       if (System.nanoTime() - end > 0) {
-        throw notEmpty(open, patience);
+        throw notEmpty(open, limit);
       }
       if (open.size() != shown) {
         shown = open.size();
-        progress.accept("%s %d tasks".formatted(move ? "moving" : "waiting for", shown));
-      }
-      for (String task : move ? open : List.<String>of()) {
-        if (!staying.contains(task)) {
-          client.postIdempotent(
-              "/v1/nodes/%s/move/%s".formatted(node, Names.part(task)), new byte[0]);
-        }
+        follower.say("waiting for %d tasks".formatted(shown));
       }
       Polling.pause(POLL);
     }

@@ -1,13 +1,11 @@
 package io.mycelium.cli.fleet;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.cli.client.Names;
 import io.mycelium.cli.keys.NodeRemoveCommand;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.task.NodeData;
-import io.mycelium.cli.vm.MachineDrain;
+import io.mycelium.fleet.routes.NodesApi;
 import java.util.Objects;
 import java.util.TreeSet;
 import picocli.CommandLine;
@@ -52,18 +50,11 @@ public final class NodeVerbsCommand implements Runnable {
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node,
       @Mixin DrainOptions running)
       throws InterruptedException {
-    var machines = new MachineDrain(fleet.client(), output.display(), spec.commandLine().getErr());
-    NodeData data = dataOn(fleet, node, "drain");
-    running.prepare(fleet.nodeId(node), machines, data);
-    int code = tell(fleet, output, node, "drain");
-    spec.commandLine().getOut().flush();
-    running.empty(
-        fleet.client(),
+    running.drain(
         fleet.nodeId(node),
-        machines,
-        data,
-        line -> spec.commandLine().getErr().printf("%s%n", line).flush());
-    return code;
+        new DrainFollower(fleet.client(), output, spec.commandLine()),
+        dataOn(fleet, node, "drain"));
+    return ExitCodes.DONE;
   }
 
   @Command(
@@ -75,26 +66,17 @@ public final class NodeVerbsCommand implements Runnable {
       @Mixin OutputOptions output,
       @Parameters(paramLabel = "NODE", description = "An id, or a name like node-2.") String node)
       throws InterruptedException {
-    int code = tell(fleet, output, node, "resume");
-    spec.commandLine().getOut().flush();
-    dataOn(fleet, node, "resume").tell(NodeData.Step.RESUME);
-    return code;
+    new DrainFollower(fleet.client(), output, spec.commandLine())
+        .followAndNote(
+            NodesApi.RESUME_NODE.at(fleet.nodeId(node)),
+            dataOn(fleet, node, "resume"),
+            NodeData.Step.RESUME);
+    return ExitCodes.DONE;
   }
 
   /** Only the verb's own specification knows the names of nodes. */
   private NodeData dataOn(FleetOptions fleet, String node, String verb) {
     CommandLine command = Objects.requireNonNull(spec.subcommands().get(verb));
     return new NodeData(fleet.client(), fleet.nodeId(node), command.getCommandSpec());
-  }
-
-  private int tell(FleetOptions fleet, OutputOptions output, String node, String verb) {
-    String id = fleet.nodeId(node);
-    JsonNode answer =
-        fleet
-            .client()
-            .post(
-                "/v1/nodes/%s/%s".formatted(Names.part(id), verb), "application/json", new byte[0]);
-    spec.commandLine().getOut().println(output.one(answer));
-    return ExitCodes.DONE;
   }
 }

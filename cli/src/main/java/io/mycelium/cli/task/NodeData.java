@@ -2,7 +2,6 @@ package io.mycelium.cli.task;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.FleetView.ReleaseFacts;
@@ -10,9 +9,9 @@ import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.TerminalText;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.DataSteps;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TaskJson;
 import java.io.PrintWriter;
@@ -24,7 +23,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -34,12 +32,10 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public final class NodeData {
   /** The limit of the steps that copy nothing. It includes loading the component. */
-  public static final Duration STEP_LIMIT = Duration.ofSeconds(60);
+  public static final Duration STEP_LIMIT = DataSteps.LIMIT;
 
   /** Progress is shown only for a wait that is longer than this. */
   private static final Duration QUIET = Duration.ofSeconds(2);
-
-  private static final int MAX_NAMED = 20;
 
   /** The steps of a component's operation for a drained or removed node. */
   public enum Step {
@@ -47,8 +43,7 @@ public final class NodeData {
     CHECK,
     /** Put no new copies there. */
     DRAIN,
-    /** Move the last copies away. */
-    MOVE,
+
     /** Use it again. */
     RESUME,
     /** Replace the copies that it had. */
@@ -119,7 +114,7 @@ public final class NodeData {
    * @param forced what {@code --force} does
    */
   public void requireNoLastCopy(String forced) throws InterruptedException {
-    Optional<String> problem = run(Step.CHECK, STEP_LIMIT);
+    Optional<String> problem = run(Step.CHECK);
     if (problem.isPresent()) {
       throw new RefusedException(
           "%s. Nothing was changed; --force %s".formatted(problem.get(), forced));
@@ -128,7 +123,7 @@ public final class NodeData {
 
   /** Runs a step whose outcome does not decide the command's, and prints any problem. */
   public void tell(Step step) throws InterruptedException {
-    run(step, STEP_LIMIT).ifPresent(this::note);
+    run(step).ifPresent(this::note);
   }
 
   /** Prints a problem that does not fail the command. */
@@ -137,11 +132,11 @@ public final class NodeData {
   }
 
   /** Runs a step; returns the last copies that are left and the failures, if there are any. */
-  public Optional<String> run(Step step, Duration limit) throws InterruptedException {
+  private Optional<String> run(Step step) throws InterruptedException {
     List<String> problems = new ArrayList<>();
     try {
       for (String component : components()) {
-        problem(component, step, limit).ifPresent(problems::add);
+        problem(component, step).ifPresent(problems::add);
       }
     } catch (RefusedException e) {
       problems.add("the components that keep data on nodes can't be listed: " + e.getMessage());
@@ -151,72 +146,42 @@ public final class NodeData {
         : Optional.of(Display.of(command).named(String.join(". ", problems)));
   }
 
-  private Optional<String> problem(String component, Step step, Duration limit)
-      throws InterruptedException {
-    try {
-      JsonNode result = ask(component, step, limit);
-      return result.path("last").isEmpty() || step == Step.RESUME
-          ? Optional.empty()
-          : Optional.of(lastCopies(result, step));
-    } catch (RefusedException e) {
-      String remedy =
-          step == Step.REMOVED
-              ? "repeat it with 'mycelium node remove %s --force'".formatted(node)
-              : "see 'mycelium get residents', and repeat the command";
-      return Optional.of(
-          "%s did not finish the step '%s' for its data on %s: %s; %s"
-              .formatted(component, step.text(), node, e.getMessage(), remedy));
-    }
-  }
-
-  private String lastCopies(JsonNode result, Step step) {
-    JsonNode last = result.path("last");
-    String remedy = result.path("remedy").asText();
-    return "%s %s the last copy of %s%s%s"
-        .formatted(
-            node,
-            step == Step.REMOVED ? "had" : "has",
-            last.valueStream()
-                .limit(MAX_NAMED)
-                .map(JsonNode::asText)
-                .collect(Collectors.joining(", ")),
-            last.size() > MAX_NAMED ? " and %d more".formatted(last.size() - MAX_NAMED) : "",
-            remedy.isEmpty() ? "" : "; " + remedy);
-  }
-
-  private JsonNode ask(String component, Step step, Duration limit) throws InterruptedException {
+  private Optional<String> problem(String component, Step step) throws InterruptedException {
     TaskId id = new TaskId("node-%s-%s".formatted(step.text(), UUID.randomUUID()));
-    byte[] input = Json.write(Map.of("node", node, "step", step.text())).getBytes(UTF_8);
     Map<String, String> options =
         step == Step.REMOVED
             ? Map.of("not-on", node)
-            : Map.of("time-limit", limit.plus(STEP_LIMIT).toSeconds() + "s");
+            : Map.of("time-limit", STEP_LIMIT.multipliedBy(2).toSeconds() + "s");
     var task =
-        new TaskSubmission(id, "run-component", component, "*", ReleaseFacts.DRAIN, input, options);
-    var _ = client.postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
-    JsonNode ended = await(id, limit);
-    if (!Names.fact(ended, "state").equals("succeeded")) {
-      throw new RefusedException(Display.withoutFrames(Names.fact(ended, "reason")).strip());
-    }
+        new TaskSubmission(
+            id,
+            "run-component",
+            component,
+            "*",
+            ReleaseFacts.DRAIN,
+            DataSteps.input(node, step.text()),
+            options);
     try {
-      JsonNode result = Json.MAPPER.readTree(RunCommand.result(ended));
-      if (!result.path("last").isArray()) {
-        throw new RefusedException("the result of task %s has no list 'last'".formatted(id));
+      var _ = client.postIdempotent("/v1/tasks", TaskJson.write(task).getBytes(UTF_8));
+      JsonNode ended = await(id);
+      if (!Names.fact(ended, "state").equals("succeeded")) {
+        throw new RefusedException(Display.withoutFrames(Names.fact(ended, "reason")).strip());
       }
-      return result;
-    } catch (JsonProcessingException e) {
-      throw new RefusedException("the result of task %s is not JSON".formatted(id), e);
+      return DataSteps.lastCopies(node, step.text(), id.value(), RunCommand.result(ended));
+    } catch (RefusedException e) {
+      return Optional.of(DataSteps.failure(component, node, step.text(), e));
     }
   }
 
   /** A task that is late is cancelled, so that it can't undo the step of a later command. */
-  private JsonNode await(TaskId id, Duration limit) throws InterruptedException {
+  private JsonNode await(TaskId id) throws InterruptedException {
     try {
       return new TaskWaiting(QUIET, command)
           .await(client, id, new PrintWriter(Writer.nullWriter()));
     } catch (RefusedException stillOpen) {
       try {
-        return new TaskWaiting(limit, command).await(client, id, command.commandLine().getErr());
+        return new TaskWaiting(STEP_LIMIT, command)
+            .await(client, id, command.commandLine().getErr());
       } catch (RefusedException late) {
         var _ = client.postIdempotent("/v1/tasks/%s/cancel".formatted(id), new byte[0]);
         throw late;

@@ -78,7 +78,6 @@ public final class RunCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ApiClient client = fleet.client();
     TaskSubmission task = task(client);
-    ConsensusResident.ensureFor(component, operation, client, spec.commandLine().getErr());
     JsonNode ended = new TaskWaiting(limit, spec).run(client, task, spec.commandLine().getErr());
     boolean succeeded = Names.fact(ended, "state").equals("succeeded");
     if (output.isForPrograms()) {
@@ -92,7 +91,7 @@ public final class RunCommand implements Callable<Integer> {
                   task.id(),
                   Names.fact(ended, "state"),
                   Display.withoutFrames(Names.fact(ended, "reason")),
-                  ConsensusResident.problems(component, client)));
+                  ResidentProblems.of(component, client)));
     }
     return succeeded ? ExitCodes.DONE : ExitCodes.FAILED;
   }

@@ -25,6 +25,11 @@ public final class NodesApi {
   private static final Group API = new Group("node");
   private static final Detail TARGET =
       query("target", String.class, "The id or name of the node that answers, instead of this one");
+  private static final Detail WORK_ID =
+      query(
+          "id",
+          String.class,
+          "Up to 64 characters that the caller chooses; a request with the same parameters follows the same work");
   private static final Detail BUNDLE =
       path(
           "bundle",
@@ -61,17 +66,33 @@ public final class NodesApi {
 
   public static final Operation<Void, Resource> DRAIN_NODE =
       API.order(
-          "/v1/nodes/{node}/drain",
-          "drainNode",
-          DrainFacts.class,
-          "Stops placing new tasks on a node");
+              "/v1/nodes/{node}/drain",
+              "drainNode",
+              DrainFacts.class,
+              "Stops placing new tasks on a node, and tells the components that keep data; repeat the request to follow the work")
+          .with(
+              WORK_ID,
+              query(
+                  "move",
+                  boolean.class,
+                  "Whether to move the node's tasks and last copies of data away"),
+              query(
+                  "timeout",
+                  long.class,
+                  "The seconds for each declared move and for moving data; 300 by default"),
+              query(
+                  "until-empty",
+                  boolean.class,
+                  "Whether to go on moving tasks for the timeout, instead of 10 s"),
+              Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> RESUME_NODE =
       API.order(
-          "/v1/nodes/{node}/resume",
-          "resumeNode",
-          DrainFacts.class,
-          "Resumes placing tasks on a node");
+              "/v1/nodes/{node}/resume",
+              "resumeNode",
+              DrainFacts.class,
+              "Resumes placing tasks on a node, ends its drain, and tells the components that keep data")
+          .with(WORK_ID, Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> GET_LAST_COPIES =
       API.get(
@@ -203,7 +224,8 @@ public final class NodesApi {
       implements ApiRecord {}
 
   /** Whether a node takes no new tasks. */
-  public record DrainFacts(String node, boolean drained) implements ApiRecord {}
+  public record DrainFacts(String node, boolean drained, @Nullable DrainWork work)
+      implements ApiRecord {}
 
   /** The key and the bundles that only one node has. */
   public record LastCopiesFacts(boolean authorityKey, List<String> bundles) implements ApiRecord {}

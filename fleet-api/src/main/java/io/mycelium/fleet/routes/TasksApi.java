@@ -67,7 +67,7 @@ public final class TasksApi {
               "/v1/nodes/{node}/move/{task}",
               "moveTask",
               TaskStatusFacts.class,
-              "Restarts a task of a drained node elsewhere, if another node can run it")
+              "Moves a task off a drained node: by the step that its component declares, or by a restart if another node can run it")
           .with(IDEMPOTENT);
 
   public static final Operation<Void, FeedPage> GET_TASK_LOG =

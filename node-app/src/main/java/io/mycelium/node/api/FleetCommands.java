@@ -47,6 +47,9 @@ public interface FleetCommands {
   /** Ends a rollout and goes back. */
   Outcome abortRollout(ComponentId component, Principal who);
 
-  /** Lets a node take no new tasks, or take them again. */
-  Outcome drain(NodeId node, boolean drained, Principal who);
+  /** Starts or follows a drain or a resume; its work goes on after the answer. */
+  Outcome drain(DrainOrder order, Principal who);
+
+  /** Moves a task off a drained node, if another node can run it. */
+  Outcome move(TaskId task, NodeId from, Principal who);
 }

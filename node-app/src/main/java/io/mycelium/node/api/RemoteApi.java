@@ -2,7 +2,6 @@ package io.mycelium.node.api;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
@@ -21,7 +20,6 @@ public record RemoteApi(
     Resource identity,
     TokenControl tokens,
     BundleControl bundles,
-    Mover tasks,
     Function<NodeId, Resource> lastCopies) {
   /** Manages the API's tokens. */
   public interface TokenControl {
@@ -51,12 +49,5 @@ public record RemoteApi(
 
     /** A chunk of a bundle that this node has. */
     Optional<byte[]> chunk(ComponentId component, Version version, long index, Principal who);
-  }
-
-  /** Moves tasks. */
-  @FunctionalInterface
-  public interface Mover {
-    /** Moves a task off a drained node, if another node can run it. */
-    Outcome move(TaskId task, NodeId from, Principal who);
   }
 }

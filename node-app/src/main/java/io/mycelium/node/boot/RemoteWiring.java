@@ -18,7 +18,6 @@ import io.mycelium.node.api.RemoteApi;
 import io.mycelium.node.api.actors.BundleOrders;
 import io.mycelium.node.api.actors.LastCopies;
 import io.mycelium.node.api.actors.LiveFleet;
-import io.mycelium.node.api.actors.MoveOrders;
 import io.mycelium.node.api.actors.TokenOrders;
 import io.mycelium.node.api.http.RelayRoutes;
 import io.mycelium.node.api.http.RemoteRoutes;
@@ -69,7 +68,6 @@ final class RemoteWiring {
             identity(setup),
             tokens,
             new BundleOrders(parts, machine),
-            new MoveOrders(parts.entities(), parts.journal()),
             new LastCopies(
                     () -> FleetMember.readCopy(context.folders().root()),
                     () -> context.reach().get().reachable(),

@@ -315,8 +315,13 @@ public final class FakeFleet
   }
 
   @Override
-  public Outcome drain(NodeId node, boolean drained, Principal who) {
-    return Outcome.done(node.value(), Map.of("drained", drained, "by", who.name()));
+  public Outcome drain(DrainOrder order, Principal who) {
+    return Outcome.done(order.node().value(), Map.of("drained", order.drained(), "by", who.name()));
+  }
+
+  @Override
+  public Outcome move(TaskId task, NodeId from, Principal who) {
+    return Outcome.done(task.value(), Map.of("task", task.value()));
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
-import io.mycelium.actors.node.NodeReply;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.NetworkTask;
@@ -17,6 +16,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.release.Extensions;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.PinOrder;
 import io.mycelium.fleet.api.PolicyOrder;
@@ -25,10 +25,11 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.RolloutOrder;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.api.UnavailableException;
-import io.mycelium.fleet.routes.NodesApi.DrainFacts;
 import io.mycelium.fleet.routes.TaskStatusFacts;
+import io.mycelium.node.api.DrainOrder;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.ResidentOrder;
+import io.mycelium.node.api.drain.NodeDrains;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
@@ -49,6 +50,8 @@ final class ActorFleetCommands implements FleetCommands {
   private final PreheatOrders preheats;
   private final ResidentOrders residents;
   private final TaskAdmission admission;
+  private final NeededResidents needed;
+  private final NodeDrains drains;
 
   ActorFleetCommands(
       EntityClient asking,
@@ -57,7 +60,8 @@ final class ActorFleetCommands implements FleetCommands {
       RolloutOrders rollouts,
       PreheatOrders preheats,
       ResidentOrders residents,
-      TaskAdmission admission) {
+      TaskAdmission admission,
+      MoveOrders moves) {
     this.asking = asking;
     this.registry = registry;
     this.statements = statements;
@@ -66,6 +70,11 @@ final class ActorFleetCommands implements FleetCommands {
     this.preheats = preheats;
     this.residents = residents;
     this.admission = admission;
+    this.needed =
+        new NeededResidents(
+            new NeededResidents.Residents(residents::describe, residents::list, this::addResident),
+            MoveOrders.CLOCK);
+    this.drains = moves.drains(this);
   }
 
   private static Cause cause(Principal who, String command) {
@@ -109,7 +118,7 @@ final class ActorFleetCommands implements FleetCommands {
             Outcome.Reason.INVALID,
             "there is no node '%s'; 'mycelium get nodes' lists them".formatted(node.shortForm()));
       }
-      Optional<Outcome> denied = admission.refusal(task.id(), body, who);
+      Optional<Outcome> denied = admit(task.id(), body, who);
       if (denied.isPresent()) {
         return denied.get();
       }
@@ -132,6 +141,30 @@ final class ActorFleetCommands implements FleetCommands {
       Thread.currentThread().interrupt();
       return refused(Outcome.Reason.UNAVAILABLE, "interrupted");
     }
+  }
+
+  private Optional<Outcome> admit(TaskId task, NetworkTask body, Principal who) {
+    return admission.refusal(task, body, who).or(() -> addResidents(body, who));
+  }
+
+  /** Adds the residents that a task needs; returns the refusal if that is not possible. */
+  private Optional<Outcome> addResidents(NetworkTask body, Principal who) {
+    ComponentId component = body.loads().getFirst().component();
+    // It may have been published a moment ago, through another node.
+    if (registry.log().releases(component).isEmpty()) {
+      var _ = KnownLog.await(registry, asking);
+    }
+    return Extensions.of(registry.log(), component)
+        .flatMap(extension -> needed.ensure(extension, body.work().operation(), who));
+  }
+
+  private Optional<Outcome> addResidentsForRetry(TaskId task, Principal who) {
+    return asking.untilAnswered(TaskActor.KEY, task.value(), TaskCommand.Describe::new)
+                instanceof TaskReply.Description known
+            && (known.phase() == TaskReply.Phase.FAILED
+                || known.phase() == TaskReply.Phase.CANCELLED)
+        ? addResidents(known.body(), who)
+        : Optional.empty();
   }
 
   /** Resubmits a repeated request for any version with the pre-release that the task stored. */
@@ -210,6 +243,7 @@ final class ActorFleetCommands implements FleetCommands {
     Cause cause = cause(who, "retry");
     return admission
         .refusalOfRetry(task, who)
+        .or(() -> addResidentsForRetry(task, who))
         .orElseGet(() -> order(task, replyTo -> new TaskCommand.Retry(cause, replyTo)));
   }
 
@@ -288,25 +322,17 @@ final class ActorFleetCommands implements FleetCommands {
   }
 
   @Override
-  public Outcome drain(NodeId node, boolean drained, Principal who) {
+  public Outcome drain(DrainOrder order, Principal who) {
     try {
-      if (!exists(node)) {
-        return refused(
-            Outcome.Reason.NOT_FOUND, "there is no node '%s'".formatted(node.shortForm()));
-      }
-      NodeReply reply =
-          asking.order(
-              NodeActor.KEY,
-              node.value(),
-              (ActorRef<NodeReply> replyTo) ->
-                  new NodeCommand.SetDrained(
-                      drained, cause(who, drained ? "drain" : "resume"), replyTo));
-      return reply instanceof NodeReply.Refused(String reason)
-          ? refused(Outcome.Reason.CONFLICT, reason)
-          : Outcome.done(node.value(), new DrainFacts(node.value(), drained));
+      return drains.order(order, who);
     } catch (UnavailableException e) {
       return unavailable(e);
     }
+  }
+
+  @Override
+  public Outcome move(TaskId task, NodeId from, Principal who) {
+    return drains.move(task, from, who);
   }
 
   private boolean exists(NodeId node) {

@@ -1,30 +1,147 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeCommand;
+import io.mycelium.actors.node.NodeDescription;
+import io.mycelium.actors.node.NodeReply;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.TaskView;
+import io.mycelium.distribution.extension.Extension;
+import io.mycelium.distribution.extension.Table;
+import io.mycelium.distribution.release.Extensions;
+import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
-import io.mycelium.node.api.RemoteApi;
-import io.mycelium.persistence.JournalReader;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.client.Polling;
+import io.mycelium.fleet.routes.NodesApi;
+import io.mycelium.node.api.FleetCommands;
+import io.mycelium.node.api.FleetQueries;
+import io.mycelium.node.api.drain.DeclaredMove;
+import io.mycelium.node.api.drain.DrainedFleet;
+import io.mycelium.node.api.drain.NodeDrains;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Tells tasks to leave a drained node. */
-public final class MoveOrders implements RemoteApi.Mover {
-  private final EntityClient asking;
+/** Marks nodes as drained, and moves tasks off them. */
+record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries queries)
+    implements DrainedFleet.Nodes {
+  /** The real time. */
+  static final DrainedFleet.Clock CLOCK =
+      new DrainedFleet.Clock() {
+        @Override
+        public Duration now() {
+          return Duration.ofNanos(System.nanoTime());
+        }
 
-  /** Orders of one node. */
-  public MoveOrders(Entities entities, JournalReader journal) {
-    this.asking = new EntityClient(entities, journal);
+        @Override
+        public void pause(Duration time) {
+          Polling.pause(time);
+        }
+      };
+
+  /** The drains of this node, whose steps are submitted like any task. */
+  NodeDrains drains(FleetCommands commands) {
+    return new NodeDrains(new DrainedFleet(this, new Steps(queries, commands), CLOCK));
   }
 
   @Override
-  public Outcome move(TaskId task, NodeId from, Principal who) {
+  public Optional<Boolean> isDrained(NodeId node) {
+    NodeDescription known =
+        asking.untilAnswered(NodeActor.KEY, node.value(), NodeCommand.Describe::new);
+    return known.state().incarnation() > 0
+        ? Optional.of(known.state().drained())
+        : Optional.empty();
+  }
+
+  @Override
+  public Outcome setDrained(NodeId node, boolean drained, Principal who) {
+    Cause cause =
+        new Cause(who.name(), drained ? "drain" : "resume", null, UUID.randomUUID().toString());
+    NodeReply reply =
+        asking.order(
+            NodeActor.KEY,
+            node.value(),
+            (ActorRef<NodeReply> replyTo) -> new NodeCommand.SetDrained(drained, cause, replyTo));
+    return reply instanceof NodeReply.Refused(String reason)
+        ? new Outcome.Refused(Outcome.Reason.CONFLICT, reason)
+        : Outcome.done(node.value(), new NodesApi.DrainFacts(node.value(), drained, null));
+  }
+
+  @Override
+  public List<String> keepersOfData() {
+    return queries.list(ResourceKind.COMPONENTS).stream()
+        .filter(
+            each ->
+                each.facts().get("operations") instanceof Map<?, ?> all
+                    && all.containsKey(ReleaseFacts.DRAIN))
+        .filter(each -> !each.text("instances").equals("0") || hasResident(each.name()))
+        .map(Resource::name)
+        .toList();
+  }
+
+  private boolean hasResident(String component) {
+    return queries.list(ResourceKind.RESIDENTS).stream()
+        .anyMatch(each -> each.text("component").equals(component));
+  }
+
+  @Override
+  public Optional<DeclaredMove> moveOf(Resource listed, Duration timeout) {
+    TaskId id = new TaskId(listed.name());
+    String named = listed.text("component");
+    // A listed task names its component, which saves asking the tasks of most components.
+    if ((!named.isEmpty() && !declaresMove(new ComponentId(named)))
+        || !(asking.untilAnswered(TaskActor.KEY, id.value(), TaskCommand.Describe::new)
+            instanceof TaskReply.Description task)
+        || task.node() == null
+        || !task.node().value().equals(listed.text("node"))) {
+      return Optional.empty();
+    }
+    ComponentId component = task.body().loads().getFirst().component();
+    return Extensions.of(registry.log(), component).stream()
+        .flatMap(
+            extension ->
+                extension.tables().stream()
+                    .flatMap(
+                        table ->
+                            rowOf(task, extension, table)
+                                .flatMap(row -> DeclaredMove.of(component, table, row, timeout))
+                                .stream()))
+        .findFirst();
+  }
+
+  private static Optional<Resource> rowOf(
+      TaskReply.Description task, Extension extension, Table table) {
+    return table.source() instanceof Table.Tasks source
+            && source.operation().equals(task.body().work().operation())
+        ? Optional.of(
+            DeclaredTables.completed(
+                table, new TaskTable(extension, source).row(TaskView.of(task, ""))))
+        : Optional.empty();
+  }
+
+  private boolean declaresMove(ComponentId component) {
+    return Extensions.of(registry.log(), component).stream()
+        .flatMap(extension -> extension.tables().stream())
+        .anyMatch(table -> table.source() instanceof Table.Tasks tasks && tasks.move().isPresent());
+  }
+
+  @Override
+  public Outcome restart(TaskId task, NodeId from, Principal who) {
     Cause cause = Cause.of(who.name(), "move");
     TaskReply reply =
         asking.order(
@@ -34,5 +151,28 @@ public final class MoveOrders implements RemoteApi.Mover {
     return reply instanceof TaskReply.Description description
         ? new Outcome.Done(TaskView.of(description, ""))
         : new Outcome.Refused(Outcome.Reason.NOT_FOUND, "there is no task '%s'".formatted(task));
+  }
+
+  private record Steps(FleetQueries queries, FleetCommands commands) implements DrainedFleet.Tasks {
+    @Override
+    public List<Resource> list(ListQuery query) {
+      return queries.page(ResourceKind.TASKS, query).items();
+    }
+
+    @Override
+    public Optional<Resource> await(TaskId task, Duration limit) {
+      queries.awaitEnd(task, limit);
+      return queries.describe(ResourceKind.TASKS, task.value());
+    }
+
+    @Override
+    public Outcome submit(TaskSubmission task, Principal who) {
+      return commands.submit(task, who);
+    }
+
+    @Override
+    public Outcome cancel(TaskId task, Principal who) {
+      return commands.cancel(task, who);
+    }
   }
 }

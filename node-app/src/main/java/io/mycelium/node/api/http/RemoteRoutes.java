@@ -1,8 +1,6 @@
 package io.mycelium.node.api.http;
 
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
@@ -13,12 +11,11 @@ import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.SecurityApi;
-import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.node.api.RemoteApi;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The routes for tokens, bundles and moving tasks. */
+/** The routes for tokens, bundles and last copies. */
 public final class RemoteRoutes {
 
   private final RemoteApi api;
@@ -49,8 +46,7 @@ public final class RemoteRoutes {
         Route.of(ReleasesApi.STORE_BUNDLE, request -> store(request).orThrow()),
         Route.of(ReleasesApi.COPY_BUNDLE, request -> copy(request).orThrow()),
         Route.responding(ReleasesApi.GET_CHUNK, this::chunk),
-        Route.of(NodesApi.GET_LAST_COPIES, request -> api.lastCopies().apply(request.node())),
-        Route.of(TasksApi.MOVE_TASK, request -> move(request).orThrow()));
+        Route.of(NodesApi.GET_LAST_COPIES, request -> api.lastCopies().apply(request.node())));
   }
 
   private Outcome create(ApiRequest request) {
@@ -99,12 +95,6 @@ public final class RemoteRoutes {
                         "this node does not have chunk %d of %s %s"
                             .formatted(index, component, version)));
     return new ApiResponse.Download("application/octet-stream", out -> out.write(chunk));
-  }
-
-  private Outcome move(ApiRequest request) {
-    String task = request.path("task");
-    NodeId node = request.node();
-    return api.tasks().move(new TaskId(task), node, request.who());
   }
 
   private static Version version(ApiRequest request) {

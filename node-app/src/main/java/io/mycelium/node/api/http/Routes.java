@@ -21,6 +21,7 @@ import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.SecurityApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
+import io.mycelium.node.api.DrainOrder;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.api.FleetQueries;
@@ -75,13 +76,39 @@ public final class Routes {
                     .orThrow()),
         Route.of(
             NodesApi.DRAIN_NODE,
-            request -> commands.drain(request.node(), true, request.who()).orThrow()),
+            request -> commands.drain(drain(request), request.who()).orThrow()),
         Route.of(
             NodesApi.RESUME_NODE,
-            request -> commands.drain(request.node(), false, request.who()).orThrow()),
+            request ->
+                commands
+                    .drain(
+                        DrainOrder.of(request.node(), false, request.query("id", "")),
+                        request.who())
+                    .orThrow()),
+        Route.of(
+            TasksApi.MOVE_TASK,
+            request -> commands.move(request.task(), request.node(), request.who()).orThrow()),
         Route.of(
             ReleasesApi.APPEND_STATEMENT,
             (request, statement) -> commands.release(statement, request.who()).orThrow()));
+  }
+
+  private static DrainOrder drain(ApiRequest request) {
+    return new DrainOrder(
+        request.node(),
+        true,
+        request.query("id", ""),
+        flag(request, "move"),
+        Duration.ofSeconds(request.number("timeout", DrainOrder.USUAL_TIMEOUT.toSeconds())),
+        flag(request, "until-empty"));
+  }
+
+  private static boolean flag(ApiRequest request, String name) {
+    String text = request.query(name, "false");
+    if (!text.matches("true|false")) {
+      throw new IllegalArgumentException("%s is '%s'; use true or false".formatted(name, text));
+    }
+    return text.equals("true");
   }
 
   private static ResidentOrder order(ResidentBody body) {

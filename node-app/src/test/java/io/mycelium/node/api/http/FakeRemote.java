@@ -6,6 +6,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.node.api.DrainOrder;
 import io.mycelium.node.api.FakeFleet;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.PolicyControl;
@@ -33,7 +34,6 @@ public final class FakeRemote {
             identity,
             port(RemoteApi.TokenControl.class, fleet),
             port(RemoteApi.BundleControl.class, fleet),
-            port(RemoteApi.Mover.class, fleet),
             node ->
                 new Resource(node.value(), Map.of("authority-key", false, "bundles", List.of())));
     RelayRoutes relay = new RelayRoutes(Routes.over(fleet));
@@ -73,7 +73,9 @@ public final class FakeRemote {
                   default ->
                       fleet
                           .commands()
-                          .drain(FakeFleet.NODE, false, new Principal("test", Role.ADMIN));
+                          .drain(
+                              DrainOrder.of(FakeFleet.NODE, false, ""),
+                              new Principal("test", Role.ADMIN));
                 }));
   }
 }

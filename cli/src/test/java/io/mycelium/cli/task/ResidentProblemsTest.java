@@ -6,7 +6,7 @@ import io.mycelium.fleet.api.Json;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-final class ConsensusResidentTest {
+final class ResidentProblemsTest {
   @Test
   void problems_nameEachMemberThatDoesNotRun_withTheFleetsReason() throws IOException {
     String residents =
@@ -16,7 +16,7 @@ final class ConsensusResidentTest {
            {"node": "b", "state": "starting", "reason": "128 MiB do not fit"}]}},
          {"facts": {"component": "other", "tasks": [{"node": "c", "state": "failing"}]}}]
         """;
-    assertThat(ConsensusResident.problems(Json.MAPPER.readTree(residents)).strip())
+    assertThat(ResidentProblems.of("advanced-consensus", Json.MAPPER.readTree(residents)).strip())
         .isEqualTo("the member on node b is starting: 128 MiB do not fit");
   }
 }

@@ -1,0 +1,39 @@
+package io.mycelium.node.api;
+
+import io.mycelium.api.NodeId;
+import java.time.Duration;
+
+/**
+ * A drain or a resume. An equal order follows the same work.
+ *
+ * @param id chosen by the caller; may be empty
+ * @param move whether the node's tasks and data are moved away
+ * @param timeout the limit of each declared move, and of moving data
+ * @param untilEmpty whether tasks are moved for the whole timeout
+ */
+public record DrainOrder(
+    NodeId node, boolean drained, String id, boolean move, Duration timeout, boolean untilEmpty) {
+  /** The timeout of an order that names none. */
+  public static final Duration USUAL_TIMEOUT = Duration.ofSeconds(300);
+
+  private static final int MAX_ID_LENGTH = 64;
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
+
+  /** Refuses a long id and a negative timeout, and caps the timeout. */
+  public DrainOrder {
+    if (id.length() > MAX_ID_LENGTH) {
+      throw new IllegalArgumentException(
+          "id has %d characters, the limit is %d".formatted(id.length(), MAX_ID_LENGTH));
+    }
+    if (timeout.isNegative()) {
+      throw new IllegalArgumentException(
+          "timeout is %d; give seconds from 0".formatted(timeout.toSeconds()));
+    }
+    timeout = timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout;
+  }
+
+  /** An order that moves nothing. */
+  public static DrainOrder of(NodeId node, boolean drained, String id) {
+    return new DrainOrder(node, drained, id, false, USUAL_TIMEOUT, false);
+  }
+}

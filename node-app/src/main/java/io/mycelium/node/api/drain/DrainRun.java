@@ -1,0 +1,283 @@
+package io.mycelium.node.api.drain;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.task.FleetView.ReleaseFacts;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.extension.Extension;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.operator.DataSteps;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.DrainWork;
+import io.mycelium.node.api.DrainOrder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The work of one drain or resume. One thread does it, and others read its progress. */
+final class DrainRun implements StepTasks.Observer {
+  private static final Logger LOG = LoggerFactory.getLogger(DrainRun.class);
+
+  /** The time that a declared move gets beyond its timeout, to be placed and loaded. */
+  private static final Duration MARGIN = Duration.ofMinutes(2);
+
+  /** How long no node may be eligible for a declared move. */
+  private static final Duration PLACEMENT_LIMIT = Duration.ofSeconds(3);
+
+  private static final int MAX_LINES = 200;
+
+  private final DrainedFleet fleet;
+  private final DrainOrder order;
+  private final Principal who;
+  private final StepTasks steps;
+  private final CountDownLatch ended = new CountDownLatch(1);
+
+  /** The tasks whose declared move has run, and whether it has succeeded. */
+  private final Map<String, Boolean> moved = new HashMap<>();
+
+  private final List<DrainWork.DrainLine> lines = new ArrayList<>();
+  private int linesBefore;
+  private String state = "running";
+  private String reason = "";
+  private Duration endedAt = Duration.ZERO;
+  private volatile List<String> notes = List.of();
+  private volatile List<String> left = List.of();
+  private volatile boolean marked;
+  private volatile boolean cancelled;
+
+  /** A run; {@code marked} tells whether the node's entity agrees with the order already. */
+  DrainRun(DrainedFleet fleet, DrainOrder order, Principal who, boolean marked) {
+    this.fleet = fleet;
+    this.order = order;
+    this.who = who;
+    this.marked = marked;
+    this.steps = new StepTasks(fleet, order, who, this);
+  }
+
+  /** Does all that the order asks for. */
+  void run() {
+    perform(
+        () -> {
+          steps.cancelOpposite();
+          if (order.move()) {
+            empty();
+          } else {
+            notes =
+                tell(
+                    fleet.nodes().keepersOfData(),
+                    order.drained() ? "drain" : "resume",
+                    DataSteps.LIMIT);
+          }
+          return !order.move() || (notes.isEmpty() && left.isEmpty());
+        });
+  }
+
+  /** Runs one declared move. If that fails, the last line says why. */
+  void runOnly(String task, DeclaredMove move) {
+    perform(() -> move(task, move));
+  }
+
+  private void perform(Supplier<Boolean> work) {
+    try {
+      end(work.get() ? "done" : "failed", "");
+    } catch (StepTasks.CancelledException e) {
+      end("cancelled", String.valueOf(e.getMessage()));
+    } catch (ApiException | UnavailableException e) {
+      end("failed", e.getMessage() + "; repeat the request");
+    } catch (RuntimeException e) {
+      LOG.warn("the drain or resume of {} has failed", order.node(), e);
+      end("failed", "an internal fault; see the log of the node that was asked");
+    }
+  }
+
+  private void empty() {
+    List<String> keepers = fleet.nodes().keepersOfData();
+    // Declared moves come first, since a drain stops the residents that they may depend on.
+    moveDeclared(open(keepers));
+    requireWanted();
+    var _ = fleet.nodes().setDrained(order.node(), true, who).orThrow();
+    marked = true;
+    // The step that moves reports what is left.
+    var _ = tell(keepers, "drain", DataSteps.LIMIT);
+    moved.values().removeIf(succeeded -> !succeeded);
+    moveDeclared(open(keepers));
+    notes = tell(keepers, "move", order.timeout());
+    left = moveTasks(keepers);
+  }
+
+  /** Returns the tasks that are still on the node when the time is over. */
+  private List<String> moveTasks(List<String> keepers) {
+    Duration end =
+        fleet.clock().now().plus(order.untilEmpty() ? order.timeout() : DrainWork.MOVE_PATIENCE);
+    for (List<Resource> open = open(keepers); !open.isEmpty(); open = open(keepers)) {
+      requireWanted();
+      if (fleet.clock().now().compareTo(end) > 0) {
+        return open.stream().map(Resource::name).toList();
+      }
+      say("moving %d tasks".formatted(open.size()));
+      moveDeclared(open);
+      for (Resource task : open) {
+        if (!moved.containsKey(task.name())) {
+          var _ = fleet.nodes().restart(new TaskId(task.name()), order.node(), who);
+        }
+      }
+      fleet.clock().pause(StepTasks.POLL);
+    }
+    return List.of();
+  }
+
+  /** Lists in the order in which a task passes the states, so that none is missed in between. */
+  private List<Resource> open(List<String> keepers) {
+    Set<String> seen = new HashSet<>();
+    return Stream.of("placed", "running", "cancelling")
+        .map(each -> new ListQuery(each, "", order.node().value(), null, null, false, 0, ""))
+        .flatMap(query -> fleet.tasks().list(query).stream())
+        .filter(
+            task ->
+                ResidentName.ofTask(new TaskId(task.name())).isEmpty()
+                    || !keepers.contains(task.text("component")))
+        .filter(task -> seen.add(task.name()))
+        .toList();
+  }
+
+  private void moveDeclared(List<Resource> tasks) {
+    for (Resource task : tasks) {
+      if (!moved.containsKey(task.name())) {
+        fleet
+            .nodes()
+            .moveOf(task, order.timeout())
+            .ifPresent(move -> moved.put(task.name(), move(task.name(), move)));
+      }
+    }
+  }
+
+  private boolean move(String task, DeclaredMove move) {
+    say("migrating " + move.subject());
+    try {
+      var _ = steps.run(task, move.task(), order.timeout().plus(MARGIN), PLACEMENT_LIMIT);
+      return true;
+    } catch (RefusedException | IllegalArgumentException e) {
+      say(
+          "%s stays: %s%s"
+              .formatted(
+                  move.subject(), e.getMessage(), move.hint().isEmpty() ? "" : "; " + move.hint()));
+      return false;
+    }
+  }
+
+  /** Runs a step of each component; returns the last copies that are left, and the failures. */
+  private List<String> tell(List<String> keepers, String step, Duration limit) {
+    String node = order.node().value();
+    long seconds =
+        Math.min(limit.plus(DataSteps.LIMIT).toSeconds(), Work.MAX_TIME_LIMIT.toSeconds());
+    List<String> problems = new ArrayList<>();
+    for (String component : keepers) {
+      Function<TaskId, TaskSubmission> task =
+          id ->
+              new TaskSubmission(
+                  id,
+                  Extension.USUAL_KIND,
+                  component,
+                  "*",
+                  ReleaseFacts.DRAIN,
+                  DataSteps.input(node, step),
+                  Map.of("time-limit", seconds + "s"));
+      try {
+        Resource done = steps.run(component + " " + step, task, limit, limit.plus(MARGIN));
+        DataSteps.lastCopies(node, step, done.name(), result(done)).ifPresent(problems::add);
+      } catch (RefusedException e) {
+        problems.add(DataSteps.failure(component, node, step, e));
+      }
+    }
+    return List.copyOf(problems);
+  }
+
+  private static String result(Resource task) {
+    String encoded = task.text("result-base64");
+    return encoded.isEmpty()
+        ? task.text("result")
+        : new String(Base64.getDecoder().decode(encoded), UTF_8);
+  }
+
+  @Override
+  public void requireWanted() {
+    if (cancelled
+        || (marked
+            && !fleet.nodes().isDrained(order.node()).equals(Optional.of(order.drained())))) {
+      cancelled = true;
+      throw new StepTasks.CancelledException(
+          "the node was %s meanwhile".formatted(order.drained() ? "resumed" : "drained"));
+    }
+  }
+
+  private void say(String text) {
+    say(new DrainWork.DrainLine(text, null));
+  }
+
+  @Override
+  public synchronized void say(DrainWork.DrainLine line) {
+    if (lines.isEmpty() || !lines.getLast().equals(line)) {
+      lines.add(line);
+    }
+    if (lines.size() > MAX_LINES) {
+      lines.removeFirst();
+      linesBefore++;
+    }
+  }
+
+  private synchronized void end(String outcome, String why) {
+    state = outcome;
+    reason = why;
+    endedAt = fleet.clock().now();
+    ended.countDown();
+  }
+
+  void cancel() {
+    cancelled = true;
+  }
+
+  /** Whether the node is drained, as far as this run knows. */
+  boolean isDrained() {
+    return order.drained() == (marked && !cancelled);
+  }
+
+  boolean isRunning() {
+    return ended.getCount() > 0;
+  }
+
+  synchronized boolean hasEndedBefore(Duration time) {
+    return !isRunning() && endedAt.compareTo(time) < 0;
+  }
+
+  /** The progress when the run has ended, or after the limit. */
+  DrainWork await(Duration limit) {
+    try {
+      var _ = ended.await(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    synchronized (this) {
+      return new DrainWork(state, List.copyOf(lines), linesBefore, notes, left, reason);
+    }
+  }
+}
