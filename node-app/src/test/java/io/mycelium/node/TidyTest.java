@@ -26,6 +26,12 @@ class TidyTest {
   /** A link of a document to a file, without the place in it. */
   private static final Pattern LINK = Pattern.compile("\\]\\((?!\\w+:|#)([^)#]+)");
 
+  /** The sources that still sleep on a latch or by parking; the list only shrinks. */
+  private static final Pattern STILL_SLEEPING =
+      Pattern.compile(
+          "/(ActorFleetCommands|JournalEventFeed|PreheatOrders|HeapWalkMain|RoleClient|Shell|GetCommand"
+              + "|WaitCommand|KeysCommand|Preheat|TemporaryFleet)\\.java");
+
   private static final String JDK_LOGGING = "(?<!\")java\\.util\\.logging";
 
   /** They receive the records of the JDK's loggers, or test that. */
@@ -87,6 +93,7 @@ class TidyTest {
     for (Path file : allSources()) {
       if (file.endsWith("TidyTest.java")
           || file.endsWith("support/Deadline.java")
+          || file.endsWith("distribution/Deadline.java")
           || file.endsWith("fleet/client/Polling.java")) {
         continue;
       }
@@ -105,12 +112,33 @@ class TidyTest {
   }
 
   @Test
-  void commands_doNotSleepByOtherMeans() {
-    Pattern sleep = Pattern.compile("parkNanos\\(|new CountDownLatch\\(1\\)\\.await\\(\\w");
-    assertThat(sources("cli", "src/main/java"))
-        .filteredOn(file -> lines(file).anyMatch(sleep.asPredicate()))
-        .as("use Polling.pause")
-        .isEmpty();
+  void mainSources_doNotSleepByOtherMeans() {
+    Pattern sleep =
+        Pattern.compile("parkNanos\\(|new CountDownLatch\\(1\\)\\.await\\(\\w|\\bnever\\.await\\(");
+    assertThat(shippedSourcesWith(sleep))
+        .as("use Deadline.pause, or Polling.pause in a command")
+        .allMatch(file -> STILL_SLEEPING.matcher(file).find());
+  }
+
+  @Test
+  void backoff_isImplementedOnceInTheCore() {
+    assertThat(shippedSourcesWith(Pattern.compile("multipliedBy\\(1L <<|toNanos\\(\\) <<")))
+        .as("use Backoff")
+        .allMatch(
+            file ->
+                file.startsWith("components/")
+                    || file.matches(".*/(TaskDecisions|Neighbours).java"));
+  }
+
+  private static List<String> shippedSourcesWith(Pattern pattern) {
+    return allSources().stream()
+        .filter(
+            file ->
+                file.toString().contains("/src/main/")
+                    && !file.startsWith(ROOT.resolve("benchmarks")))
+        .filter(file -> lines(file).anyMatch(pattern.asPredicate()))
+        .map(file -> ROOT.relativize(file).toString())
+        .toList();
   }
 
   // Components can't see the core, so they have a class of their own.

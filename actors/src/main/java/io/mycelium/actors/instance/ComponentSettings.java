@@ -1,6 +1,7 @@
 package io.mycelium.actors.instance;
 
 import com.typesafe.config.Config;
+import io.mycelium.distribution.Backoff;
 import java.time.Duration;
 
 /**
@@ -25,7 +26,6 @@ public record ComponentSettings(
     Duration retryMax,
     Duration passivateAfter) {
   private static final String PATH = "mycelium.instance";
-  private static final int MAX_DOUBLINGS = 20;
 
   /** Refuses times that are not positive or do not fit together. */
   public ComponentSettings {
@@ -54,9 +54,7 @@ public record ComponentSettings(
 
   /** How long a bundle is left alone after so many failures in a row. */
   Duration retryAfter(int failures) {
-    int doublings = Math.clamp(failures - 1L, 0, MAX_DOUBLINGS);
-    Duration wait = retryMin.multipliedBy(1L << doublings);
-    return wait.compareTo(retryMax) < 0 ? wait : retryMax;
+    return new Backoff(retryMin, retryMax).after(failures);
   }
 
   private static void require(String key, Duration value, Duration min) {

@@ -2,6 +2,7 @@ package io.mycelium.actors.registry;
 
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.release.TreeHead;
@@ -88,7 +89,7 @@ public final class ReleaseReader {
   private final Ports ports;
   private final TimerScheduler<Command> timers;
   private final Admission admission;
-  private Duration retryAfter = FIRST_RETRY;
+  private long failures;
 
   /** The log as far as enough witnesses have vouched for it. */
   private ReleaseLog used;
@@ -148,7 +149,7 @@ public final class ReleaseReader {
       case Retry retry -> read();
       case Judged(var verdict) -> {
         reading = false;
-        retryAfter = FIRST_RETRY;
+        failures = 0;
         judged(verdict);
         if (again) {
           read();
@@ -168,9 +169,8 @@ public final class ReleaseReader {
       case ReadFailed(var reason) -> {
         reading = false;
         context.getLog().info("the release log can't be read now: {}", reason);
-        timers.startSingleTimer(new Retry(), retryAfter);
-        Duration next = retryAfter.multipliedBy(2);
-        retryAfter = next.compareTo(ports.pollEvery()) < 0 ? next : ports.pollEvery();
+        timers.startSingleTimer(
+            new Retry(), new Backoff(FIRST_RETRY, ports.pollEvery()).after(++failures));
       }
     }
     return Behaviors.same();

@@ -6,6 +6,7 @@ import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,8 +61,7 @@ final class ResidentDecisions {
   }
 
   static Duration backoff(int failures) {
-    Duration wait = MIN_BACKOFF.multipliedBy(1L << Math.clamp(failures - 1L, 0, 16));
-    return wait.compareTo(MAX_BACKOFF) < 0 ? wait : MAX_BACKOFF;
+    return new Backoff(MIN_BACKOFF, MAX_BACKOFF).after(failures);
   }
 
   private void recordEnd(NodeId node, Run run) {

@@ -1,5 +1,6 @@
 package io.mycelium.distribution.peer;
 
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.SharedContent;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +21,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -129,7 +130,7 @@ public final class PeerServer implements AutoCloseable {
         if (listener.isOpen()) {
           LOG.warn("cannot accept a connection: {}", e.toString());
           // Without a pause a lack of file descriptors would keep a processor busy.
-          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SWEEP_MS));
+          Deadline.pauseUnlessInterrupted(Duration.ofMillis(SWEEP_MS));
         }
       }
     }

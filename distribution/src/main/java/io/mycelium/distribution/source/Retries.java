@@ -1,5 +1,6 @@
 package io.mycelium.distribution.source;
 
+import io.mycelium.distribution.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -31,7 +32,7 @@ public record Retries(int max, Duration firstPause, Duration maxPause) {
 
   /** The pause after so many repetitions. */
   Duration backoff(int repeated) {
-    return capped(firstPause.multipliedBy(1L << repeated));
+    return new Backoff(firstPause, maxPause).after(repeated + 1L);
   }
 
   /** The pause that a {@code Retry-After} asks for (RFC 9110, 10.2.3); empty if it is malformed. */

@@ -1,6 +1,7 @@
 package io.mycelium.machine.backup;
 
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.DurableFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -9,12 +10,10 @@ import io.mycelium.machine.journal.ServedJournal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -141,9 +140,7 @@ public final class FleetBackup {
       zip.write(Json.write(contents).getBytes(StandardCharsets.UTF_8));
       zip.closeEntry();
     }
-    try (FileChannel channel = FileChannel.open(target, StandardOpenOption.WRITE)) {
-      channel.force(true);
-    }
+    DurableFile.force(target);
     return "fleet %s with %d nodes in %s, %d KiB%s%s"
         .formatted(
             fleet.fleet(),

@@ -1,6 +1,7 @@
 package io.mycelium.machine.identity;
 
 import io.mycelium.actors.token.TokenState;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
@@ -159,7 +159,7 @@ public final class FleetTokens {
       if (lock.isPresent()) {
         return lock.get();
       }
-      LockSupport.parkNanos(LOCK_PAUSE.toNanos());
+      Deadline.pauseUnlessInterrupted(LOCK_PAUSE);
     }
     throw new WardenException(
         "process %s is changing the tokens; try again".formatted(LockFile.holder(file)));

@@ -8,12 +8,9 @@ import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.fleet.operator.WardenException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,20 +97,7 @@ public final class RevokedNodes {
 
   private void write(RevokedNode revoked) {
     try {
-      try (FileChannel file =
-          FileChannel.open(
-              folder.resolve(revoked.node().value()),
-              StandardOpenOption.CREATE_NEW,
-              StandardOpenOption.WRITE)) {
-        ByteBuffer reason = ByteBuffer.wrap(revoked.reason().getBytes(UTF_8));
-        while (reason.hasRemaining()) {
-          file.write(reason);
-        }
-        file.force(true);
-      }
-      try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-        names.force(true);
-      }
+      DurableFile.create(folder.resolve(revoked.node().value()), revoked.reason().getBytes(UTF_8));
     } catch (FileAlreadyExistsException e) {
       // Another node of this machine was first.
       return;

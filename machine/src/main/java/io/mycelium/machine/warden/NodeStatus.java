@@ -1,5 +1,6 @@
 package io.mycelium.machine.warden;
 
+import io.mycelium.distribution.Backoff;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,6 @@ record NodeStatus(
 
   private static final Duration FIRST_DELAY = Duration.ofMillis(200);
   private static final Duration MAX_DELAY = Duration.ofSeconds(20);
-  private static final int MAX_DOUBLINGS = 7;
 
   static NodeStatus waiting(String name) {
     return new NodeStatus(name, Phase.WAITING, ProcessMark.NONE, null, "", 0, Long.MIN_VALUE);
@@ -82,9 +82,7 @@ record NodeStatus(
   /** Its process has ended; it waits twice as long after each end that followed no steady run. */
   NodeStatus ended(long nowNanos, boolean wasSteady) {
     int counted = wasSteady ? 1 : failures + 1;
-    long delay =
-        Math.min(
-            MAX_DELAY.toNanos(), FIRST_DELAY.toNanos() << Math.min(counted - 1, MAX_DOUBLINGS));
+    long delay = new Backoff(FIRST_DELAY, MAX_DELAY).after(counted).toNanos();
     Phase next = phase == Phase.HELD ? Phase.HELD : Phase.WAITING;
     return new NodeStatus(name, next, ProcessMark.NONE, null, problem, counted, nowNanos + delay);
   }

@@ -1,5 +1,6 @@
 package io.mycelium.machine.warden;
 
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
@@ -45,9 +46,9 @@ public final class OrphanNodes {
     try (FleetLock lock = FleetLock.take(root)) {
       assert lock != null;
       nodes.forEach(node -> node.process().running().ifPresent(ProcessHandle::destroy));
-      long end = System.nanoTime() + END_LIMIT.toNanos();
+      Deadline end = Deadline.after(END_LIMIT);
       for (WardenState.NodeState node : nodes) {
-        if (!node.process().awaitEnd(Duration.ofNanos(Math.max(0, end - System.nanoTime())))) {
+        if (!node.process().awaitEnd(end.left())) {
           node.process().running().ifPresent(ProcessHandle::destroyForcibly);
           node.process().awaitEnd(KILL_LIMIT);
         }

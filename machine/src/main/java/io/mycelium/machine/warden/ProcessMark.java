@@ -1,5 +1,6 @@
 package io.mycelium.machine.warden;
 
+import io.mycelium.distribution.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,10 +83,10 @@ public record ProcessMark(long pid, String start) {
 
   /** Waits for its end; false if it still runs after the time. */
   public boolean awaitEnd(Duration limit) {
-    long end = System.nanoTime() + limit.toNanos();
+    Deadline end = Deadline.after(limit);
     Optional<ProcessHandle> handle = running();
     while (handle.isPresent()) {
-      if (System.nanoTime() - end >= 0) {
+      if (end.isOver()) {
         return false;
       }
       handle.get().onExit().completeOnTimeout(handle.get(), POLL_MS, TimeUnit.MILLISECONDS).join();

@@ -39,7 +39,8 @@ public final class Warden implements AutoCloseable {
   private static final long TICK_MS = 100;
 
   /** How long to wait for an already running node to connect; it retries at least every 2 s. */
-  private static final long CONNECT_WAIT_NANOS = Backoff.MAX.multipliedBy(5).toNanos();
+  private static final long CONNECT_WAIT_NANOS =
+      WardenLine.RECONNECT.max().multipliedBy(5).toNanos();
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
   private static final Duration KILL_LIMIT = Duration.ofSeconds(5);

@@ -1,5 +1,6 @@
 package io.mycelium.machine.warden;
 
+import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * it has a successor, which the state file names.
  */
 final class WardenLine implements AutoCloseable {
+  /** The pauses between attempts to reach the warden. */
+  static final Backoff RECONNECT = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
+
   private static final Logger LOG = LoggerFactory.getLogger(WardenLine.class);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
   private static final int NONCE_BYTES = 16;
@@ -85,7 +89,8 @@ final class WardenLine implements AutoCloseable {
                   + " a new warden");
         }
         failures = wasOpen ? 1 : failures + 1;
-      } while (!closed.await(Backoff.after(failures, random).toMillis(), TimeUnit.MILLISECONDS));
+      } while (!closed.await(
+          RECONNECT.jittered(failures, random).toMillis(), TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

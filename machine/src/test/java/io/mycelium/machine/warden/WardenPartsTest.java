@@ -36,12 +36,18 @@ final class WardenPartsTest {
   void backoff_growsToItsLimitAndIsNeverTheSameForAll() {
     RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
     for (int failures = 1; failures < 100; failures++) {
-      Duration wait = Backoff.after(failures, random);
-      assertThat(wait).isBetween(Duration.ofMillis(50), Backoff.MAX);
+      Duration wait = WardenLine.RECONNECT.jittered(failures, random);
+      assertThat(wait).isBetween(Duration.ofMillis(50), WardenLine.RECONNECT.max());
     }
-    assertThat(Backoff.after(1, random)).isLessThanOrEqualTo(Duration.ofMillis(100));
-    assertThat(Backoff.after(50, random)).isGreaterThanOrEqualTo(Backoff.MAX.dividedBy(2));
-    assertThat(random.longs(20, 0, 2).map(each -> Backoff.after(9, random).toNanos()).distinct())
+    assertThat(WardenLine.RECONNECT.jittered(1, random))
+        .isLessThanOrEqualTo(Duration.ofMillis(100));
+    assertThat(WardenLine.RECONNECT.jittered(50, random))
+        .isGreaterThanOrEqualTo(WardenLine.RECONNECT.max().dividedBy(2));
+    assertThat(
+            random
+                .longs(20, 0, 2)
+                .map(each -> WardenLine.RECONNECT.jittered(9, random).toNanos())
+                .distinct())
         .hasSizeGreaterThan(1);
   }
 

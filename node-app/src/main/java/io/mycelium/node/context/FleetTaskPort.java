@@ -8,6 +8,8 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Tasks;
+import io.mycelium.distribution.Backoff;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
@@ -18,15 +20,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The tasks of a component. They are admitted like those of the HTTP API. */
 public record FleetTaskPort(
     Supplier<FleetCommands> commands, Entities entities, ComponentId component) implements Tasks {
-  private static final long FIRST_POLL_NANOS = Duration.ofMillis(5).toNanos();
-  private static final long MAX_POLL_NANOS = Duration.ofMillis(250).toNanos();
+  private static final Backoff POLL = new Backoff(Duration.ofMillis(5), Duration.ofMillis(250));
 
   @Override
   public TaskId submit(Spec spec) {
@@ -105,17 +104,14 @@ public record FleetTaskPort(
 
   @Override
   public Status await(String name, Duration atMost) {
-    long end = System.nanoTime() + Collections.min(List.of(atMost, MAX_WAIT)).toNanos();
-    CountDownLatch never = new CountDownLatch(1);
+    Deadline end = Deadline.after(Collections.min(List.of(atMost, MAX_WAIT)));
     try {
-      for (long pause = FIRST_POLL_NANOS; ; pause = Math.min(2 * pause, MAX_POLL_NANOS)) {
+      for (long polls = 1; ; polls++) {
         Status status = status(name);
-        long left = end - System.nanoTime();
-        if (status.ended()
-            || left <= 0
-            || never.await(Math.min(pause, left), TimeUnit.NANOSECONDS)) {
+        if (status.ended() || end.isOver()) {
           return status;
         }
+        Deadline.pause(Collections.min(List.of(POLL.after(polls), end.left())));
       }
     } catch (InterruptedException e) {
       throw EntityCalls.interrupted(e);

@@ -2,6 +2,7 @@ package io.mycelium.node.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.distribution.Backoff;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.PrivateFiles;
@@ -42,7 +43,7 @@ final class K3sProcess implements AutoCloseable {
   private @Nullable Process process;
   private long startedAt;
   private long mayStartAt;
-  private Duration wait = FIRST_WAIT;
+  private long exits;
   private String lastExit = "";
   private boolean closed;
 
@@ -57,11 +58,8 @@ final class K3sProcess implements AutoCloseable {
   synchronized boolean poll() throws IOException {
     if (process != null && !process.isAlive()) {
       long now = nanoTime.getAsLong();
-      if (now - startedAt > MAX_WAIT.toNanos()) {
-        wait = FIRST_WAIT;
-      }
-      mayStartAt = now + wait.toNanos();
-      wait = Duration.ofNanos(Math.min(2 * wait.toNanos(), MAX_WAIT.toNanos()));
+      exits = now - startedAt > MAX_WAIT.toNanos() ? 1 : exits + 1;
+      mayStartAt = now + new Backoff(FIRST_WAIT, MAX_WAIT).after(exits).toNanos();
       int code = process.exitValue();
       process = null;
       lastExit = "k3s exited with code %d, and %s ended with: %s".formatted(code, log, lastLine());

@@ -11,13 +11,13 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.api.Protocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -110,7 +110,7 @@ public final class EngineLease {
       if (waited.compareTo(LOAD_LIMIT) > 0) {
         throw new IOException("it did not load within " + LOAD_LIMIT);
       }
-      LockSupport.parkNanos(ASK_AGAIN.toNanos());
+      Deadline.pause(ASK_AGAIN);
     }
   }
 

@@ -14,6 +14,7 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -92,7 +93,7 @@ public final class Cql implements AutoCloseable {
 
   /** Runs statements on one partition as one atomic write. */
   CompletableFuture<List<Row>> run(List<Query> batch) {
-    return attempt(batch, 1, System.nanoTime() + timeout.toNanos());
+    return attempt(batch, 1, Deadline.after(timeout));
   }
 
   /** Runs conditional statements on one partition; the result is whether they were applied. */
@@ -121,7 +122,7 @@ public final class Cql implements AutoCloseable {
         : failure;
   }
 
-  private CompletableFuture<List<Row>> attempt(List<Query> batch, int attempt, long endNanos) {
+  private CompletableFuture<List<Row>> attempt(List<Query> batch, int attempt, Deadline end) {
     Connection.Open connected = connection.get();
     return all(batch.stream().map(query -> bind(connected, query)).toList())
         .thenCompose(
@@ -136,12 +137,12 @@ public final class Cql implements AutoCloseable {
         .exceptionallyCompose(
             failure -> {
               Throwable cause = unwrapped(failure);
-              if (attempt < MAX_ATTEMPTS && System.nanoTime() - endNanos < 0 && mayPass(cause)) {
+              if (attempt < MAX_ATTEMPTS && !end.isOver() && mayPass(cause)) {
                 Executor later =
                     CompletableFuture.delayedExecutor(
                         attempt * RETRY_STEP_MS, TimeUnit.MILLISECONDS, Runnable::run);
                 return CompletableFuture.runAsync(() -> {}, later)
-                    .thenCompose(_ -> attempt(batch, attempt + 1, endNanos));
+                    .thenCompose(_ -> attempt(batch, attempt + 1, end));
               }
               connection.failed(connected);
               return CompletableFuture.failedFuture(unavailable(cause));

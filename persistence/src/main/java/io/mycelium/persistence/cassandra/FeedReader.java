@@ -1,5 +1,7 @@
 package io.mycelium.persistence.cassandra;
 
+import io.mycelium.distribution.Backoff;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.cassandra.EventTable.Event;
 import io.mycelium.persistence.cassandra.EventTable.Outcome;
@@ -13,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -22,8 +23,7 @@ final class FeedReader {
   /** How long a writer may take from its reservation to its events before a reader cancels. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  private static final long FIRST_PAUSE_NANOS = 2_000_000;
-  private static final long MAX_PAUSE_NANOS = 200_000_000;
+  private static final Backoff PAUSE = new Backoff(Duration.ofMillis(2), Duration.ofMillis(200));
 
   /** The most reservations whose events are looked up at once. */
   private static final int WINDOW = 250;
@@ -108,11 +108,9 @@ final class FeedReader {
   private List<Reservation> decide(List<Reservation> missing) {
     List<Reservation> used = new ArrayList<>();
     List<Reservation> undecided = missing;
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    for (long pause = FIRST_PAUSE_NANOS;
-        !undecided.isEmpty();
-        pause = Math.min(2 * pause, MAX_PAUSE_NANOS)) {
-      boolean late = System.nanoTime() - end >= 0;
+    Deadline patience = Deadline.after(PATIENCE);
+    for (long round = 1; !undecided.isEmpty(); round++) {
+      boolean late = patience.isOver();
       List<Outcome> outcomes =
           Cql.await(
               Cql.all(
@@ -128,7 +126,9 @@ final class FeedReader {
         }
       }
       undecided = still;
-      LockSupport.parkNanos(still.isEmpty() ? 0 : pause);
+      if (!still.isEmpty()) {
+        Deadline.pauseUnlessInterrupted(PAUSE.after(round));
+      }
     }
     return used;
   }

@@ -1,13 +1,12 @@
 package io.mycelium.persistence.h2.server;
 
+import io.mycelium.distribution.DurableFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -50,7 +49,7 @@ final class JournalBackup {
         backup.execute();
       }
       assemble(raw, directory, target);
-      force(target);
+      DurableFile.force(target);
       complete = true;
     } finally {
       Files.deleteIfExists(raw);
@@ -87,7 +86,7 @@ final class JournalBackup {
             OutputStream out = Files.newOutputStream(target)) {
           in.transferTo(out);
         }
-        force(target);
+        DurableFile.force(target);
       }
     }
   }
@@ -98,11 +97,5 @@ final class JournalBackup {
       throw new IOException("%s holds no %s".formatted(zip.getName(), name));
     }
     return entry;
-  }
-
-  private static void force(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      channel.force(true);
-    }
   }
 }

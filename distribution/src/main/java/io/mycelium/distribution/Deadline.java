@@ -1,0 +1,35 @@
+package io.mycelium.distribution;
+
+import java.time.Duration;
+
+/** A point on the monotonic clock. */
+public record Deadline(long nanos) {
+  /** The point that is this far ahead. */
+  public static Deadline after(Duration time) {
+    return new Deadline(System.nanoTime() + time.toNanos());
+  }
+
+  /** Sleeps where there is no event to wait for. */
+  public static void pause(Duration time) throws InterruptedException {
+    Thread.sleep(time);
+  }
+
+  /** The same, but an interrupt only ends the pause; the thread stays interrupted. */
+  public static void pauseUnlessInterrupted(Duration time) {
+    try {
+      pause(time);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Whether the point has passed. */
+  public boolean isOver() {
+    return left().isZero();
+  }
+
+  /** The time until the point; zero once it has passed. */
+  public Duration left() {
+    return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
+  }
+}
