@@ -131,6 +131,8 @@ final class OpenApiEndToEnd {
         .forEach(id -> call(id, node));
     call("explainInstance", node, NETWORK);
     call("explainResident", "agent");
+    call("listRows", "vm-manager", "machines");
+    call("listRows", "storage-management", "volumes");
   }
 
   private void others(String node) {

@@ -22,14 +22,24 @@ public record TaskLine(
    * @param index the index of the submission in the feed
    */
   public record Submission(
-      String task, long index, long timeMs, String kind, List<String> components) {}
+      String task,
+      long index,
+      long timeMs,
+      String kind,
+      List<String> components,
+      String operation) {}
 
   public static TaskLine of(TaskEvent.Submitted event, long index, long timeMs) {
     List<String> components =
         event.body().loads().stream().map(need -> need.component().value().intern()).toList();
     Submission submission =
         new Submission(
-            event.task().value(), index, timeMs, kindOf(event.body()), List.copyOf(components));
+            event.task().value(),
+            index,
+            timeMs,
+            kindOf(event.body()),
+            List.copyOf(components),
+            event.body().work().operation().intern());
     return new TaskLine(submission, "submitted", 0, "", "", timeMs);
   }
 

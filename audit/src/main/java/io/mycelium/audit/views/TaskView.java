@@ -2,9 +2,13 @@ package io.mycelium.audit.views;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.time.Instant;
@@ -29,7 +33,7 @@ public final class TaskView {
             line.node(),
             progress,
             line.reason());
-    return submitted(Resource.of(line.task(), summary), line);
+    return submitted(explained(Resource.of(line.task(), summary)), line);
   }
 
   /** A task as its entity describes it, with what only the log knows. */
@@ -73,11 +77,30 @@ public final class TaskView {
                     requires.isEmpty() ? null : requires,
                     notOn.isEmpty() ? null : notOn,
                     whyNot.isEmpty() ? null : whyNot));
+    shown = withStatus(explained(shown), task.status());
     if (task.result() == null) {
       return shown;
     }
     String text = EventView.ofBytes(task.result());
     boolean exact = Arrays.equals(text.getBytes(UTF_8), task.result());
     return shown.with(new TaskStatusFacts.Result(text, exact ? null : task.result()));
+  }
+
+  /** Adds the code and the plain message if the task has failed. */
+  private static Resource explained(Resource task) {
+    if (!task.text("state").equals("failed")) {
+      return task;
+    }
+    TaskFailure failure = TaskFailure.ofReason(task.text("reason"));
+    return task.with(new TaskStatusFacts.Failure(failure.code(), failure.message()));
+  }
+
+  private static Resource withStatus(Resource task, String status) {
+    try {
+      JsonNode fields = Json.MAPPER.readTree(status);
+      return fields.isObject() ? task.with(new TaskStatusFacts.Status(fields)) : task;
+    } catch (JsonProcessingException _) {
+      return task;
+    }
   }
 }

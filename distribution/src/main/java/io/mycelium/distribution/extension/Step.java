@@ -84,7 +84,7 @@ public record Step(String when, Action action, String hint) {
   public record Print(String sentence, String item, List<String> of, Map<String, String> facts)
       implements Action {}
 
-  /** Ends the command with the list {@code items} of the result, as a table. */
+  /** Ends the command with the result's list "items", as a table. */
   public record PrintItems(String item, List<String> columns) implements Action {}
 
   /**

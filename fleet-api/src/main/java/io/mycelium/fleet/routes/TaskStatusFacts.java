@@ -1,5 +1,6 @@
 package io.mycelium.fleet.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
 import java.time.Instant;
@@ -39,6 +40,15 @@ public sealed interface TaskStatusFacts extends ApiRecord {
 
   /** The result as text, and as bytes unless the text is exact. */
   record Result(String result, byte @Nullable [] resultBase64) implements TaskStatusFacts {}
+
+  /** The structured status of a running attempt that has published one. */
+  record Status(@Field(of = Object.class) JsonNode status) implements TaskStatusFacts {}
+
+  /** Why a failed task has failed. */
+  record Failure(
+      @Field("A stable code of the core or the component") String code,
+      @Field("The reason without exception classes and stack frames") String message)
+      implements TaskStatusFacts {}
 
   /** From its submission in the event log. */
   record Origin(String component, Instant submitted) implements TaskStatusFacts {}

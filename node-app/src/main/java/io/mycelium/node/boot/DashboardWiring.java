@@ -1,10 +1,12 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.node.api.actors.DeclaredTables;
 import io.mycelium.node.api.actors.JournalViews;
 import io.mycelium.node.api.actors.TaskBoard;
 import io.mycelium.node.api.actors.Timeline;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.http.TableRoutes;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.api.http.ViewRoutes;
 import io.mycelium.node.dashboard.LoginRoutes;
@@ -13,6 +15,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Wires the dashboard's pages, its login, and the views that it polls. */
@@ -38,12 +41,18 @@ final class DashboardWiring {
     Timeline timeline =
         new Timeline(proof.journal(), proof.audit(), InstantSource.system(), Timeline.CAPACITY);
     context.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), timeline::dropIfIdle);
+    Supplier<List<String>> up =
+        () -> context.reach().get().reachable().stream().map(NodeId::value).toList();
+    List<Route> tables =
+        TableRoutes.over(
+            new DeclaredTables(
+                context.registry()::log, context.entities(), proof.journal(), tasks, up));
     List<Route> views =
         ViewRoutes.over(
             new JournalViews(
                 proof.journal(), context.entities(), tasks, timeline, proof.proof()::read),
-            () -> context.reach().get().reachable().stream().map(NodeId::value).toList(),
+            up,
             remote::call);
-    return Stream.concat(login.routes().stream(), views.stream()).toList();
+    return Stream.of(login.routes(), views, tables).flatMap(List::stream).toList();
   }
 }

@@ -35,7 +35,7 @@ public final class DashboardProxy implements DashboardServer {
   /** The first parts that the pages use. The user's token may allow much more. */
   private static final List<String> FORWARDED =
       List.of(
-          "audit components each-node instances memory nodes releases task-counts tasks volumes whoami"
+          "audit components each-node extensions instances memory nodes releases task-counts tasks volumes whoami"
               .split(" "));
 
   private final HttpApi http;

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,12 @@ public final class TaskBoard {
           catchUp();
           return index.page(query);
         });
+  }
+
+  /** The listed tasks that pass a test, oldest first. */
+  synchronized List<TaskLine> select(Predicate<TaskLine> test) {
+    var _ = page(ListQuery.ALL.withLimit(1));
+    return index.all().stream().filter(test).toList();
   }
 
   synchronized Map<String, Long> countsByState() {

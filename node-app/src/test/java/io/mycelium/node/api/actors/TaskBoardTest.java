@@ -116,7 +116,8 @@ final class TaskBoardTest {
   void page_withoutALimit_keepsItsReleasedSizeAndAllOpenTasks() {
     TaskIndex index = new TaskIndex();
     for (int i = 0; i < 10_002; i++) {
-      var submission = new TaskLine.Submission("t" + i, i, i, "run-component", List.of("red"));
+      var submission =
+          new TaskLine.Submission("t" + i, i, i, "run-component", List.of("red"), "run");
       index.put(new TaskLine(submission, i == 0 ? "running" : "failed", 1, "", "", i));
     }
 
@@ -134,7 +135,7 @@ final class TaskBoardTest {
     // A line that the log does not have shows that the cache was used.
     TaskLine cached =
         new TaskLine(
-            new TaskLine.Submission("x", 1, 1, "k", List.of("red")), "failed", 1, "", "", 1);
+            new TaskLine.Submission("x", 1, 1, "k", List.of("red"), "run"), "failed", 1, "", "", 1);
     TaskCache cache = new TaskCache(directory.resolve("tasks.cache"));
 
     cache.write(

@@ -14,6 +14,7 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.node.api.FakeFleet;
+import io.mycelium.node.api.FleetTables;
 import io.mycelium.node.api.FleetViews;
 import io.mycelium.node.api.openapi.OpenApi;
 import io.mycelium.node.join.JoinRoutes;
@@ -36,6 +37,7 @@ final class OpenApiTest {
           Stream.of(
                   FakeRemote.routes(new FakeFleet().api()),
                   JoinRoutes.refusing(true),
+                  TableRoutes.over(FakeRemote.port(FleetTables.class, new FakeFleet().api())),
                   ViewRoutes.over(
                       FakeRemote.port(FleetViews.class, new FakeFleet().api()),
                       List::of,
