@@ -2,7 +2,9 @@ package io.mycelium.cli;
 
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.bundle.BundleCommand;
+import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.dashboard.DashboardCommand;
+import io.mycelium.cli.declared.DeclaredVerbs;
 import io.mycelium.cli.fleet.BackupCommand;
 import io.mycelium.cli.fleet.CacheCommand;
 import io.mycelium.cli.fleet.DescribeCommand;
@@ -39,8 +41,8 @@ import io.mycelium.cli.security.CertificateCommand;
 import io.mycelium.cli.security.PolicyCommand;
 import io.mycelium.cli.task.RunCommand;
 import io.mycelium.cli.task.TaskCommand;
-import io.mycelium.cli.vm.VmCommand;
-import io.mycelium.cli.volume.VolumeCommand;
+import io.mycelium.cli.vm.VmConsoleCommand;
+import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.OperatorWords;
@@ -51,7 +53,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -67,6 +72,8 @@ import picocli.CommandLine.TypeConversionException;
     mixinStandardHelpOptions = true,
     versionProvider = RootCommand.Versions.class)
 public final class RootCommand implements Callable<Integer> {
+  private static final Set<String> HELP = Set.of("-h", "--help");
+
   private static final List<Class<?>> VERBS =
       List.of(
           UpCommand.class,
@@ -87,8 +94,6 @@ public final class RootCommand implements Callable<Integer> {
           SecretCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,
-          VmCommand.class,
-          VolumeCommand.class,
           KeysCommand.class,
           BundleCommand.class,
           ReleaseCommand.class,
@@ -118,12 +123,34 @@ public final class RootCommand implements Callable<Integer> {
 
   /** The same with other sources of passphrases. */
   static CommandLine commandLine(PrivateKeys keys) {
-    return commandLine(keys, VERBS);
+    return withDeclared(commandLine(keys, VERBS), DeclaredVerbs.bundled());
+  }
+
+  /** Adds the declared verbs that are not taken, and sets up all commands alike. */
+  private static CommandLine withDeclared(CommandLine line, DeclaredVerbs declared) {
+    declared
+        .commands()
+        .forEach(
+            (verb, command) -> {
+              if (verb.equals(VmConsoleCommand.VERB)
+                  && !command.getSubcommands().containsKey("console")) {
+                command.addSubcommand(new VmConsoleCommand());
+              }
+              if (!line.getSubcommands().containsKey(verb)) {
+                line.addSubcommand(verb, command);
+              }
+            });
+    return setUp(line);
   }
 
   private static CommandLine commandLine(PrivateKeys keys, List<Class<?>> verbs) {
     CommandLine line = new CommandLine(new RootCommand(), new Commands(keys));
     verbs.forEach(line::addSubcommand);
+    return setUp(line);
+  }
+
+  /** Picocli applies these settings to the commands that it has at the time. */
+  private static CommandLine setUp(CommandLine line) {
     line.registerConverter(Path.class, new PathConverter());
     line.registerConverter(Duration.class, RootCommand::duration);
     line.setCaseInsensitiveEnumValuesAllowed(true);
@@ -150,8 +177,70 @@ public final class RootCommand implements Callable<Integer> {
 
   /** The same with other sources of passphrases. */
   static CommandLine commandLineFor(PrivateKeys keys, String... arguments) {
-    return commandLineOf(keys, arguments.length == 0 ? "" : arguments[0])
-        .orElseGet(() -> commandLine(keys));
+    return commandLineFor(keys, List::of, arguments);
+  }
+
+  /** The same with further built-in commands, which are only made if they may be needed. */
+  public static CommandLine commandLineFor(Supplier<List<Object>> more, String... arguments) {
+    return commandLineFor(PrivateKeys.ofProcess(), more, arguments);
+  }
+
+  private static CommandLine commandLineFor(
+      PrivateKeys keys, Supplier<List<Object>> more, String... arguments) {
+    String verb = arguments.length == 0 ? "" : arguments[0];
+    Optional<CommandLine> alone = commandLineOf(keys, verb);
+    if (alone.isPresent()) {
+      return alone.get();
+    }
+    boolean isBundled = BundledExtensions.ownerOf(verb).isPresent();
+    CommandLine line = commandLine(keys, isBundled ? List.of() : VERBS);
+    if (!isBundled) {
+      more.get().forEach(line::addSubcommand);
+    }
+    boolean isHelp =
+        verb.isEmpty()
+            || verb.equals("generate-completion")
+            || Stream.of(arguments).anyMatch(HELP::contains);
+    boolean isBuiltIn =
+        line.getSubcommands().containsKey(verb) && !verb.equals("generate-completion");
+    if (isBuiltIn || (verb.startsWith("-") && !isHelp)) {
+      return withDeclared(line, DeclaredVerbs.bundled());
+    }
+    FleetOptions fleet = fleetOf(arguments);
+    DeclaredVerbs declared = isHelp ? DeclaredVerbs.ofPrompt(fleet) : DeclaredVerbs.of(fleet);
+    boolean isKnown = withDeclared(line, declared).getSubcommands().containsKey(verb);
+    declared
+        .problem()
+        .filter(_ -> !isKnown && !isHelp)
+        .ifPresent(problem -> noteAfterUsage(line, problem));
+    return line;
+  }
+
+  /** The fleet that the arguments name. Wrong ones are reported when the command is parsed. */
+  private static FleetOptions fleetOf(String... arguments) {
+    FleetOptions fleet = new FleetOptions();
+    CommandLine lenient =
+        new CommandLine(fleet)
+            .setUnmatchedArgumentsAllowed(true)
+            .setUnmatchedOptionsArePositionalParams(true)
+            .setExpandAtFiles(false)
+            .registerConverter(Path.class, new PathConverter());
+    lenient.getCommandSpec().parser().collectErrors(true);
+    var _ = lenient.parseArgs(arguments);
+    return fleet;
+  }
+
+  private static void noteAfterUsage(CommandLine line, RefusedException problem) {
+    CommandLine.IParameterExceptionHandler usage = line.getParameterExceptionHandler();
+    line.setParameterExceptionHandler(
+        (e, arguments) -> {
+          int code = usage.handleParseException(e, arguments);
+          line.getErr()
+              .println(
+                  "The commands of components are unknown: "
+                      + TerminalText.line(String.valueOf(problem.getMessage())));
+          return code;
+        });
   }
 
   private static Optional<CommandLine> commandLineOf(PrivateKeys keys, String verb) {

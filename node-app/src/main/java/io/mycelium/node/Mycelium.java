@@ -15,6 +15,7 @@ import io.mycelium.machine.warden.NodeLog;
 import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.node.boot.BootstrapAgent;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,23 +56,32 @@ public final class Mycelium {
 
   /** Builds only the part of the command line that these arguments need. */
   static CommandLine commandLineFor(String... arguments) {
-    String verb = arguments.length == 0 ? "" : arguments[0];
-    return RootCommand.commandLineOf(verb).orElseGet(Mycelium::commandLine);
+    return RootCommand.commandLineFor(Mycelium::moreCommands, arguments);
   }
 
-  /** Builds the command line with all its commands. */
+  /** Builds the command line with all its commands, but without those of a fleet's components. */
   static CommandLine commandLine() {
-    CommandLine line =
-        RootCommand.commandLine()
-            .addSubcommand(new DevCommand(RootCommand::commandLine))
-            .addSubcommand(new DemoCommand(RootCommand::commandLine))
-            .addSubcommand(new StartupCacheCommand(RootCommand::commandLine));
-    for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
-      provider.commands(RootCommand::commandLine).forEach(line::addSubcommand);
-    }
-    if (!line.getSubcommands().containsKey(MissingBenchCommand.NAME)) {
-      line.addSubcommand(new MissingBenchCommand());
-    }
+    CommandLine line = RootCommand.commandLine();
+    moreCommands().forEach(line::addSubcommand);
     return line;
+  }
+
+  private static List<Object> moreCommands() {
+    List<CommandLine> provided = new ArrayList<>();
+    for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
+      provided.addAll(provider.commands(RootCommand::commandLine));
+    }
+    List<Object> commands =
+        new ArrayList<>(
+            List.of(
+                new DevCommand(RootCommand::commandLine),
+                new DemoCommand(RootCommand::commandLine),
+                new StartupCacheCommand(RootCommand::commandLine)));
+    commands.addAll(provided);
+    if (provided.stream()
+        .noneMatch(each -> each.getCommandName().equals(MissingBenchCommand.NAME))) {
+      commands.add(new MissingBenchCommand());
+    }
+    return commands;
   }
 }

@@ -15,6 +15,7 @@ import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.distribution.release.Extensions;
 import io.mycelium.distribution.release.Release;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,11 +29,17 @@ import org.jspecify.annotations.Nullable;
  * leases end with the promotion, and the slots then stay loaded like any idle slot.
  */
 final class Preloader {
+  /** A third party's component that does not load must not leave the fleet without sclerotia. */
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
   private static final Cause CAUSE = Cause.of("core:fleet", "preload");
 
   private final FleetPorts ports;
   private final ActorRef<LeaseReply> replyTo;
   private final Map<ComponentId, Lease> leases = new TreeMap<>();
+
+  private boolean isRequested;
+  private long requestedNanos;
 
   Preloader(FleetPorts ports, ActorRef<LeaseReply> replyTo) {
     this.ports = ports;
@@ -41,6 +48,10 @@ final class Preloader {
 
   /** Asks for the leases that are missing, and renews the others; may be repeated. */
   void request(PromotionStarted promotion) {
+    if (!isRequested) {
+      isRequested = true;
+      requestedNanos = ports.nanos().getAsLong();
+    }
     for (ComponentId component : missing()) {
       tell(
           promotion.node(),
@@ -63,14 +74,23 @@ final class Preloader {
         release(granted.lease());
       }
     }
-    return isCurrent && reply instanceof LeaseReply.Refused refused && !refused.retryable()
+    return isCurrent
+            && reply instanceof LeaseReply.Refused refused
+            && !refused.retryable()
+            && isFirstParty(reply.asked().component())
         ? Optional.of(
             "%s could not be loaded: %s".formatted(reply.asked().component(), refused.reason()))
         : Optional.empty();
   }
 
   boolean isDone() {
-    return missing().isEmpty();
+    boolean isPatient =
+        !isRequested || ports.nanos().getAsLong() - requestedNanos < PATIENCE.toNanos();
+    return missing().stream().noneMatch(component -> isPatient || isFirstParty(component));
+  }
+
+  private static boolean isFirstParty(ComponentId component) {
+    return BundledExtensions.of(component).isPresent();
   }
 
   List<String> loaded() {
@@ -91,6 +111,7 @@ final class Preloader {
   void finish() {
     leases.values().forEach(this::release);
     leases.clear();
+    isRequested = false;
   }
 
   private List<ComponentId> missing() {

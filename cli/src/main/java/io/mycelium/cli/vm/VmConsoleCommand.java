@@ -3,18 +3,22 @@ package io.mycelium.cli.vm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
-import io.mycelium.cli.output.Display;
+import io.mycelium.cli.declared.Rows;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Polling;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -33,7 +37,12 @@ import picocli.CommandLine.Spec;
     name = "console",
     description = "Prints the latest output of a machine's serial console.",
     mixinStandardHelpOptions = true)
-final class VmConsoleCommand implements Callable<Integer> {
+public final class VmConsoleCommand implements Callable<Integer> {
+  /** The verb of the declared commands to which this one is added. */
+  public static final String VERB = "vm";
+
+  private static final Duration POLL = Duration.ofMillis(100);
+
   /** Colours and cursor movements, which would otherwise be printed in escaped form. */
   private static final Pattern CONTROLS = Pattern.compile("\\r|\\e(\\[[0-9;?]*[A-Za-z]|c)");
 
@@ -44,7 +53,7 @@ final class VmConsoleCommand implements Callable<Integer> {
   @Mixin private final FleetOptions fleet = new FleetOptions();
   @Mixin private final OutputOptions output = new OutputOptions();
 
-  @Parameters(paramLabel = "NAME")
+  @Parameters(paramLabel = "NAME", description = "The machine.")
   private String name = "";
 
   @Option(
@@ -62,16 +71,22 @@ final class VmConsoleCommand implements Callable<Integer> {
   private String cursor = "";
 
   @Override
-  public Integer call() throws InterruptedException {
-    MachineTasks tasks =
-        new MachineTasks(fleet.client(), Display.of(spec), spec.commandLine().getErr());
-    Machine machine = tasks.named(name);
-    if (machine.node().isEmpty()) {
+  public Integer call() {
+    ComponentId component = BundledExtensions.ownerOf(VERB).orElseThrow();
+    Rows machines =
+        new Rows(
+            fleet.client(),
+            component,
+            BundledExtensions.of(component).orElseThrow().tables().getFirst());
+    JsonNode machine = machines.open(name);
+    String shown = machine.path("name").asText();
+    if (Names.fact(machine, "node").isEmpty()) {
       throw new RefusedException(
-          "machine %s waits for a node: %s".formatted(machine.name(), machine.detail()));
+          "machine %s waits for a node: %s".formatted(shown, Names.fact(machine, "detail")));
     }
+    String path = "/components/%s/machines/%s/console".formatted(component, Names.part(shown));
     typed.addAll(lines);
-    exchange(fleet.clientOfNode(machine.node()), machine);
+    exchange(fleet.clientOfNode(Names.fact(machine, "node")), path);
     if (follow) {
       Thread.ofPlatform()
           .daemon()
@@ -80,32 +95,30 @@ final class VmConsoleCommand implements Callable<Integer> {
                   new BufferedReader(new InputStreamReader(System.in, UTF_8))
                       .lines()
                       .forEach(typed::add));
-      follow(tasks, machine);
+      follow(machines, machine, path);
     }
     return ExitCodes.DONE;
   }
 
-  private void follow(MachineTasks tasks, Machine first) throws InterruptedException {
-    for (Machine machine = first;
-        !machine.isOver();
-        machine = Machine.of(tasks.task(first.task()))) {
+  private void follow(Rows machines, JsonNode first, String path) {
+    for (JsonNode machine = first;
+        !Rows.hasEnded(machine);
+        machine = machines.ofTask(Names.fact(first, "task"))) {
       try {
-        ApiClient host = fleet.clientOfNode(machine.node());
+        ApiClient host = fleet.clientOfNode(Names.fact(machine, "node"));
         while (!spec.commandLine().getOut().checkError()) {
-          exchange(host, machine);
-          MachineTasks.pause();
+          exchange(host, path);
+          Polling.pause(POLL);
         }
         return;
       } catch (RefusedException e) {
         // The machine is moving or has ended, which its task shows.
-        MachineTasks.pause();
+        Polling.pause(POLL);
       }
     }
   }
 
-  private void exchange(ApiClient host, Machine machine) {
-    String path =
-        "/components/vm-manager/machines/%s/console".formatted(Names.part(machine.name()));
+  private void exchange(ApiClient host, String path) {
     for (String line = typed.poll(); line != null; line = typed.poll()) {
       var _ = host.post(path, "text/plain", (line + "\n").getBytes(UTF_8));
     }

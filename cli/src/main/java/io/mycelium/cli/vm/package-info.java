@@ -1,4 +1,4 @@
-/** The {@code vm} commands. They submit and read tasks of the component {@code vm-manager}. */
+/** The console of a virtual machine, the one {@code vm} command that is not declared. */
 @NullMarked
 package io.mycelium.cli.vm;
 

@@ -54,4 +54,21 @@ final class ExtrasTest {
     assertThatThrownBy(() -> PLAIN.withExtras(new Extras(0, 0, List.of(), Map.of("get", ""))))
         .hasMessageContaining("'get', which is not an operation");
   }
+
+  @Test
+  void extension_survivesTheDeclarationAndTheManifest(@TempDir Path folder) throws IOException {
+    String json =
+        "{\r\n \"commands\": [{\"name\": \"put\", \"description\": \"Grüße\", \"run\": \"put\"}]}\r\n";
+    Declaration declared = PLAIN.withExtension(json);
+    Manifest manifest =
+        new PreparedBundle(
+                declared, Map.of("lib/a.jar", Files.writeString(folder.resolve("a"), "a")))
+            .sign(SigningKey.generate(new SecureRandom()), folder.resolve("a.bundle"));
+
+    assertThat(DeclarationJson.read(DeclarationJson.write(declared))).isEqualTo(declared);
+    assertThat(ManifestCodec.decode(ManifestCodec.encode(manifest)).declaration())
+        .isEqualTo(declared);
+    assertThatThrownBy(() -> PLAIN.withExtension(json.replace("\"put\"}", "\"get\"}")))
+        .hasMessage("'get' is none of the declared operations [put, status]");
+  }
 }

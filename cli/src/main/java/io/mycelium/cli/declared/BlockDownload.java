@@ -1,10 +1,10 @@
-package io.mycelium.cli.volume;
+package io.mycelium.cli.declared;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.DurableFile;
+import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
 import java.io.IOException;
@@ -12,67 +12,56 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 
-/** Saves a snapshot as a sparse raw image, which gets its name only when it is whole. */
-record SnapshotExport(VolumeTasks tasks) {
-  JsonNode save(String name, Path file) throws InterruptedException {
-    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-      throw new RefusedException("%s exists; name a new file".formatted(file));
-    }
-    JsonNode snapshot = tasks.run("export", Map.of("name", name));
-    // The resident keeps the component loaded during the transfer.
-    tasks.ensureResident();
+/**
+ * Saves a component's stream of blocks as a sparse file, which gets its name only when it is whole.
+ */
+final class BlockDownload {
+  private BlockDownload() {}
+
+  static void save(ApiClient client, String route, Path file, long size, LongConsumer progress) {
     Path draft = Path.of("%s.%s.partial".formatted(file.toAbsolutePath(), UUID.randomUUID()));
     draft.toFile().deleteOnExit();
     try {
       try {
-        download(snapshot, draft);
+        download(client, route, draft, size, progress);
         Files.move(draft, file);
         DurableFile.force(draft.resolveSibling(""));
       } finally {
         Files.deleteIfExists(draft);
       }
-      return snapshot;
     } catch (IOException e) {
       throw new RefusedException(
           "%s can't be written: %s".formatted(file, RefusedException.reason(e)), e);
     }
   }
 
-  private void download(JsonNode snapshot, Path draft) throws IOException {
-    long size = snapshot.path("size-bytes").asLong();
-    String node = snapshot.path("node").asText();
+  private static void download(
+      ApiClient client, String route, Path draft, long size, LongConsumer progress)
+      throws IOException {
     try (FileChannel out =
         FileChannel.open(draft, Set.of(CREATE_NEW, WRITE), DurableFile.OWNER_ONLY)) {
       var _ = out.write(ByteBuffer.allocate(1), size - 1);
-      Image image = new Image(out, tasks.progress(size));
+      Image image = new Image(out, progress);
       String cause = "it has ended too early";
       try {
-        tasks.fleet.clientOfNode(node).download(VolumeTasks.contentOf(snapshot), image);
+        client.download(route, image);
       } catch (UndecidedException e) {
         cause = String.valueOf(e.getMessage());
       }
       if (!image.isWhole) {
-        throw new RefusedException(
-            tasks
-                .output
-                .display()
-                .named(
-                    "the transfer has failed: %s; repeat it, and see the log of node %s, which reports a damaged snapshot"
-                        .formatted(cause, node)));
+        throw new RefusedException("the transfer has failed: " + cause);
       }
       out.force(true);
     }
   }
 
   /** Writes the blocks of the component's stream at their offsets; the node has checked them. */
-  static final class Image extends OutputStream {
+  private static final class Image extends OutputStream {
     private static final int PREAMBLE_BYTES = 40;
     private static final int HEADER_BYTES = 16;
 

@@ -1,0 +1,204 @@
+package io.mycelium.cli.declared;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.Display;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.cli.task.TaskWaiting;
+import io.mycelium.distribution.extension.Extension;
+import io.mycelium.distribution.extension.Scope;
+import io.mycelium.distribution.extension.Step;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.Polling;
+import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.UndecidedException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * Submits the tasks of a declared command, and waits for them.
+ *
+ * @param limit the value of {@code --timeout}
+ */
+record ComponentTasks(Extension extension, ApiClient client, CommandSpec command, Duration limit) {
+  /** Progress is shown only for a wait that is longer than this. */
+  static final Duration QUIET = Duration.ofSeconds(2);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /** An operation that keeps to the timeout itself gets this much more, to be placed and loaded. */
+  private static final Duration MARGIN = Duration.ofMinutes(2);
+
+  /** How long no node may be eligible before a task with options is given up. */
+  private static final Duration PLACEMENT_LIMIT = Duration.ofSeconds(3);
+
+  private static final Pattern ROW_NAME = Pattern.compile("[a-z0-9-]{1,63}");
+
+  Rows rows(String table) {
+    return new Rows(client, extension.component(), extension.table(table).orElseThrow());
+  }
+
+  /** Runs an operation, and returns its result: JSON, or else text. */
+  Object run(Step.Run step, Scope scope) throws InterruptedException {
+    String name = "%.80s".formatted(extension.verb() + "-" + step.operation()).replace('$', '-');
+    TaskId id = new TaskId(name + "-" + UUID.randomUUID());
+    Task task = submit(id, step, scope, QUIET);
+    if (!task.hasEnded()) {
+      if (!scope.texts(step.options()).isEmpty()) {
+        requirePlaced(id, "task");
+      }
+      task = await(id, step.input().containsValue("{timeout}"));
+    }
+    if (!task.hasSucceeded()) {
+      String message = Names.fact(task.json(), "message");
+      throw new RefusedException(
+          message.isEmpty()
+              ? "task %s is %s: %s"
+                  .formatted(id, task.state(), Display.withoutFrames(task.reason()))
+              : message);
+    }
+    try {
+      return Objects.requireNonNullElse(Json.MAPPER.readValue(task.result(), Object.class), "");
+    } catch (IOException _) {
+      return new String(task.result(), UTF_8);
+    }
+  }
+
+  private Task await(TaskId id, boolean limitsItself) throws InterruptedException {
+    try {
+      return new Task(
+          new TaskWaiting(limitsItself ? limit.plus(MARGIN) : limit, command)
+              .await(client, id, command.commandLine().getErr()));
+    } catch (RefusedException late) {
+      if (limitsItself && !(late instanceof UndecidedException)) {
+        cancel(id.value());
+        throw new UndecidedException(late.getMessage() + "; it was cancelled", late);
+      }
+      throw late;
+    }
+  }
+
+  /** Submits the task of a new row, and returns the row. */
+  JsonNode start(Step.Start step, Scope scope) {
+    Rows rows = rows(step.table());
+    String item = rows.table().item();
+    String name = scope.text(step.name());
+    if (!ROW_NAME.matcher(name).matches()) {
+      throw new RefusedException(
+          "the name '%s' is not 1 to 63 lower-case letters, digits and hyphens".formatted(name));
+    }
+    List<JsonNode> earlier = rows.named(name);
+    if (!earlier.stream().allMatch(Rows::hasEnded)) {
+      throw new RefusedException(
+          "%s %s already runs; stop it, or choose another name".formatted(item, name));
+    }
+    // Old tasks leave the table but keep their ids, and a taken id would answer with its task.
+    FleetClient fleet = new FleetClient(client);
+    TaskId id =
+        Stream.iterate(earlier.size() + 1, run -> run + 1)
+            .map(run -> new TaskId("%s.%s.%d".formatted(extension.verb(), name, run)))
+            .filter(each -> fleet.task(each).filter(Task::hasEnded).isEmpty())
+            .findFirst()
+            .orElseThrow();
+    if (fleet.task(id).isPresent()) {
+      throw new RefusedException(
+          "%s %s already runs; stop it, or choose another name".formatted(item, name));
+    }
+    var _ = submit(id, step.task(), scope, Duration.ZERO);
+    requirePlaced(id, item);
+    return rows.ofTask(id.value());
+  }
+
+  private Task submit(TaskId id, Step.Run step, Scope scope, Duration wait) {
+    String component =
+        step.kind().equals(Extension.USUAL_KIND) ? extension.component().value() : "";
+    byte[] input = Json.write(scope.object(step.input())).getBytes(UTF_8);
+    try {
+      return new FleetClient(client)
+          .run(
+              new TaskSubmission(
+                  id,
+                  step.kind(),
+                  component,
+                  "*",
+                  step.operation(),
+                  input,
+                  scope.texts(step.options())),
+              wait);
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    } catch (RefusedException e) {
+      throw ApiError.NOT_FOUND.caused(e) && !extension.install().isEmpty()
+          ? new RefusedException(e.getMessage() + "; " + extension.install(), e)
+          : e;
+    }
+  }
+
+  void cancel(String task) {
+    new FleetClient(client).cancel(new TaskId(task));
+  }
+
+  /** Cancels a task for which no node is eligible, and throws with the reasons. */
+  private void requirePlaced(TaskId id, String item) {
+    long end = System.nanoTime() + PLACEMENT_LIMIT.toNanos();
+    while (true) {
+      JsonNode whyNot =
+          new FleetClient(client).await(id, Duration.ZERO).json().at("/facts/why-not");
+      if (whyNot.isEmpty()) {
+        return;
+      }
+      if (System.nanoTime() - end > 0) {
+        cancel(id.value());
+        throw new RefusedException(
+            whyNot
+                .propertyStream()
+                .map(each -> each.getKey() + ": " + each.getValue().asText())
+                .collect(Collectors.joining("; ", "no node can run the %s; ".formatted(item), "")));
+      }
+      Polling.pause(POLL);
+    }
+  }
+
+  /** Reads a row until it meets the condition, its task has ended, or the time is over. */
+  void await(Rows rows, String task, Duration patience, Predicate<JsonNode> condition) {
+    long start = System.nanoTime();
+    String shown = "";
+    while (true) {
+      JsonNode row = rows.ofTask(task);
+      long waited = System.nanoTime() - start;
+      if (condition.test(row) || Rows.hasEnded(row) || waited > patience.toNanos()) {
+        return;
+      }
+      String line = (Names.fact(row, "state") + " " + Names.fact(row, "detail")).strip();
+      if (waited > QUIET.toNanos() && !line.equals(shown)) {
+        shown = line;
+        progress(line);
+      }
+      Polling.pause(POLL);
+    }
+  }
+
+  void progress(String line) {
+    command
+        .commandLine()
+        .getErr()
+        .printf("%s%n", TerminalText.line(Display.of(command).message(line)))
+        .flush();
+  }
+}

@@ -1,0 +1,130 @@
+package io.mycelium.cli.declared;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.distribution.extension.BundledExtensions;
+import io.mycelium.distribution.extension.Command;
+import io.mycelium.distribution.extension.Extension;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.WardenException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * The extensions that give the command line further verbs.
+ *
+ * @param problem why the fleet's extensions are missing, if it was asked in vain
+ */
+public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedException> problem) {
+  /** Help and completion do not wait longer for a fleet. */
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  /** Those of the installation. */
+  public static DeclaredVerbs bundled() {
+    return new DeclaredVerbs(BundledExtensions.all(), Optional.empty());
+  }
+
+  /** Those of a fleet, and those of the installation for components that it has not published. */
+  public static DeclaredVerbs of(FleetOptions fleet) {
+    try {
+      Map<String, Extension> all = new TreeMap<>();
+      BundledExtensions.all().forEach(each -> all.put(each.component().value(), each));
+      for (JsonNode item : fleet.client().get("/v1/extensions").path("items")) {
+        read(item).ifPresent(each -> all.put(each.component().value(), each));
+      }
+      return new DeclaredVerbs(List.copyOf(all.values()), Optional.empty());
+    } catch (WardenException e) {
+      return failed(new RefusedException(OperatorWords.of(e), e));
+    } catch (RefusedException e) {
+      return failed(
+          ApiError.NOT_FOUND.caused(e)
+              ? new RefusedException(
+                  "the node runs an older version, which has no commands of components; name an upgraded node with --node or --url, or use the command line of that version",
+                  e)
+              : e);
+    }
+  }
+
+  /** The same for help, which a silent fleet must not hold up. */
+  public static DeclaredVerbs ofPrompt(FleetOptions fleet) {
+    return CompletableFuture.supplyAsync(
+            () -> of(fleet), work -> Thread.ofPlatform().daemon().start(work))
+        .completeOnTimeout(
+            failed(new RefusedException("the fleet does not answer")),
+            PATIENCE.toMillis(),
+            TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  private static DeclaredVerbs failed(RefusedException problem) {
+    return new DeclaredVerbs(BundledExtensions.all(), Optional.of(problem));
+  }
+
+  /** Empty for an extension that only a later version reads. */
+  private static Optional<Extension> read(JsonNode item) {
+    try {
+      return Optional.of(
+          Extension.parse(
+              new ComponentId(item.path("name").asText()),
+              Json.write(item.at("/facts/extension"))));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * The commands, by verb. A verb that the installation has given to one component is no other's.
+   */
+  public Map<String, CommandLine> commands() {
+    Map<String, CommandLine> commands = new TreeMap<>();
+    for (Extension each : extensions) {
+      if (!each.commands().isEmpty()
+          && BundledExtensions.ownerOf(each.verb()).stream().allMatch(each.component()::equals)) {
+        commands.put(each.verb(), group(each));
+      }
+    }
+    return commands;
+  }
+
+  private CommandLine group(Extension extension) {
+    CommandLine group = new CommandLine(new Group());
+    group
+        .getCommandSpec()
+        .name(extension.verb())
+        .usageMessage()
+        .description(DeclaredCommand.literal(extension.description()));
+    for (Command command : extension.commands()) {
+      group.addSubcommand(
+          command.name(), new DeclaredCommand(extension, command, problem).commandLine());
+    }
+    return group;
+  }
+
+  /** A verb without one of its commands. */
+  @CommandLine.Command(mixinStandardHelpOptions = true)
+  private static final class Group implements Runnable {
+    @CommandLine.Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+      throw new ParameterException(
+          spec.commandLine(),
+          "missing command: " + String.join(", ", new TreeSet<>(spec.subcommands().keySet())));
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.mycelium.cli.declared;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.cli.client.Names;
+import io.mycelium.distribution.extension.Table;
+import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.UndecidedException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads the rows of a declared table. */
+public record Rows(ApiClient client, ComponentId component, Table table) {
+  /** The rows, and with {@code ended} also those of tasks that have ended. */
+  List<JsonNode> all(boolean ended) {
+    return read("all=" + ended);
+  }
+
+  /** The rows of this name or task, ended or not. */
+  List<JsonNode> named(String name) {
+    return read("all=true&row=" + Names.part(name));
+  }
+
+  /** The row of this name whose task has not ended. */
+  public JsonNode open(String name) {
+    return named(name).stream()
+        .filter(row -> !hasEnded(row))
+        .findFirst()
+        .orElseThrow(
+            () -> new RefusedException("no %s named '%s' runs".formatted(table.item(), name)));
+  }
+
+  /** The row of a task as it is now. */
+  public JsonNode ofTask(String task) {
+    return named(task).stream()
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new UndecidedException(
+                    "the fleet shows no %s for task %s".formatted(table.item(), task)));
+  }
+
+  /** Whether a row's task has ended. */
+  public static boolean hasEnded(JsonNode row) {
+    return row.at("/facts/ended").asBoolean();
+  }
+
+  private List<JsonNode> read(String query) {
+    List<JsonNode> rows = new ArrayList<>();
+    String cursor = "";
+    do {
+      JsonNode page =
+          client.get(
+              "/v1/components/%s/tables/%s?%s%s"
+                  .formatted(
+                      component,
+                      table.name(),
+                      query,
+                      cursor.isEmpty() ? "" : "&cursor=" + Protocol.encode(cursor)));
+      page.path("items").forEach(rows::add);
+      cursor = page.path("next").asText();
+    } while (!cursor.isEmpty());
+    return rows;
+  }
+}
