@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -133,6 +134,9 @@ final class DeclaredCommand implements Callable<Integer> {
   }
 
   private Optional<Object> value(Command.Option option, @Nullable Object given) {
+    if (option.type() == Command.Type.FLAG) {
+      return Optional.of(Objects.requireNonNullElse(given, false));
+    }
     if (given == null) {
       return Optional.of(option.absent())
           .filter(text -> !text.isEmpty())

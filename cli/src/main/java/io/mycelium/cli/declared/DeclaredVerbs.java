@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.fleet.routes.ExtensionsApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
     try {
       Map<String, Extension> all = new TreeMap<>();
       BundledExtensions.all().forEach(each -> all.put(each.component().value(), each));
-      for (JsonNode item : fleet.client().get("/v1/extensions").path("items")) {
+      for (JsonNode item : fleet.client().json(ExtensionsApi.LIST_EXTENSIONS.at()).path("items")) {
         read(item).ifPresent(each -> all.put(each.component().value(), each));
       }
       return new DeclaredVerbs(List.copyOf(all.values()), Optional.empty());
