@@ -2,25 +2,25 @@ package io.mycelium.cli.declared;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.ComponentId;
-import io.mycelium.cli.client.Names;
 import io.mycelium.distribution.extension.Table;
-import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.ExtensionsApi;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Reads the rows of a declared table. */
 public record Rows(ApiClient client, ComponentId component, Table table) {
   /** The rows, and with {@code ended} also those of tasks that have ended. */
   List<JsonNode> all(boolean ended) {
-    return read("all=" + ended);
+    return read(Map.of("all", Boolean.toString(ended)));
   }
 
   /** The rows of this name or task, ended or not. */
   List<JsonNode> named(String name) {
-    return read("all=true&row=" + Names.part(name));
+    return name.isBlank() ? List.of() : read(Map.of("all", "true", "row", name));
   }
 
   /** The row of this name whose task has not ended. */
@@ -47,18 +47,16 @@ public record Rows(ApiClient client, ComponentId component, Table table) {
     return row.at("/facts/ended").asBoolean();
   }
 
-  private List<JsonNode> read(String query) {
+  private List<JsonNode> read(Map<String, String> query) {
     List<JsonNode> rows = new ArrayList<>();
     String cursor = "";
     do {
       JsonNode page =
-          client.get(
-              "/v1/components/%s/tables/%s?%s%s"
-                  .formatted(
-                      component,
-                      table.name(),
-                      query,
-                      cursor.isEmpty() ? "" : "&cursor=" + Protocol.encode(cursor)));
+          client.json(
+              ExtensionsApi.LIST_ROWS
+                  .at(component, table.name())
+                  .query(query)
+                  .query("cursor", cursor.isEmpty() ? null : cursor));
       page.path("items").forEach(rows::add);
       cursor = page.path("next").asText();
     } while (!cursor.isEmpty());
