@@ -79,6 +79,8 @@ public final class Records {
       case ApiRecord record -> fields(record);
       case Instant time -> time.toString();
       case byte[] bytes -> Base64.getEncoder().encodeToString(bytes);
+      case JsonNode json when json.isContainerNode() ->
+          Json.MAPPER.convertValue(json, Object.class);
       case List<?> items -> items.stream().map(Records::plain).toList();
       case Map<?, ?> map -> {
         Map<Object, Object> entries = new LinkedHashMap<>();
