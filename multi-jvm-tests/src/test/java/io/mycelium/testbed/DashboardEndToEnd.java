@@ -221,7 +221,7 @@ final class DashboardEndToEnd {
     fleet
         .tasks()
         .submit(
-            TaskOrder.ofKind("host-virtual-machine", "start")
+            TaskOrder.ofKind("host-virtual-machine", "host")
                 .withId("vm.db.1")
                 .withOption("zone", "east"));
     new WrittenComponent("greeter", "1.1.0", GREETER, "", "", "").publish(fleet);
@@ -242,8 +242,17 @@ final class DashboardEndToEnd {
     look("submit?component=network-services", "monitor.sample");
     look("machines", "db", "waiting");
     look("volumes", "data", "healthy", "64 MiB", "node-3");
+    showsTheTableOfAThirdParty();
     look("audit?at=" + beforeTheLoss, "Zone north", "intact");
     look("why/tasks/web", "was placed on node-2");
+  }
+
+  private void showsTheTableOfAThirdParty() throws IOException {
+    new WrittenComponent("hello", "1.0.0", "", "", "", "")
+        .publish(fleet, fleet.projectHome().resolve("components/template/target/bundle"));
+    verbs.done("hello", "greet", "<i>Ada</i>");
+    look("tables/hello/greetings", "Greetings", "Person", "<i>Ada</i>");
+    browser.await("nav", "Greetings");
   }
 
   /** Saves screenshots, and checks that a narrow page does not scroll sideways. */

@@ -185,7 +185,7 @@ final class KubeVirtController {
           }
         }
       } catch (KubernetesClientException e) {
-        task.progress(0, "unknown; " + explained(e));
+        new MachineStatus("unknown", explained(e)).publish(task);
         reconnect();
       } catch (UncheckedIOException e) {
         task.log(String.valueOf(e.getMessage()));
@@ -206,8 +206,7 @@ final class KubeVirtController {
     GenericKubernetesResource applied =
         wanted.fieldManager(MANAGER).forceConflicts().serverSideApply();
     String state = status(applied, "printableStatus").orElse("pending").toLowerCase(Locale.ROOT);
-    task.progress(
-        0, "%s; KubeVirt, namespace %s%s".formatted(state, namespace, complaint(applied)));
+    new MachineStatus(state, "KubeVirt, namespace " + namespace + complaint(applied)).publish(task);
     return state;
   }
 

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** One attempt of a machine's task under QEMU: finds or starts the guest, and reports on it. */
 final class VmLifecycleManager {
@@ -43,7 +42,7 @@ final class VmLifecycleManager {
   private Deadline refused = Deadline.after(NEWS_DELAY.plus(RETRY));
   private List<NodeId> preferred = List.of();
   private Deadline nextReport = Deadline.now();
-  private String reported = "";
+  private MachineStatus reported = new MachineStatus("", "");
   private String logged = "";
   private int unanswered;
 
@@ -63,7 +62,7 @@ final class VmLifecycleManager {
    * @param on the node of the first boot; empty for any
    */
   String run(String on) throws IOException, InterruptedException {
-    report("starting");
+    report("starting", "");
     while (!task.cancelled()) {
       try {
         Optional<String> off = step(on);
@@ -71,7 +70,7 @@ final class VmLifecycleManager {
           return off.get();
         }
       } catch (UncheckedIOException e) {
-        report("waiting; " + e.getMessage());
+        report("waiting", e.getMessage());
         Deadline.pause(RETRY);
       }
     }
@@ -108,7 +107,7 @@ final class VmLifecycleManager {
             && facilities.folders().hasProcess(machine.owner().id());
     switch (Recovery.of(machine, self, members, runsHere)) {
       case Recovery.AwaitAdoption() -> {
-        report("running; waits for the previous version of vm-manager to unload");
+        report("running", "waits for the previous version of vm-manager to unload");
         Deadline.pause(POLL.multipliedBy(5));
       }
       case Recovery.Follow(NodeId host) -> follow(machine, host);
@@ -154,7 +153,7 @@ final class VmLifecycleManager {
     try {
       return machines.boot(task.task(), text, Optional.of(machine));
     } catch (MachineException e) {
-      report("waiting; " + MachineException.textOf(e));
+      report("waiting", MachineException.textOf(e));
       Deadline.pause(RETRY);
       return Optional.empty();
     }
@@ -192,13 +191,14 @@ final class VmLifecycleManager {
             .anyMatch(it -> it.node().equals(host) && it.reachable());
     if (spec.isBoundToItsNode() || !answers || !refused.isOver()) {
       report(
-          "waiting; for node %s, which has its %s"
+          "waiting",
+          "for node %s, which has its %s"
               .formatted(host.value(), spec.isBoundToItsNode() ? "writable disk" : "guest"));
       Deadline.pause(POLL.multipliedBy(5));
       return;
     }
     // The host is drained, so the guest comes here.
-    report("migrating");
+    report("migrating", "");
     var request =
         new Requests.Request(task.task(), task.task(), "migrate", self.value(), FETCH_LIMIT);
     try {
@@ -215,15 +215,15 @@ final class VmLifecycleManager {
   }
 
   private void resume(MachineRecord machine, String replica) throws InterruptedException {
-    if (!reported.startsWith("waiting")) {
-      report("resuming");
+    if (!reported.state().equals("waiting")) {
+      report("resuming", "");
     }
     try {
       machines.resume(machine, replica, false);
     } catch (MachineException e) {
       log("the replica on this node can't resume the machine: " + MachineException.textOf(e));
       if (Files.isDirectory(facilities.folders().of(replica))) {
-        report("waiting; " + MachineException.textOf(e));
+        report("waiting", MachineException.textOf(e));
         Deadline.pause(RETRY);
       } else {
         var _ =
@@ -237,7 +237,7 @@ final class VmLifecycleManager {
     for (NodeId node : nodes) {
       moveTo(node);
     }
-    report("waiting; for a node with a replica to take the task; see 'mycelium get nodes'");
+    report("waiting", "for a node with a replica to take the task; see 'mycelium get nodes'");
     Deadline.pause(RETRY);
   }
 
@@ -297,8 +297,7 @@ final class VmLifecycleManager {
               ? problem
               : machine.origin()
                   + (throttle > 0 ? ", slowed by %d %% for its replicas".formatted(throttle) : "");
-      String replicas = nodes.stream().map(NodeId::value).collect(Collectors.joining(" "));
-      report(machine.state() + (nodes.isEmpty() ? "" : "; replicas: " + replicas) + "; " + note);
+      report(new MachineStatus(machine.state(), nodes, note));
       if (!problem.isEmpty()) {
         log(problem);
       }
@@ -310,12 +309,15 @@ final class VmLifecycleManager {
     }
   }
 
-  /** The commands read the form {@code STATE[; replicas: NODE...][; NOTE]}. */
-  private void report(String status) {
+  private void report(String state, String detail) {
+    report(new MachineStatus(state, detail));
+  }
+
+  private void report(MachineStatus status) {
     if (!status.equals(reported) || nextReport.isOver()) {
       reported = status;
       nextReport = Deadline.after(RETRY);
-      task.progress(0, status);
+      status.publish(task);
     }
   }
 

@@ -6,16 +6,15 @@ import { componentView, componentsView } from './components.js';
 import { fleetView, nodeView } from './fleet.js';
 import { capital, learnNames, localTime, named, nodeName } from './format.js';
 import { loginView } from './login.js';
-import { machinesView } from './machines.js';
 import { render } from './preact.js';
 import { readRoute, route } from './route.js';
 import { Pending, factsOf, forget, onRedraw, redraw, trouble, watch } from './store.js';
 import { submitView } from './submit.js';
+import { declaredTables, extensions, tableView, unknownView } from './tables.js';
 import { taskView } from './task.js';
 import { tasksView } from './tasks.js';
 import { transfersView } from './transfers.js';
 import { el, empty, header, link, loading, notice } from './ui.js';
-import { volumesView } from './volumes.js';
 import { whyView } from './why.js';
 
 const NAVIGATION = [
@@ -23,8 +22,6 @@ const NAVIGATION = [
   ['components', 'Components', 'M12 3l8 4.5v9L12 21l-8-4.5v-9zM4 7.5l8 4.5 8-4.5M12 12v9'],
   ['transfers', 'Transfers', 'M8 4v16m-4-4 4 4 4-4M16 20V4m-4 4 4-4 4 4'],
   ['tasks', 'Tasks', 'M11 6h9M11 12h9M11 18h9M3.5 6l1.5 1.5L7.5 5M3.5 12l1.5 1.5L7.5 11M4 18h3'],
-  ['machines', 'Virtual machines', 'M3 5h18v11H3zM8 20h8M12 16v4'],
-  ['volumes', 'Volumes', 'M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0'],
   ['audit', 'Audit', 'M4 12a8 8 0 1 0 2.5-5.8L4 8.5M4 4v4.5h4.5M12 8v4l3 2'],
 ];
 
@@ -36,21 +33,19 @@ const VIEWS = new Map(Object.entries({
   transfers: ['transfers', transfersView],
   tasks: ['tasks', tasksView, taskView],
   submit: ['tasks', submitView],
-  machines: ['machines', machinesView],
-  volumes: ['volumes', volumesView],
   audit: ['audit', auditView],
   why: ['audit', auditView, whyView],
 }));
 
+const TABLE_ICON = 'M4 5h16v14H4zM4 10h16M10 10v9';
 const THEMES = ['system', 'light', 'dark'];
 let answeredAt = Date.now();
 let focusWanted = false;
 
 function content([, list, single] = []) {
-  const view = route.parts.length > 1 ? single : list;
+  const view = (route.parts.length > 1 ? single : list) ?? unknownView;
   try {
-    return view ? view(...route.parts.slice(1))
-      : [header('Not found'), empty('There is no such view', link('#/fleet', 'Go to the fleet'))];
+    return view(...route.parts.slice(1));
   } catch (error) {
     if (error instanceof Pending) {
       return loading();
@@ -86,12 +81,13 @@ async function leave() {
   redraw();
 }
 
-function sidebar(current, { data: who, error }) {
+function sidebar(current, { data: who, error }, tables) {
+  const entries = [...NAVIGATION, ...tables.map((is) => [is.address, is.title, TABLE_ICON])];
   return el('aside',
     el('a.brand', { href: '#/fleet' }, el('img', { src: 'icon.svg', alt: '' }), 'Mycelium'),
-    el('nav', { 'aria-label': 'Views' }, NAVIGATION.map(([name, title, icon]) =>
+    el('nav', { 'aria-label': 'Views' }, entries.map(([name, title, icon]) =>
       el('a', { href: `#/${name}`, 'aria-current': name === current ? 'page' : undefined },
-        el('svg', { viewBox: '0 0 24 24', 'aria-hidden': true }, el('path', { d: icon })), title))),
+        el('svg', { viewBox: '0 0 24 24', 'aria-hidden': true }, el('path', { d: icon })), el('span', title)))),
     el('footer',
       el('span.connection', el('span.dot', { class: error ? 'bad' : 'good' }), error ? 'Reconnecting' : 'Live'),
       who && el('span.user', who.name, el('span.muted', ` · ${who.role.toLowerCase()}`)),
@@ -102,11 +98,15 @@ function shell() {
   const who = whoami();
   // A view that shows the nodes asks for them more often.
   learnNames(factsOf(watch('/v1/nodes', { every: 15_000 }).data));
-  const views = VIEWS.get(route.parts[0] ?? 'fleet');
+  const tables = declaredTables(extensions().data);
+  const address = route.parts.join('/');
+  const declared = tables.find((is) => is.address === address);
+  const show = () => tableView(declared);
+  const views = VIEWS.get(route.parts[0] ?? 'fleet') ?? (declared && [address, show, show]);
   const shown = content(views);
   return el('.shell',
     el('button.skip', { onClick: focusHeading }, 'Skip to the content'),
-    sidebar(views?.[0], who),
+    sidebar(views?.[0], who, tables),
     el('main', el('.banner', { role: 'alert' }, banner(who.error)), el('', { key: route.base }, shown)));
 }
 

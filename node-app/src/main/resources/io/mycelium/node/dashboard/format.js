@@ -64,5 +64,5 @@ export const named = (text, other = shortId) =>
   text.replace(/(\b[Nn]ode (?:peer:)?)?\b([0-9a-f]{64})\b/g, (_, prefix, id) =>
     nodeNames.get(id) ?? (prefix ?? '') + other(id));
 
-/** The first line of a reason, without the class of an exception that has a message. */
-export const headline = (reason) => named(reason.split('\n', 1)[0]).replace(/^(\w+\.)+[\w$]+(Exception|Error): /, '');
+/** The first line of a reason, without the code or the class of an exception that has a message. */
+export const headline = (reason) => named(reason.split('\n', 1)[0]).replace(/^((\w+\.)+[\w$]+(Exception|Error):|\[[a-z0-9-]+]) /, '');

@@ -1,16 +1,18 @@
 package io.mycelium.storage.volume;
 
+import io.mycelium.api.TaskFailedException;
 import io.mycelium.support.Fields;
+import java.util.Locale;
 
 /** A refusal or failure whose message is written for the operator; it has no stack trace. */
-public final class VolumeException extends RuntimeException {
+public final class VolumeException extends TaskFailedException {
   private static final long serialVersionUID = 1;
 
   /** Reads JSON objects: an absent field is empty, and a wrong one is {@link Reason#INVALID}. */
   public static final Fields.Rules FIELDS =
       new Fields.Rules(true, message -> new VolumeException(Reason.INVALID, message));
 
-  /** Why an operation was not done. */
+  /** Why an operation was not done; in lower case with hyphens, the code of its task. */
   public enum Reason {
     /** The request is malformed. */
     INVALID,
@@ -34,8 +36,13 @@ public final class VolumeException extends RuntimeException {
 
   /** The message names the value, the limit and the remedy. */
   public VolumeException(Reason reason, String message) {
-    super(message, null, false, false);
+    super(reason.name().toLowerCase(Locale.ROOT).replace('_', '-'), message);
     this.reason = reason;
+  }
+
+  @Override
+  public synchronized Throwable fillInStackTrace() {
+    return this;
   }
 
   /** Why the operation was not done. */
