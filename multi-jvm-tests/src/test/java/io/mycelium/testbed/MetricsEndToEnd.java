@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -125,13 +126,20 @@ final class MetricsEndToEnd {
   void metrics_areThoseOfThePage_andPromtoolFaultsOnlyOlderNames() throws Exception {
     String metrics = api.text("/metrics");
     String text = Files.readString(page);
-    String tables = text.substring(text.indexOf("| Area"), text.indexOf("## Metrics of comp"));
-    Set<String> told = found("`(\\w+)`", tables);
-    Set<String> served = found("# TYPE mycelium_(\\w+)", metrics);
-    assertThat(told).containsAll(served);
-    // These need a budget, a lying peer or a loaded component.
-    told.removeIf(name -> name.matches("source_budget.*|peer_quarantined|slot_memory_bytes"));
-    assertThat(served).containsAll(told);
+    String tables =
+        text.substring(text.indexOf("These are served"), text.indexOf("## Metrics of c"));
+    String current =
+        text.replaceFirst(
+            "(?s)(?<=<!-- generated: metrics -->\n).*?(?=<!-- end -->)",
+            Matcher.quoteReplacement(table(metrics, found("(?m)^\\| `(\\w+)`", tables))));
+    if (Boolean.getBoolean("test.docs.write")) {
+      Files.writeString(page, current);
+    }
+    assertThat(Files.readString(page))
+        .as("rewrite the page with: ./mycelium test --suite metrics -Dtest.docs.write")
+        .isEqualTo(current);
+    assertThat(found("# TYPE mycelium_(\\w+)", metrics))
+        .containsAll(found("(?m)^\\| `(\\w+)` \\| `", tables));
 
     Files.writeString(work.resolve("metrics.txt"), metrics);
     String faults = shell.run("promtool check metrics < metrics.txt").output();
@@ -193,6 +201,26 @@ final class MetricsEndToEnd {
       fleet.up();
     }
     awaitLines("mycelium_journal_available 1.0");
+  }
+
+  /** The families of a scrape as a table, without those that the page lists apart. */
+  private static String table(String metrics, Set<String> listedApart) {
+    StringBuilder table =
+        new StringBuilder("\n| Metric | Type | Labels | Meaning |\n| --- | --- | --- | --- |\n");
+    Matcher family =
+        Pattern.compile("# HELP mycelium_(\\w+) (.*)\n# TYPE \\w+ (\\w+)\n((?:[^#].*\n)*)")
+            .matcher(metrics);
+    while (family.find()) {
+      if (!listedApart.contains(family.group(1))) {
+        Set<String> labels = found("[{,](\\w+)=\"", family.group(4));
+        labels.remove("le");
+        table.append(
+            "| `%s` | %s | %s | %s |\n"
+                .formatted(
+                    family.group(1), family.group(3), String.join(", ", labels), family.group(2)));
+      }
+    }
+    return table + "\n";
   }
 
   private void assertQueries(NodeApi prometheus) throws IOException {
