@@ -14,6 +14,7 @@ public record StoredValue(KeyValueStore store, String key) {
    * @param change gets no bytes for an absent key; if it returns its argument, nothing is written
    * @return the new value; empty if every attempt met a conflict
    */
+  @SuppressWarnings("ReferenceEquality") // A copy with equal bytes is written.
   public Optional<byte[]> update(int attempts, UnaryOperator<byte[]> change) {
     for (int i = 0; i < attempts; i++) {
       Optional<Entry> entry = store.get(key);

@@ -70,7 +70,7 @@ final class VmLifecycleManager {
           return off.get();
         }
       } catch (UncheckedIOException e) {
-        report("waiting", e.getMessage());
+        report("waiting", String.valueOf(e.getMessage()));
         Deadline.pause(RETRY);
       }
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -32,6 +33,9 @@ public final class BundledExtensions {
   /** The stored kinds of tasks, each with the component that runs it. */
   private static final Map<String, ComponentId> KINDS =
       Map.of("host-virtual-machine", MACHINES, "manage-storage", VOLUMES);
+
+  /** The names of their residents. */
+  private static final Set<String> RESIDENTS = Set.of("consensus", "storage");
 
   private static final Map<ComponentId, Extension> READ = new ConcurrentHashMap<>();
 
@@ -82,6 +86,12 @@ public final class BundledExtensions {
         component.equals(VOLUMES)
             || extension.tables().stream().noneMatch(is -> is.source() instanceof Table.Volumes),
         "a table has 'store' or 'tasks'; remove the field 'volumes'");
+    for (Resident resident : extension.residents()) {
+      Extension.require(
+          COMPONENTS.contains(component) || !RESIDENTS.contains(resident.name()),
+          "the resident '%s' belongs to a first-party component; choose another name"
+              .formatted(resident.name()));
+    }
     // A node must not run a stranger's regular expression.
     Extension.require(
         component.equals(MACHINES)

@@ -28,7 +28,7 @@ public record Resident(
 
   static Resident read(JsonFields in) {
     return new Resident(
-        in.matching("name", Extension.NAME, "storage"),
+        in.matching("name", Extension.NAME, "agent"),
         in.text("run"),
         in.matching("on", ON, "all or sclerotia"),
         in.has("options") ? in.texts("options") : Map.of(),

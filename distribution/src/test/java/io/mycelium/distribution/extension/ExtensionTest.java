@@ -80,5 +80,7 @@ final class ExtensionTest {
         .hasMessageContaining("remove the field 'volumes'");
     assertThatThrownBy(() -> parse(table.formatted("'tasks': 'x', 'progress': '(a*)*b'")))
         .hasMessageContaining("remove the field 'progress'");
+    assertThatThrownBy(() -> parse("{'residents': [{'name': 'storage', 'run': 'x', 'on': 'all'}]}"))
+        .hasMessageContaining("choose another name");
   }
 }

@@ -14,6 +14,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.views.TaskView;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.Extension;
 import io.mycelium.distribution.extension.Table;
 import io.mycelium.distribution.release.Extensions;
@@ -105,8 +106,7 @@ record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries 
     String named = listed.text("component");
     // A listed task names its component, which saves asking the tasks of most components.
     if ((!named.isEmpty() && !declaresMove(new ComponentId(named)))
-        || !(asking.untilAnswered(TaskActor.KEY, id.value(), TaskCommand.Describe::new)
-            instanceof TaskReply.Description task)
+        || !(reported(id) instanceof TaskReply.Description task)
         || task.node() == null
         || !task.node().value().equals(listed.text("node"))) {
       return Optional.empty();
@@ -122,6 +122,22 @@ record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries 
                                 .flatMap(row -> DeclaredMove.of(component, table, row, timeout))
                                 .stream()))
         .findFirst();
+  }
+
+  /** An entity that has just moved needs a moment to learn the status of its running task. */
+  private TaskReply reported(TaskId id) {
+    Deadline patience = Deadline.after(STATUS_PATIENCE);
+    while (true) {
+      TaskReply reply = asking.untilAnswered(TaskActor.KEY, id.value(), TaskCommand.Describe::new);
+      if (!(reply instanceof TaskReply.Description task)
+          || task.phase() != TaskReply.Phase.RUNNING
+          || !(task.status().isEmpty() && task.detail().isEmpty())
+          || !declaresMove(task.body().loads().getFirst().component())
+          || patience.isOver()) {
+        return reply;
+      }
+      Deadline.pauseUnlessInterrupted(STATUS_PATIENCE.dividedBy(10));
+    }
   }
 
   private static Optional<Resource> rowOf(

@@ -87,6 +87,7 @@ final class NeededResidents {
     return residents
         .named()
         .apply(new ResidentName(needed.name()))
+        .filter(each -> each.text("component").equals(component.value()))
         .or(
             () ->
                 residents.all().get().stream()

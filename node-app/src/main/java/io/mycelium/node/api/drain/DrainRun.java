@@ -64,6 +64,7 @@ final class DrainRun implements StepTasks.Observer {
   private volatile List<String> left = List.of();
   private volatile boolean marked;
   private volatile boolean cancelled;
+  private volatile boolean repeated;
 
   /** A run; {@code marked} tells whether the node's entity agrees with the order already. */
   DrainRun(DrainedFleet fleet, DrainOrder order, Principal who, boolean marked) {
@@ -254,6 +255,16 @@ final class DrainRun implements StepTasks.Observer {
 
   void cancel() {
     cancelled = true;
+  }
+
+  /** Leaves late steps to a later order of the same kind. */
+  void repeat() {
+    repeated = true;
+  }
+
+  @Override
+  public boolean isRepeated() {
+    return repeated;
   }
 
   /** Whether the node is drained, as far as this run knows. */

@@ -48,7 +48,7 @@ public final class NodeDrains {
     forgetOld();
     Key key = new Key(order, "");
     DrainRun run = runs.get(key);
-    if (run == null || isOverruled(order)) {
+    if (run == null || isOverruled(order, run)) {
       run = start(key, who);
     }
     DrainWork work = run.await(TURN);
@@ -59,9 +59,11 @@ public final class NodeDrains {
     return Outcome.done(node, new NodesApi.DrainFacts(node, run.isDrained(), work));
   }
 
-  /** A plain order without an id always takes effect, also right after its opposite. */
-  private boolean isOverruled(DrainOrder order) {
-    return order.id().isEmpty() && !order.move() && isDrained(order.node()) != order.drained();
+  /** An order without an id always takes effect, also right after its opposite. */
+  private boolean isOverruled(DrainOrder order, DrainRun earlier) {
+    return order.id().isEmpty()
+        && (!order.move() || (!earlier.isRunning() && earlier.isDrained()))
+        && isDrained(order.node()) != order.drained();
   }
 
   private DrainRun start(Key key, Principal who) {
@@ -73,13 +75,17 @@ public final class NodeDrains {
     }
     runs.forEach(
         (other, run) -> {
-          if (other.order().node().equals(order.node())
-              && other.order().drained() != order.drained()) {
-            run.cancel();
+          if (other.order().node().equals(order.node()) && !other.equals(key)) {
+            if (other.order().drained() != order.drained()) {
+              run.cancel();
+            } else if (order.move()) {
+              run.repeat();
+            }
           }
         });
     DrainRun fresh = new DrainRun(fleet, order, who, marked || !order.move());
-    DrainRun run = runs.merge(key, fresh, (old, _) -> order.move() ? old : fresh);
+    DrainRun run =
+        runs.merge(key, fresh, (old, _) -> order.move() && old.isRunning() ? old : fresh);
     if (run.equals(fresh)) {
       Thread.ofVirtual().name("drain").start(fresh::run);
     }

@@ -42,6 +42,9 @@ record StepTasks(DrainedFleet fleet, DrainOrder order, Principal who, Observer o
 
     /** Throws {@link CancelledException} if the opposite order has been given. */
     void requireWanted();
+
+    /** Whether a later order of the same kind waits for the steps, with a limit of its own. */
+    boolean isRepeated();
   }
 
   /** Ends a run whose order no longer holds. */
@@ -76,7 +79,9 @@ record StepTasks(DrainedFleet fleet, DrainOrder order, Principal who, Observer o
     try {
       ended = await(id, limit, placementLimit);
     } catch (RefusedException | CancelledException e) {
-      var _ = fleet.tasks().cancel(id, who);
+      if (e instanceof CancelledException || !observer.isRepeated()) {
+        var _ = fleet.tasks().cancel(id, who);
+      }
       throw e;
     }
     return switch (ended.text("state")) {

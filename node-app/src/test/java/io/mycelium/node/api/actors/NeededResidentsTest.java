@@ -69,12 +69,28 @@ final class NeededResidentsTest implements DrainedFleet.Clock {
                 "store needs the resident 'keeper', which can't be added: denied"));
   }
 
+  @Test
+  void ensure_whenAnotherComponentHasTheName_refusesTheTask() {
+    residents.put(
+        "keeper", new Resource("keeper", Map.of("component", "other", "state", "running")));
+
+    assertThat(needed.ensure(STORE, "create", WHO))
+        .contains(
+            new Outcome.Refused(
+                Outcome.Reason.CONFLICT,
+                "store needs the resident 'keeper', which can't be added: it exists"));
+  }
+
   private Outcome add(ResidentOrder order, Principal who) {
     if (!who.equals(WHO)) {
       return new Outcome.Refused(Outcome.Reason.FORBIDDEN, "denied");
     }
+    if (residents.containsKey(order.name().value())) {
+      return new Outcome.Refused(Outcome.Reason.CONFLICT, "it exists");
+    }
     added.add(order);
-    Resource resident = new Resource(order.name().value(), Map.of("state", "starting"));
+    Resource resident =
+        new Resource(order.name().value(), Map.of("state", "starting", "component", "store"));
     residents.put(resident.name(), resident);
     return new Outcome.Done(resident);
   }

@@ -92,6 +92,39 @@ final class NodeDrainsTest {
     assertThat(fleet.done).containsExactly("migrate", "drained false", "resume");
   }
 
+  @Test
+  void move_repeatedWithALongerTimeout_keepsItsStep() {
+    fleet.run("row");
+    fleet.migration = "running";
+    DrainOrder longer = new DrainOrder(NODE, true, "2", true, Duration.ofDays(9), false);
+    await().atMost(Duration.ofSeconds(20)).until(() -> work(drains, MOVE).lines().size() > 1);
+    await().atMost(Duration.ofSeconds(20)).until(() -> work(drains, longer).lines().size() > 1);
+
+    fleet.skipped = Duration.ofHours(1);
+    await().atMost(Duration.ofSeconds(20)).until(() -> fleet.done.contains("drain"));
+
+    assertThat(fleet.tasks.values()).noneMatch(task -> task.text("state").equals("cancelled"));
+    assertThat(work(drains, longer).state()).isEqualTo("running");
+    var _ = finish(drains, DrainOrder.of(NODE, false, ""));
+  }
+
+  @Test
+  void move_withoutAnId_afterAResumeElsewhere_drainsAgain() {
+    DrainOrder unnamed = new DrainOrder(NODE, true, "", true, Duration.ofHours(1), false);
+    fleet.run("row");
+    fleet.migration = "running";
+    assertThat(work(drains, unnamed).isRunning()).isTrue();
+    await().atMost(Duration.ofSeconds(20)).until(() -> fleet.tasks.size() == 2);
+    fleet.tasks.remove("row");
+    fleet.tasks.replaceAll((id, _) -> new Resource(id, Map.of("state", "succeeded")));
+    await().atMost(Duration.ofSeconds(20)).until(() -> fleet.done.contains("move"));
+    Polling.pause(Duration.ofMillis(500));
+    var _ = finish(fleet.anotherNode(), DrainOrder.of(NODE, false, ""));
+
+    assertThat(finish(drains, unnamed).state()).isEqualTo("done");
+    assertThat(fleet.drained).isTrue();
+  }
+
   private static DrainWork work(NodeDrains on, DrainOrder order) {
     return Objects.requireNonNull(
         on.order(order, WHO).orThrow().as(NodesApi.DrainFacts.class).work());
@@ -111,6 +144,7 @@ final class NodeDrainsTest {
     final Map<String, Resource> tasks = new ConcurrentHashMap<>();
     volatile String migration = "succeeded";
     volatile String last = "";
+    volatile Duration skipped = Duration.ZERO;
     private volatile boolean drained;
 
     NodeDrains anotherNode() {
@@ -203,7 +237,8 @@ final class NodeDrainsTest {
     @Override
     public Duration now() {
       return Duration.ofNanos(System.nanoTime())
-          .multipliedBy(migration.equals("running") ? 5 : 100);
+          .multipliedBy(migration.equals("running") ? 5 : 100)
+          .plus(skipped);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.mycelium.node.api.http;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
