@@ -41,6 +41,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Marks nodes as drained, and moves tasks off them. */
 record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries queries)
     implements DrainedFleet.Nodes {
+  /** How long to wait for the first status of a task that has just started. */
+  private static final Duration STATUS_PATIENCE = Duration.ofSeconds(3);
+
   /** The real time. */
   static final DrainedFleet.Clock CLOCK =
       new DrainedFleet.Clock() {
