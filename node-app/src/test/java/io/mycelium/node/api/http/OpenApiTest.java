@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.NodeId;
 import io.mycelium.distribution.download.Swarm;
 import io.mycelium.distribution.release.SignedStatement;
 import io.mycelium.fleet.api.Access;
@@ -155,7 +156,8 @@ final class OpenApiTest {
     Map<String, String> path = new Noting("path", read);
     Matcher placeholder = Pattern.compile("\\{(\\w+)}").matcher(route.template());
     while (placeholder.find()) {
-      path.put(placeholder.group(1), "nodes");
+      String name = placeholder.group(1);
+      path.put(name, name.equals("node") ? "a".repeat(NodeId.LENGTH) : "nodes");
     }
     try {
       var _ =
