@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.mycelium.cli.keys.PrivateKeys;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.identity.FleetDirectory;
 import java.io.IOException;
@@ -45,7 +46,8 @@ final class ScriptedNode implements AutoCloseable {
     Object answer =
         script.apply(path, Json.MAPPER.readTree(path.equals("/v1/tasks") ? body : new byte[0]));
     int status = answer instanceof Integer given ? given : 200;
-    Object error = Map.of("error", Map.of("code", "scripted", "message", "status " + status));
+    String code = status == ApiError.NOT_FOUND.status() ? ApiError.NOT_FOUND.code() : "scripted";
+    Object error = Map.of("error", Map.of("code", code, "message", "status " + status));
     byte[] bytes = Json.write(status == 200 ? answer : error).getBytes(UTF_8);
     exchange.sendResponseHeaders(status, bytes.length);
     exchange.getResponseBody().write(bytes);

@@ -1,9 +1,11 @@
-package io.mycelium.distribution.release;
+package io.mycelium.actors.registry;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.distribution.extension.Extension;
+import io.mycelium.distribution.release.Release;
+import io.mycelium.distribution.release.ReleaseLog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
-package io.mycelium.fleet.operator;
+package io.mycelium.fleet.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.operator.RefusedException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
