@@ -52,6 +52,12 @@ final class VmCommandTest {
     if (path.startsWith("/v1/tasks/vm-check")) {
       return resource("check", Map.of("state", "succeeded", "result", "{\"name\": \"web\"}"));
     }
+    if (path.endsWith("/tables/machines") && submitted.size() == 2) {
+      return items(
+          resource(
+              "web",
+              Map.of("machine", "web", "task", "vm.web.1", "state", "running", "node", HOST)));
+    }
     if (!path.equals("/v1/tasks/vm.web.1")) {
       return items();
     }

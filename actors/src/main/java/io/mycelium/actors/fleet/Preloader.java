@@ -1,13 +1,13 @@
 package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.fleet.FleetEvent.PromotionStarted;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.ShardedInstances;
-import io.mycelium.actors.registry.Extensions;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;

@@ -1,11 +1,11 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.registry.ComponentRegistry;
-import io.mycelium.actors.registry.Extensions;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskActor;

@@ -3,10 +3,10 @@ package io.mycelium.node.api.actors;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.keyvalue.KeyValueActor;
 import io.mycelium.actors.keyvalue.KeyValueCommand;
 import io.mycelium.actors.keyvalue.KeyValueReply;
-import io.mycelium.actors.registry.Extensions;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;

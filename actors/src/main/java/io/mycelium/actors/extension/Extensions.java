@@ -1,4 +1,4 @@
-package io.mycelium.actors.registry;
+package io.mycelium.actors.extension;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.distribution.bundle.Manifest;
