@@ -1,0 +1,32 @@
+package io.mycelium.actors.agent.runner;
+
+import io.mycelium.actors.instance.Lease;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The port through which a runner writes the logs of its attempts on this node. */
+public interface AttemptLogs {
+  /** Begins the log of the lease's attempt. Touches no disk before the first line. */
+  Log open(Lease lease);
+
+  /** How long a log is kept after its attempt has ended. */
+  Duration retention();
+
+  /** The log of one attempt. Safe for any thread; no method throws, also on a full disk. */
+  interface Log {
+    /** Writes a line with the current time; may block, so call it on the attempt's thread. */
+    void append(String line);
+
+    /** Whether no line was appended; then {@link #close} does not block. */
+    boolean isEmpty();
+
+    /**
+     * Ends the log, and ignores later lines. Blocks, and is safe to repeat.
+     *
+     * @return the finished file, which the caller may link or copy but not move or change; empty if
+     *     there is no line, or nothing could be written
+     */
+    Optional<Path> close();
+  }
+}
