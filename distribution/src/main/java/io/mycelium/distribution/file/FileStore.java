@@ -1,0 +1,34 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.download.Progress;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+
+/**
+ * The fleet's files, as one node uses them. All methods are thread-safe, block, end on an
+ * interrupt, and fail with {@link FileStoreException}. An empty collection costs nothing.
+ */
+public interface FileStore {
+  /**
+   * Copies a regular file to this node's store, forces it to disk and starts its retention. The
+   * caller keeps the original. A symbolic link is refused.
+   */
+  StoredFile add(Path file);
+
+  /**
+   * Returns when each file is on the disks of two nodes, or of one if the fleet has no other, and
+   * starts its retention anew. The files may be on any node, so this also checks that they exist.
+   */
+  void keep(Collection<StoredFile> files);
+
+  /**
+   * The verified file on this node, downloaded from its peers if necessary. The path is read-only
+   * and stays for at least ten minutes: open, link or copy it, and never change it.
+   */
+  Path fetch(StoredFile file, Progress progress);
+
+  /** How many bytes of these files each node has; nodes with none, or no answer, are left out. */
+  Map<NodeId, Long> holders(Collection<StoredFile> files);
+}
