@@ -30,7 +30,7 @@ public final class VersionGate {
   /** The version of the nodes that record none. */
   public static final Version FIRST = Version.parse("0.1.0");
 
-  /** The first version that reads a manifest with an extension. */
+  /** The first version that reads a manifest with an extension or a program. */
   private static final Version EXTENSIONS = Version.parse("0.2.0");
 
   /** For each version of the component API, the first version of the program that has it. */
@@ -110,7 +110,9 @@ public final class VersionGate {
   }
 
   private Version since(Manifest manifest) {
-    Version form = manifest.declaration().extras().extension().isEmpty() ? FIRST : EXTENSIONS;
+    boolean plain =
+        manifest.declaration().extras().extension().isEmpty() && manifest.program().isEmpty();
+    Version form = plain ? FIRST : EXTENSIONS;
     return Collections.max(List.of(form, since(manifest.api())));
   }
 

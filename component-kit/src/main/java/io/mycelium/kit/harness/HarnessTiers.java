@@ -91,6 +91,7 @@ final class HarnessTiers {
       case LAYER -> layers;
       case PROCESS -> processes;
       case WASM -> modules;
+      case PROGRAM -> throw new IllegalArgumentException("the harness runs no programs");
     };
   }
 

@@ -251,7 +251,39 @@ public record Declaration(
             extras.scratchBytes(),
             extras.permissions(),
             extras.inputs(),
-            compact));
+            compact,
+            extras.program()));
+  }
+
+  /** The declaration of a program, which has no class and no module. */
+  public static Declaration ofProgram(
+      ComponentId component,
+      Version version,
+      String platform,
+      long memoryBytes,
+      Map<String, String> descriptions,
+      Program program) {
+    Map<String, String> operations = new TreeMap<>();
+    program
+        .operations()
+        .keySet()
+        .forEach(name -> operations.put(name, descriptions.getOrDefault(name, "")));
+    return new Declaration(
+        component,
+        version,
+        Isolation.PROGRAM.text(),
+        Isolation.PROGRAM.text(),
+        VersionRange.ANY,
+        platform,
+        List.of(),
+        List.of(),
+        List.of(),
+        DEFAULT_RETENTION,
+        memoryBytes,
+        operations,
+        Isolation.PROGRAM,
+        false,
+        new Extras(0, 0, List.of(), Map.of(), "", program));
   }
 
   /** The same for entitled nodes alone. */

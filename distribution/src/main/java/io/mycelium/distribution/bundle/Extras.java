@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The optional parts of a declaration that concern the component's context and its callers.
@@ -16,13 +17,15 @@ import java.util.TreeSet;
  * @param permissions some of {@link #PERMISSIONS}; sorted, each once
  * @param inputs for each operation that says so, its inputs as {@link OperationInput} reads them
  * @param extension the {@link Extension} as JSON; empty for none
+ * @param program how its files are run; null unless the isolation is {@link Isolation#PROGRAM}
  */
 public record Extras(
     long dataBytes,
     long scratchBytes,
     List<String> permissions,
     Map<String, String> inputs,
-    String extension) {
+    String extension,
+    @Nullable Program program) {
   /** Allows {@code tasks()}. */
   public static final String SUBMIT_TASKS = "submit-tasks";
 
@@ -63,10 +66,10 @@ public record Extras(
     inputs = Collections.unmodifiableMap(new TreeMap<>(inputs));
   }
 
-  /** Extras without an extension. */
+  /** Extras without an extension or a program. */
   public Extras(
       long dataBytes, long scratchBytes, List<String> permissions, Map<String, String> inputs) {
-    this(dataBytes, scratchBytes, permissions, inputs, "");
+    this(dataBytes, scratchBytes, permissions, inputs, "", null);
   }
 
   static VerificationException malformed(String message) {

@@ -15,7 +15,9 @@ public enum Isolation {
    * In the JVM of the node, as WebAssembly. What is built for it can't be loaded in another way,
    * and nothing else can be loaded in this one: it is declared, and never chosen.
    */
-  WASM;
+  WASM,
+  /** A {@link Program}: one child process for each attempt. It is declared, and never chosen. */
+  PROGRAM;
 
   /** The name in manifests, settings and listings. */
   public String text() {

@@ -8,6 +8,8 @@ import io.mycelium.distribution.trust.KeyId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What a publisher signs: what the author declared, whose release it is, and how its content is
@@ -18,6 +20,26 @@ import java.util.Map;
  * @param layout entries, chunks and root of the content
  */
 public record Manifest(Declaration declaration, KeyId publisher, Layout layout) {
+  /** Refuses a program that does not match the isolation, the operations or the entries. */
+  public Manifest {
+    Program program = declaration.extras().program();
+    if ((program != null) != (declaration.isolation() == Isolation.PROGRAM)) {
+      throw Extras.malformed(
+          "the isolation 'program' is for folders with a component.yaml, which can have no other");
+    }
+    if (program != null) {
+      if (!program.operations().keySet().equals(declaration.operations().keySet())) {
+        throw Extras.malformed("a program must have one command for each of its operations");
+      }
+      program.checkAgainst(layout.entries().stream().map(Entry::path).collect(Collectors.toSet()));
+    }
+  }
+
+  /** How its files are run; present if and only if the isolation is {@link Isolation#PROGRAM}. */
+  public Optional<Program> program() {
+    return Optional.ofNullable(declaration.extras().program());
+  }
+
   /** The name of the component. */
   public ComponentId component() {
     return declaration.component();

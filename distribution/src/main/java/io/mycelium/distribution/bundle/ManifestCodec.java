@@ -166,18 +166,24 @@ public final class ManifestCodec {
   }
 
   private static void writeExtras(CborWriter out, Extras extras) {
-    boolean extended = !extras.extension().isEmpty();
-    out.array(extended ? 5 : 4).integer(extras.dataBytes()).integer(extras.scratchBytes());
+    Program program = extras.program();
+    boolean extended = program != null || !extras.extension().isEmpty();
+    out.array(program != null ? 6 : extended ? 5 : 4)
+        .integer(extras.dataBytes())
+        .integer(extras.scratchBytes());
     out.array(extras.permissions().size());
     extras.permissions().forEach(out::text);
     writeOperations(out, extras.inputs());
     if (extended) {
       out.text(extras.extension());
     }
+    if (program != null) {
+      ProgramCodec.write(out, program);
+    }
   }
 
   private static Extras readExtras(CborReader in) {
-    int parts = in.array(5);
+    int parts = in.array(6);
     exactly(Math.min(parts, 4), 4, "parts of the extras");
     long data = in.integer(0, Long.MAX_VALUE);
     long scratch = in.integer(0, Long.MAX_VALUE);
@@ -187,10 +193,11 @@ public final class ManifestCodec {
     }
     Map<String, String> inputs = readTexts(in);
     String extension = parts == 4 ? "" : in.text(Extension.MAX_BYTES);
-    if (parts > 4 && extension.isEmpty()) {
+    if (parts == 5 && extension.isEmpty()) {
       throw malformed("an empty extension is written by leaving it out", null);
     }
-    Extras extras = new Extras(data, scratch, permissions, inputs, extension);
+    Program program = parts == 6 ? ProgramCodec.read(in) : null;
+    Extras extras = new Extras(data, scratch, permissions, inputs, extension, program);
     if (extras.equals(Extras.NONE) || !extras.permissions().equals(permissions)) {
       throw malformed("the extras are empty, or their permissions are not sorted", null);
     }
@@ -221,10 +228,7 @@ public final class ManifestCodec {
   }
 
   private static void writeOperations(CborWriter out, Map<String, String> operations) {
-    Map<String, String> sorted = new TreeMap<>(CborWriter::compareTextKeys);
-    sorted.putAll(operations);
-    out.map(sorted.size());
-    sorted.forEach((name, description) -> out.text(name).text(description));
+    ProgramCodec.writeMap(out, operations, out::text);
   }
 
   private static Map<String, String> readOperations(CborReader in) {
@@ -323,7 +327,7 @@ public final class ManifestCodec {
     return range;
   }
 
-  private static void exactly(int actual, int expected, String what) {
+  static void exactly(int actual, int expected, String what) {
     if (actual != expected) {
       throw malformed("%d %s, not %d".formatted(actual, what, expected), null);
     }

@@ -62,10 +62,10 @@ public record IsolationPolicy(Isolation minimum, Map<ComponentId, Isolation> com
   private static Isolation read(String key, String text) {
     try {
       Isolation asked = Isolation.parse(text);
-      if (asked == Isolation.WASM) {
+      if (asked.compareTo(Isolation.PROCESS) > 0) {
         throw new IllegalArgumentException(
-            "'wasm' is determined by how a component is built and can't be configured: use"
-                + " 'process'");
+            "'%s' is determined by how a component is built and can't be configured: use 'process'"
+                .formatted(text));
       }
       return asked;
     } catch (IllegalArgumentException e) {

@@ -172,6 +172,9 @@ public final class RuntimeSlots implements Slots {
         ConfidentialFiles.decrypt(
             manifest.manifest(), unpacked, KeyFiles.readGroups(folders.groups()));
       }
+      if (manifest.manifest().program().isPresent()) {
+        manifest.manifest().program().get().restoreIn(unpacked);
+      }
       return files;
     } catch (VerificationException e) {
       deleteTree(unpacked);

@@ -1,0 +1,114 @@
+package io.mycelium.distribution.bundle;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * How the files of a component are run as a child process. The memory of each attempt is the
+ * declaration's {@link Declaration#memoryBytes}.
+ *
+ * @param operations what each operation of the declaration runs
+ * @param env variables for every operation
+ * @param network whether the process may use the network
+ * @param executables the entries that have the executable bit
+ * @param links symbolic links, each with its target as a path from the top of the bundle, or {@code
+ *     .} for the top itself
+ */
+public record Program(
+    Map<String, Operation> operations,
+    Map<String, String> env,
+    boolean network,
+    Set<String> executables,
+    Map<String, String> links) {
+  /** The most words of a command, and the most variables. */
+  public static final int MAX_WORDS = 256;
+
+  /** The longest word of a command, and the longest value of a variable. */
+  public static final int MAX_WORD_LENGTH = 8_192;
+
+  private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,199}");
+
+  /**
+   * One operation.
+   *
+   * @param command the program and its arguments, never given to a shell
+   */
+  public record Operation(List<String> command) {
+    /** Refuses a command that no process can be started with. */
+    public Operation {
+      if (command.isEmpty() || command.getFirst().isBlank()) {
+        throw Extras.malformed("the command is empty; write it like [sh, count.sh]");
+      }
+      Names.checkCount("words in a command", command.size(), MAX_WORDS);
+      command.forEach(Program::checkWord);
+      command = List.copyOf(command);
+    }
+  }
+
+  /** Refuses variables that can't be set, and links that could leave the bundle. */
+  public Program {
+    Names.checkCount("variables", env.size(), MAX_WORDS);
+    Names.checkCount("links", links.size(), BundleLimits.MAX_ENTRIES);
+    env.forEach(Program::checkVariable);
+    links.values().stream().filter(target -> !target.equals(".")).forEach(EntryPaths::check);
+    operations = Collections.unmodifiableMap(new TreeMap<>(operations));
+    env = Collections.unmodifiableMap(new TreeMap<>(env));
+    executables = Collections.unmodifiableSet(new TreeSet<>(executables));
+    links = Collections.unmodifiableMap(new TreeMap<>(links));
+  }
+
+  /** Refuses a variable that a component may not set. */
+  public static void checkVariable(String name, String value) {
+    if (!VARIABLE.matcher(name).matches() || name.startsWith("MYCELIUM_")) {
+      throw Extras.malformed(
+          ("the variable '%s' must have 1 to 200 letters, digits and underscores, and start with"
+                  + " neither a digit nor MYCELIUM_")
+              .formatted(Names.shorten(name)));
+    }
+    checkWord(value);
+  }
+
+  private static void checkWord(String word) {
+    if (word.length() > MAX_WORD_LENGTH || word.indexOf(0) >= 0) {
+      throw Extras.malformed(
+          "a text of %d characters has a NUL character or more than %d; put it into a file"
+              .formatted(word.length(), MAX_WORD_LENGTH));
+    }
+  }
+
+  /** Refuses executables that are no entries, and links that collide with entries or each other. */
+  void checkAgainst(Set<String> entries) {
+    if (!entries.containsAll(executables)) {
+      throw Extras.malformed("a file that is marked as executable is not in the bundle");
+    }
+    EntryPaths.checkTogether(
+        Stream.concat(entries.stream(), links.keySet().stream())
+            .sorted()
+            .map(path -> new Entry(path, 0))
+            .toList());
+  }
+
+  /** Sets the executable bits and makes the links in a folder that holds the bundle's entries. */
+  public void restoreIn(Path folder) throws IOException {
+    for (String path : executables) {
+      if (!folder.resolve(path).toFile().setExecutable(true, false)) {
+        throw new IOException("cannot make %s executable".formatted(folder.resolve(path)));
+      }
+    }
+    for (Map.Entry<String, String> link : links.entrySet()) {
+      Path file = folder.resolve(link.getKey());
+      Path parent = Files.createDirectories(file.resolveSibling(""));
+      Path target = parent.relativize(folder.resolve(link.getValue()).normalize());
+      Files.createSymbolicLink(file, target.toString().isEmpty() ? Path.of(".") : target);
+    }
+  }
+}

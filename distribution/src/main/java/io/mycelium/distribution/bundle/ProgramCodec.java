@@ -1,0 +1,85 @@
+package io.mycelium.distribution.bundle;
+
+import io.mycelium.distribution.cbor.CborReader;
+import io.mycelium.distribution.cbor.CborWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The {@link Program} of a manifest as CBOR. An operation is a map, so that it can gain keys. */
+final class ProgramCodec {
+  private static final int PARTS = 5;
+  private static final int COMMAND_KEY = 0;
+  private static final int MAX_TEXT_BYTES = 4 * Program.MAX_WORD_LENGTH;
+
+  private ProgramCodec() {}
+
+  static void write(CborWriter out, Program program) {
+    out.array(PARTS);
+    writeMap(
+        out,
+        program.operations(),
+        operation -> writeList(out.map(1).integer(COMMAND_KEY), operation.command()));
+    writeMap(out, program.env(), out::text);
+    out.integer(program.network() ? 1 : 0);
+    writeList(out, program.executables());
+    writeMap(out, program.links(), out::text);
+  }
+
+  static Program read(CborReader in) {
+    ManifestCodec.exactly(in.array(PARTS), PARTS, "parts of a program");
+    Map<String, Program.Operation> operations = readMap(in, () -> readOperation(in));
+    Map<String, String> env = readMap(in, () -> in.text(MAX_TEXT_BYTES));
+    boolean network = in.integer(0, 1) == 1;
+    List<String> executables = readList(in);
+    TreeSet<String> sorted = new TreeSet<>(executables);
+    if (!List.copyOf(sorted).equals(executables)) {
+      throw Extras.malformed("the executable files of a program are not sorted");
+    }
+    return new Program(
+        operations, env, network, sorted, readMap(in, () -> in.text(MAX_TEXT_BYTES)));
+  }
+
+  private static Program.Operation readOperation(CborReader in) {
+    ManifestCodec.exactly(in.map(1), 1, "fields of an operation");
+    in.literal(COMMAND_KEY);
+    return new Program.Operation(readList(in));
+  }
+
+  private static void writeList(CborWriter out, Collection<String> texts) {
+    out.array(texts.size());
+    texts.forEach(out::text);
+  }
+
+  private static List<String> readList(CborReader in) {
+    List<String> texts = new ArrayList<>();
+    for (int left = in.array(BundleLimits.MAX_ENTRIES); left > 0; left--) {
+      texts.add(in.text(MAX_TEXT_BYTES));
+    }
+    return texts;
+  }
+
+  static <V> void writeMap(CborWriter out, Map<String, V> map, Consumer<V> value) {
+    Map<String, V> sorted = new TreeMap<>(CborWriter::compareTextKeys);
+    sorted.putAll(map);
+    out.map(sorted.size());
+    sorted.forEach(
+        (key, each) -> {
+          out.text(key);
+          value.accept(each);
+        });
+  }
+
+  private static <V> Map<String, V> readMap(CborReader in, Supplier<V> value) {
+    Map<String, V> map = new TreeMap<>();
+    for (int left = in.map(BundleLimits.MAX_ENTRIES); left > 0; left--) {
+      map.put(in.text(MAX_TEXT_BYTES), value.get());
+    }
+    return map;
+  }
+}
