@@ -248,8 +248,8 @@ public final class BundleMojo extends AbstractMojo {
     Map<String, String> lines = texts(inputs);
     lines.replaceAll((_, text) -> text.strip().replaceAll("\\s+", " "));
     return new Extras(
-        MemorySize.parse("dataQuota", dataQuota),
-        MemorySize.parse("scratchQuota", scratchQuota),
+        ComponentDescription.size("dataQuota", dataQuota),
+        ComponentDescription.size("scratchQuota", scratchQuota),
         permissions,
         lines);
   }

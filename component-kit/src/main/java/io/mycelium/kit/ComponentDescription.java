@@ -6,6 +6,7 @@ import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.distribution.bundle.MemorySize;
 import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Retention;
 import io.mycelium.distribution.bundle.Service;
@@ -95,7 +96,7 @@ record ComponentDescription(
           links("provides", links.provides(), Service::new),
           links("requires", links.requires(), Service::new),
           read("retention", retention, Retention::parse),
-          MemorySize.parse(memory),
+          size("memory", memory),
           operations,
           read("isolation", isolation, Isolation::parse),
           restricted,
@@ -121,6 +122,15 @@ record ComponentDescription(
       return parse.apply(text);
     } catch (IllegalArgumentException e) {
       throw new KitException("<%s>: %s".formatted(what, e.getMessage()), e);
+    }
+  }
+
+  /** Reads a size; an error names the given POM element. */
+  static long size(String element, String text) {
+    try {
+      return MemorySize.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new KitException("<%s> %s".formatted(element, e.getMessage()), e);
     }
   }
 }

@@ -16,6 +16,13 @@ public record Capability(String name, String remedy) {
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
 
+  static final String PLATFORM = "platform.";
+
+  /** The capability by which a node reports its platform. */
+  public static Capability ofPlatform(String platform) {
+    return new Capability(PLATFORM + platform, "");
+  }
+
   /** Whether the node has it. */
   public boolean isPresent() {
     return remedy.isEmpty();

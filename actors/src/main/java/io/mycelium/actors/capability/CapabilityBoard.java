@@ -20,6 +20,15 @@ public final class CapabilityBoard {
     return Optional.ofNullable(reported.get(node));
   }
 
+  /** The platform of a node; empty before its first report, and if its program reports none. */
+  public Optional<String> platformOf(NodeId node) {
+    return reported.getOrDefault(node, List.of()).stream()
+        .map(Capability::name)
+        .filter(name -> name.startsWith(Capability.PLATFORM))
+        .map(name -> name.substring(Capability.PLATFORM.length()))
+        .findFirst();
+  }
+
   /** Which of the required capabilities the node lacks, with remedies; empty if it has them all. */
   public Optional<String> lack(NodeId node, List<String> required) {
     if (required.isEmpty()) {

@@ -206,7 +206,7 @@ final class LeaseDecisions {
         .filter(
             bundle -> willDo.test(bundle.version()) && barred(state, bundle, nowEpochMs).isEmpty())
         .flatMap(bundle -> releases.exactly(id.component(), bundle.version()).stream())
-        .filter(release -> !release.yanked())
+        .filter(release -> !release.yanked() && release.foreign().isEmpty())
         .max(Comparator.comparing(Release::version));
   }
 

@@ -13,8 +13,10 @@ final class Preheating {
 
   /** Decides whether the bundle of a release is fetched. */
   static PreheatReply order(
-      PendingEvents draft, ComponentId component, Version version, Releases releases) {
-    Optional<Releases.Release> release = releases.exactly(component, version);
+      PendingEvents draft, ComponentId component, Version named, Releases releases) {
+    Optional<Releases.Release> release = releases.exactly(component, named);
+    // A bundle may be named with its platform.
+    Version version = release.map(Releases.Release::version).orElse(named);
     if (release.isEmpty()) {
       return new PreheatReply.Refused(
           "%s %s is not in the release log, which is known up to entry %d"

@@ -94,6 +94,7 @@ public interface Releases {
    * @param logIndex where it was published
    * @param yanked whether no new use of it may begin
    * @param revoked whether what runs of it must end at once; then it is yanked, too
+   * @param foreign why this node can keep the bundle but not run it; empty if it can run it
    */
   record Release(
       ComponentId component,
@@ -102,5 +103,18 @@ public interface Releases {
       Digest envelope,
       long logIndex,
       boolean yanked,
-      boolean revoked) {}
+      boolean revoked,
+      String foreign) {
+    /** A release that this node can run. */
+    public Release(
+        ComponentId component,
+        Version version,
+        Digest root,
+        Digest envelope,
+        long logIndex,
+        boolean yanked,
+        boolean revoked) {
+      this(component, version, root, envelope, logIndex, yanked, revoked, "");
+    }
+  }
 }

@@ -14,6 +14,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.PersistentMap;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.ContentRelease;
 import io.mycelium.distribution.release.LogEntry;
@@ -74,7 +75,11 @@ public final class ComponentRegistry implements Releases {
       return published == null
           ? Stream.empty()
           : published.stream()
-              .map(publish -> log.release(publish.component(), publish.version()).orElseThrow());
+              .map(publish -> log.release(publish.component(), publish.version()).orElseThrow())
+              .flatMap(io.mycelium.distribution.release.Release::bundles)
+              .filter(bundle -> bundle.verified().manifest().root().equals(root))
+              .sorted(Comparator.comparingLong(io.mycelium.distribution.release.Release::index))
+              .distinct();
     }
   }
 
@@ -111,9 +116,9 @@ public final class ComponentRegistry implements Releases {
             .anyMatch(is -> is.withdrawsReleases() || is instanceof ReleaseStatement.RevokeNode);
   }
 
-  /** The manifest of a release, yanked or not. */
+  /** The manifest of a release, yanked or not: this node's, unless the version names a platform. */
   public Optional<VerifiedManifest> manifest(ComponentId component, Version version) {
-    return known.log().release(component, version).map(release -> release.verified());
+    return log().bundle(component, version).map(release -> own(release).verified());
   }
 
   /**
@@ -151,6 +156,7 @@ public final class ComponentRegistry implements Releases {
         .distinct()
         .flatMap(component -> log().releases(component).stream())
         .filter(io.mycelium.distribution.release.Release::isRevoked)
+        .flatMap(io.mycelium.distribution.release.Release::bundles)
         .anyMatch(release -> held.test(release.verified().manifest().root()));
   }
 
@@ -175,7 +181,7 @@ public final class ComponentRegistry implements Releases {
 
   @Override
   public Optional<Release> exactly(ComponentId component, Version version) {
-    return known.log().release(component, version).map(ComponentRegistry::facts);
+    return log().bundle(component, version).map(ComponentRegistry::facts);
   }
 
   @Override
@@ -277,16 +283,26 @@ public final class ComponentRegistry implements Releases {
         .filter(release -> range.contains(release.verified().manifest().version()));
   }
 
-  private static Release facts(io.mycelium.distribution.release.Release release) {
+  private static io.mycelium.distribution.release.Release own(
+      io.mycelium.distribution.release.Release release) {
+    return release.bundleFor(Platform.HERE).orElse(release);
+  }
+
+  private static Release facts(io.mycelium.distribution.release.Release all) {
+    var release = own(all);
     Manifest manifest = release.verified().manifest();
     return new Release(
         manifest.component(),
-        manifest.version(),
+        manifest.declaration().versionOn(Platform.HERE),
         manifest.root(),
         release.verified().envelopeDigest(),
         release.index(),
         !release.isUsable(),
-        release.isRevoked());
+        release.isRevoked(),
+        manifest.declaration().runsOn(Platform.HERE)
+            ? ""
+            : Platform.mismatch(
+                manifest.component() + " " + manifest.version(), all.platforms(), Platform.HERE));
   }
 
   /** The registration of a listener; closing it removes the listener. */

@@ -17,6 +17,8 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -90,6 +93,26 @@ public final class PolicedReleaseView implements FleetView.ReleaseView {
             .map(is -> ComponentRegistry.released(is.manifest()))
             .orElse(newest)
         : newest;
+  }
+
+  @Override
+  public Map<String, ReleaseFacts> bundles(ReleaseFacts release) {
+    Map<String, ReleaseFacts> bundles = new TreeMap<>();
+    registry.log().release(release.component(), release.version()).stream()
+        .filter(is -> !is.declaration().platform().equals(Declaration.ANY_PLATFORM))
+        .flatMap(Release::bundles)
+        .forEach(
+            is ->
+                bundles.put(
+                    is.platforms().getFirst(),
+                    ComponentRegistry.released(is.verified().manifest())));
+    return bundles;
+  }
+
+  @Override
+  public boolean runsOn(ComponentId component, String platform) {
+    return registry.log().releases(component).stream()
+        .anyMatch(is -> is.isUsable() && is.bundleFor(platform).isPresent());
   }
 
   @Override

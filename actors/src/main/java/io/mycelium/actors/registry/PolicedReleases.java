@@ -103,6 +103,13 @@ public final class PolicedReleases implements Releases {
 
   @Override
   public Choice choose(ComponentId component, VersionRange range, Set<Version> held) {
+    Choice choice = byRules(component, range, held);
+    return choice instanceof Choice.Take take && !take.release().foreign().isEmpty()
+        ? new Choice.None(take.release().foreign(), true)
+        : choice;
+  }
+
+  private Choice byRules(ComponentId component, VersionRange range, Set<Version> held) {
     PolicyCache.Heard heard = policies.rules(component);
     CompatibilityMatrix matrix = policies.matrix();
     if (heard.fresh() && heard.rules().equals(UpdateRules.NONE) && matrix.isEmpty()) {

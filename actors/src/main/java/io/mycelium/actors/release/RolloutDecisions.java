@@ -10,6 +10,7 @@ import io.mycelium.actors.version.Waves;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.Declaration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,10 +56,23 @@ final class RolloutDecisions {
               .formatted(component, pinned.get().shortForm()));
     }
     return usable(to)
-        ? Optional.empty()
+        ? lostPlatform(rules.ceiling().get(), to)
         : Optional.of(
             "component %s has no release %s that can be used, as of index %d of the release log"
                 .formatted(component, to, registry.logIndex()));
+  }
+
+  private Optional<String> lostPlatform(Version from, Version to) {
+    List<String> kept = registry.platforms(component, to);
+    return registry.platforms(component, from).stream()
+        .filter(each -> !each.equals(Declaration.ANY_PLATFORM) && !kept.contains(each))
+        .filter(_ -> !kept.contains(Declaration.ANY_PLATFORM))
+        .findFirst()
+        .map(
+            each ->
+                ("%s %s has no bundle for %s, which %s has: publish one, or give up that platform"
+                        + " with 'release policy %s manual --from %s'")
+                    .formatted(component, to, each, from, component, to));
   }
 
   private boolean usable(Version version) {

@@ -44,7 +44,7 @@ sealed interface Target {
           }
           return newest.isEmpty()
               ? new Undecided(Placement.noRelease(new Need(rule.component(), range), releases))
-              : new Wanted(releases.takenOn(node, newest.get(), range).version());
+              : of(node, releases.takenOn(node, newest.get(), range), view);
         };
     Map<NodeId, Target> targets = new TreeMap<>();
     for (FleetView.NodeFacts node : view.nodes()) {
@@ -56,6 +56,18 @@ sealed interface Target {
               .orElseGet(() -> version.apply(node.node())));
     }
     return targets;
+  }
+
+  /** The bundles of a version are published one by one, so a running resident waits for its own. */
+  private static Target of(NodeId node, FleetView.ReleaseFacts release, FleetView view) {
+    Optional<String> lack = view.noBundle(node, release);
+    if (lack.isEmpty()) {
+      return new Wanted(release.version());
+    }
+    return view.capabilities().platformOf(node).stream()
+            .allMatch(platform -> view.releases().runsOn(release.component(), platform))
+        ? new Undecided(lack.get())
+        : new Skipped(lack.get());
   }
 
   private static Optional<Target> obstacle(

@@ -7,8 +7,11 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Platform;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What one member believes of the fleet at one moment: hints, good enough to place by. The instance
@@ -24,6 +27,28 @@ public record FleetView(
   /** A view in which no node runs anything or has reported capabilities. */
   public FleetView(List<NodeFacts> nodes, ReleaseView releases) {
     this(nodes, releases, Load.NONE, new CapabilityBoard());
+  }
+
+  /** Why a node has no bundle of a release, or has not said yet which it needs; else empty. */
+  public Optional<String> noBundle(NodeId node, ReleaseFacts release) {
+    Set<String> platforms = releases.bundles(release).keySet();
+    if (!platforms.isEmpty() && capabilities.of(node).isEmpty()) {
+      return Optional.of("has not reported its platform yet");
+    }
+    return capabilities
+        .platformOf(node)
+        .filter(own -> !platforms.isEmpty() && !platforms.contains(own))
+        .map(
+            own ->
+                Platform.mismatch(release.component() + " " + release.version(), platforms, own));
+  }
+
+  /** The bundle of a release that a node would fetch. */
+  ReleaseFacts bundleOn(NodeId node, ReleaseFacts release) {
+    Map<String, ReleaseFacts> bundles = releases.bundles(release);
+    return bundles.isEmpty()
+        ? release
+        : capabilities.platformOf(node).map(bundles::get).orElse(release);
   }
 
   /** The same view under another load. */
@@ -107,6 +132,16 @@ public record FleetView(
 
     /** What a release on the node needs of other components, by the rules of the fleet. */
     Besides besides(NodeId node, ReleaseFacts release);
+
+    /** The bundles of a release by platform; empty if it runs on any. */
+    default Map<String, ReleaseFacts> bundles(ReleaseFacts release) {
+      return Map.of();
+    }
+
+    /** Whether some usable release of the component runs on the platform. */
+    default boolean runsOn(ComponentId component, String platform) {
+      return true;
+    }
   }
 
   /** What a release needs besides itself. */

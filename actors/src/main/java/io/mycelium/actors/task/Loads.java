@@ -7,6 +7,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What a task loads on one node, by the rules of the fleet for that node. */
 sealed interface Loads {
@@ -65,6 +66,29 @@ sealed interface Loads {
       }
     }
     return new These(releases, besides);
+  }
+
+  /**
+   * The same with the node's own bundles. It is awaited if another node may have what this lacks.
+   */
+  default Loads forPlatformOf(NodeId node, FleetView view) {
+    if (!(this instanceof These(List<ReleaseFacts> releases, List<Need> besides))) {
+      return this;
+    }
+    for (ReleaseFacts release : releases) {
+      Optional<String> lack = view.noBundle(node, release);
+      if (lack.isPresent()) {
+        return new Not(
+            lack.get(),
+            view.nodes().stream()
+                .map(FleetView.NodeFacts::node)
+                .anyMatch(
+                    other ->
+                        view.capabilities().of(other).isEmpty()
+                            || view.noBundle(other, release).isEmpty()));
+      }
+    }
+    return new These(releases.stream().map(each -> view.bundleOn(node, each)).toList(), besides);
   }
 
   /** Adds what is not there yet, in exactly the version that was found to fit. */

@@ -92,7 +92,8 @@ public sealed interface Placement {
     for (NodeFacts node : view.nodes()) {
       String reason = whyNot(node, body, releases.getFirst(), view);
       if (reason == null) {
-        switch (Loads.on(node.node(), body, releases, view.releases())) {
+        switch (Loads.on(node.node(), body, releases, view.releases())
+            .forPlatformOf(node.node(), view)) {
           case Loads.Not(String text, boolean awaited) -> {
             reason = text;
             elsewhere |= awaited;

@@ -3,6 +3,7 @@ package io.mycelium.actors.version;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.release.ReleaseLog;
 import java.util.Comparator;
 import java.util.List;
@@ -70,5 +71,10 @@ public interface ComponentVersionRegistry {
    */
   static ComponentVersionRegistry of(ReleaseLog used, ReleaseLog verified) {
     return new LogVersions(used, verified);
+  }
+
+  /** The platforms that a version has bundles for. */
+  default List<String> platforms(ComponentId component, Version version) {
+    return List.of(Declaration.ANY_PLATFORM);
   }
 }

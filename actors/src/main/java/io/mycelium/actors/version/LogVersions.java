@@ -2,6 +2,7 @@ package io.mycelium.actors.version;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
 import java.util.List;
 import java.util.Optional;
@@ -49,5 +50,10 @@ record LogVersions(ReleaseLog log, ReleaseLog verified) implements ComponentVers
                     .anyMatch(service -> service.contract().equals(contract)))
         .map(PublishedVersion::of)
         .toList();
+  }
+
+  @Override
+  public List<String> platforms(ComponentId component, Version version) {
+    return log.release(component, version).map(Release::platforms).orElse(List.of());
   }
 }

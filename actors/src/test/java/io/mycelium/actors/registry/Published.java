@@ -9,6 +9,7 @@ import io.mycelium.distribution.bundle.BundleWriter;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Dependency;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.release.AppendResult;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.release.ReleaseStatement;
@@ -26,6 +27,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A fleet that publishes versions of one component. */
 public final class Published {
@@ -147,6 +149,20 @@ public final class Published {
         new ReleaseStatement.Bound(
             new NamePattern("acme.*"), VersionRange.parse(range), log.head().lastIndex()),
         root);
+  }
+
+  /** Publishes a program for one platform, which is also its content. */
+  public void publishProgram(String version, String platform) {
+    Program program =
+        new Program(
+            Map.of("main", new Program.Operation(List.of("sh"))),
+            Map.of(),
+            false,
+            Set.of(),
+            Map.of());
+    publish(
+        Declaration.ofProgram(HELLO, Version.parse(version), platform, 0, Map.of(), program),
+        version + platform);
   }
 
   void revoke(String version) {

@@ -27,6 +27,7 @@ import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
 import io.mycelium.audit.views.DownloadView;
 import io.mycelium.audit.views.RecordedViews;
+import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.trust.KeyId;
@@ -349,7 +350,7 @@ final class CauseChain {
                 .flatMap(version -> releases.log().release(component, version).stream())
                 .forEach(
                     release -> {
-                      addStatement(release.index(), release);
+                      release.bundles().forEach(each -> addStatement(each.index(), each));
                       release.withdrawn().ifPresent(is -> addStatement(is.index(), release));
                     }));
   }
@@ -357,6 +358,8 @@ final class CauseChain {
   private void addStatement(long index, Release release) {
     Manifest manifest = release.verified().manifest();
     String name = manifest.component() + "@" + manifest.version();
+    String platform =
+        manifest.platform().equals(Declaration.ANY_PLATFORM) ? "" : " for " + manifest.platform();
     PastReleases.Append append = Objects.requireNonNull(releases.appends().get(index));
     List<String> signers =
         releases.log().entriesFrom(index, 1).getFirst().signers().stream().map(KeyId::hex).toList();
@@ -367,7 +370,7 @@ final class CauseChain {
             .map(
                 is ->
                     "%s %s (%s)".formatted(is.revoked() ? "revoked" : "yanked", name, is.reason()))
-            .orElse("published " + name);
+            .orElse("published " + name + platform);
     String text =
         "%s %s in statement %d, signed by key %s."
             .formatted(

@@ -82,7 +82,19 @@ public final class ReleaseView {
                 manifest.isolation().text(),
                 manifest.operations(),
                 List.copyOf(manifest.declaration().extras().permissions()),
-                manifest.component().value()));
+                manifest.component().value(),
+                bundles(release)));
+  }
+
+  /** The content root of each bundle of a release, by platform. */
+  public static Map<String, String> bundles(Release release) {
+    Map<String, String> roots = new LinkedHashMap<>();
+    release
+        .bundles()
+        .forEach(
+            each ->
+                roots.put(each.platforms().getFirst(), each.verified().manifest().root().hex()));
+    return roots;
   }
 
   private static @Nullable List<String> signers(ReleaseLog log, long index) {

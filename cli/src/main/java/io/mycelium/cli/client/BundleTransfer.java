@@ -162,7 +162,9 @@ public final class BundleTransfer {
     repeat(node, release, copy(release).query("machines", 1));
     return (index, target) ->
         node.download(
-            ReleasesApi.GET_CHUNK.at(release.component(), release.version(), index).target(),
+            ReleasesApi.GET_CHUNK
+                .at(release.component(), release.declaration().bundleVersion(), index)
+                .target(),
             into(target));
   }
 
@@ -184,10 +186,11 @@ public final class BundleTransfer {
   }
 
   private static Call<Void, Resource> store(Manifest release, String upload) {
-    return ReleasesApi.STORE_BUNDLE.at(release.component(), release.version(), upload);
+    return ReleasesApi.STORE_BUNDLE.at(
+        release.component(), release.declaration().bundleVersion(), upload);
   }
 
   private static Call<Void, Resource> copy(Manifest release) {
-    return ReleasesApi.COPY_BUNDLE.at(release.component(), release.version());
+    return ReleasesApi.COPY_BUNDLE.at(release.component(), release.declaration().bundleVersion());
   }
 }

@@ -212,7 +212,7 @@ public final class FleetOptions implements NameSource {
   }
 
   /** The text as one word of a shell. */
-  private static String word(String text) {
+  public static String word(String text) {
     return text.matches("[\\w/.-]+") ? text : "\"" + text.replaceAll("[\"$`\\\\]", "\\\\$0") + "\"";
   }
 

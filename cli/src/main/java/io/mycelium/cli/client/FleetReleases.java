@@ -147,6 +147,7 @@ public final class FleetReleases {
         .filter(each -> components.isEmpty() || components.contains(each.value()))
         .flatMap(each -> log.releases(each).stream())
         .filter(Release::isUsable)
+        .flatMap(Release::bundles)
         .sorted(Comparator.comparingLong(Release::index))
         .toList();
   }
@@ -247,8 +248,7 @@ public final class FleetReleases {
     FleetSource source = new FleetSource(here.source());
     BundleTransfer transfer = new BundleTransfer(client, status);
     int added = 0;
-    for (Release release :
-        log.components().stream().flatMap(each -> log.releases(each).stream()).toList()) {
+    for (Release release : log.bundles().toList()) {
       Manifest manifest = release.verified().manifest();
       ContentLayout layout = ContentLayout.of(manifest);
       if (release.withdrawn().isEmpty() && !source.has(manifest.root())) {

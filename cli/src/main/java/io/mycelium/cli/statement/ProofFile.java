@@ -6,6 +6,7 @@ import io.mycelium.actors.spore.CardRefusedException;
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.ComponentId;
+import io.mycelium.audit.views.ReleaseView;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
@@ -217,6 +218,9 @@ public final class ProofFile {
       said.put("fleet", shown.firstKey().id().hex());
       said.put("content", release.verified().manifest().root().hex());
       said.put("publishers", release.verified().signers().stream().map(KeyId::hex).toList());
+      if (!release.others().isEmpty()) {
+        said.put("bundles", ReleaseView.bundles(release));
+      }
       said.put(
           "state",
           release.withdrawn().isEmpty() ? "published" : release.isRevoked() ? "revoked" : "yanked");

@@ -94,7 +94,7 @@ public final class BundleWriter {
         });
   }
 
-  private static Layout layout(Map<String, Path> files) throws IOException {
+  static Layout layout(Map<String, Path> files) throws IOException {
     List<Entry> entries = new ArrayList<>();
     for (Map.Entry<String, Path> file : files.entrySet()) {
       entries.add(new Entry(file.getKey(), Files.size(file.getValue())));

@@ -103,7 +103,7 @@ public record ContentLayout(
   public static ContentLayout of(Manifest manifest) {
     return of(
         manifest.root(),
-        manifest.component() + "-" + manifest.version(),
+        manifest.component() + "-" + manifest.declaration().bundleVersion(),
         manifest.chunks().stream()
             .map(chunk -> new Piece(chunk.digest(), chunk.lengthBytes()))
             .toList(),

@@ -11,6 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -83,11 +84,7 @@ public record Declaration(
     Names.checkCount("services provided", provides.size(), BundleLimits.MAX_LINKS);
     Names.checkCount("services required", requires.size(), BundleLimits.MAX_LINKS);
     Names.checkCount("operations", operations.size(), BundleLimits.MAX_OPERATIONS);
-    operations.forEach(
-        (name, description) -> {
-          Names.check("operation", name);
-          Names.checkLine("description of operation " + name, description);
-        });
+    operations.forEach(Declaration::checkOperation);
     for (String operation : extras.inputs().keySet()) {
       if (!operations.containsKey(operation)) {
         throw malformed(
@@ -131,6 +128,13 @@ public record Declaration(
         Isolation.LAYER,
         false,
         Extras.NONE);
+  }
+
+  /** Returns the name, if an operation may have it and this description. */
+  public static String checkOperation(String name, String description) {
+    Names.check("operation", name);
+    Names.checkLine("description of operation " + name, description);
+    return name;
   }
 
   /** A declaration with nothing but what every component must say. */
@@ -284,6 +288,50 @@ public record Declaration(
         Isolation.PROGRAM,
         false,
         new Extras(0, 0, List.of(), Map.of(), "", program));
+  }
+
+  /** Whether a node of this platform can run the bundle. */
+  public boolean runsOn(String node) {
+    return platform.equals(ANY_PLATFORM) || Platform.canonical(platform).equals(node);
+  }
+
+  /**
+   * Tells this bundle from the others of its version, in file names and routes: the version, and
+   * for a program of one platform also that platform, as in {@code 1.0.0-linux-x86-64}.
+   */
+  public Version bundleVersion() {
+    if (!isOneOfSeveral()) {
+      return version;
+    }
+    String name = Platform.canonical(platform).replace('_', '-');
+    return Version.parse(version + (version.isRelease() ? "-" : ".") + name);
+  }
+
+  /**
+   * The version under which a node of this platform holds the bundle. It holds those of other
+   * platforms only as copies, apart from its own.
+   */
+  public Version versionOn(String node) {
+    return runsOn(node) ? version : bundleVersion();
+  }
+
+  /** Why this bundle can't be added to the version that has the other one; empty if it can. */
+  public Optional<String> conflictWith(Declaration other) {
+    if (!isOneOfSeveral() || !other.isOneOfSeveral()) {
+      return Optional.of("only programs that each name a platform can share a version");
+    }
+    if (runsOn(Platform.canonical(other.platform))) {
+      return Optional.of("the version has a bundle for " + platform);
+    }
+    return restricted == other.restricted && operations.keySet().equals(other.operations.keySet())
+        ? Optional.empty()
+        : Optional.of(
+            "all bundles of a version need the same operations, here %s, and the same restriction"
+                .formatted(other.operations.keySet()));
+  }
+
+  private boolean isOneOfSeveral() {
+    return isolation == Isolation.PROGRAM && !platform.equals(ANY_PLATFORM);
   }
 
   /** The same for entitled nodes alone. */

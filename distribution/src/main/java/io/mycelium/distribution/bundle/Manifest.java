@@ -31,6 +31,8 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
       if (!program.operations().keySet().equals(declaration.operations().keySet())) {
         throw Extras.malformed("a program must have one command for each of its operations");
       }
+      // Refuses a version that is too long together with its platform.
+      var _ = declaration.bundleVersion();
       program.checkAgainst(layout.entries().stream().map(Entry::path).collect(Collectors.toSet()));
     }
   }

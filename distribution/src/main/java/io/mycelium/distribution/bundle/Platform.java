@@ -1,5 +1,6 @@
 package io.mycelium.distribution.bundle;
 
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,23 @@ public final class Platform {
 
   private static final Pattern SEPARATOR = Pattern.compile("[-_/]");
 
+  /** The platform of this JVM. */
+  public static final String HERE =
+      of(System.getProperty("os.name"), System.getProperty("os.arch"));
+
   private Platform() {}
+
+  /** The platform with these values of {@code os.name} and {@code os.arch}. */
+  public static String of(String operatingSystem, String machine) {
+    String name = operatingSystem.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "");
+    return canonical(name + "-" + machine.toLowerCase(Locale.ROOT));
+  }
+
+  /** Why a node can't run a release that has bundles only for these platforms. */
+  public static String mismatch(String release, Collection<String> platforms, String node) {
+    return "%s is for %s, this node is %s: publish a release for it"
+        .formatted(release, String.join(" and ", platforms), node);
+  }
 
   /** The name that nodes use for a platform; an unknown one stays as it is. */
   public static String canonical(String text) {

@@ -2,6 +2,8 @@ package io.mycelium.distribution.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mycelium.api.Version;
+import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.TextFile;
 import io.mycelium.distribution.trust.SigningKey;
@@ -69,9 +71,19 @@ public record PreparedBundle(Declaration declaration, Map<String, Path> files) {
     return new PreparedBundle(declaration.withRetention(retention), files);
   }
 
+  /** The same with another version. */
+  public PreparedBundle withVersion(Version version) {
+    return new PreparedBundle(declaration.withVersion(version), files);
+  }
+
+  /** The name of its content; reads all files. */
+  public Digest root() throws IOException {
+    return BundleWriter.layout(files).root();
+  }
+
   /** The file name that a bundle of this release has by custom. */
   public String fileName() {
-    return declaration.component() + "-" + declaration.version() + ".bundle";
+    return declaration.component() + "-" + declaration.bundleVersion() + ".bundle";
   }
 
   /**

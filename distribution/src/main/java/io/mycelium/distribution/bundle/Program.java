@@ -66,8 +66,8 @@ public record Program(
     links = Collections.unmodifiableMap(new TreeMap<>(links));
   }
 
-  /** Refuses a variable that a component may not set. */
-  public static void checkVariable(String name, String value) {
+  /** Returns the value, if a component may set this variable. */
+  public static String checkVariable(String name, String value) {
     if (!VARIABLE.matcher(name).matches() || name.startsWith("MYCELIUM_")) {
       throw Extras.malformed(
           ("the variable '%s' must have 1 to 200 letters, digits and underscores, and start with"
@@ -75,6 +75,7 @@ public record Program(
               .formatted(Names.shorten(name)));
     }
     checkWord(value);
+    return value;
   }
 
   private static void checkWord(String word) {

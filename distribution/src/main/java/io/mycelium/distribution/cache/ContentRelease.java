@@ -3,6 +3,7 @@ package io.mycelium.distribution.cache;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.Platform;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
  * on the disk belongs to each of them.
  *
  * @param component of which component it is
- * @param version which version it is
+ * @param version the version under which this node holds it
  * @param retention how long its files stay after the last use
  * @param withdrawn whether it was yanked or revoked
  */
@@ -22,7 +23,10 @@ public record ContentRelease(
   /** The release of a manifest. */
   public static ContentRelease of(Manifest manifest, boolean withdrawn) {
     return new ContentRelease(
-        manifest.component(), manifest.version(), manifest.retention(), withdrawn);
+        manifest.component(),
+        manifest.declaration().versionOn(Platform.HERE),
+        manifest.retention(),
+        withdrawn);
   }
 
   /** The components of some releases. */

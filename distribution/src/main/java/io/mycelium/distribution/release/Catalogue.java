@@ -3,13 +3,16 @@ package io.mycelium.distribution.release;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.PersistentMap;
+import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.trust.NamePattern;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,27 @@ record Catalogue(
   /** One release of a component, or null. */
   @Nullable Release find(ComponentId component, Version version) {
     return versions(component).get(version);
+  }
+
+  /** The bundle with a {@link Declaration#bundleVersion}; for a plain version, the release. */
+  Optional<Release> bundle(ComponentId component, Version name) {
+    Release named = find(component, name);
+    if (named != null || name.isRelease()) {
+      return Optional.ofNullable(named);
+    }
+    String rest = name.preRelease().substring(0, Math.max(0, name.preRelease().lastIndexOf('.')));
+    return Stream.ofNullable(
+            find(component, new Version(name.major(), name.minor(), name.patch(), rest)))
+        .flatMap(Release::bundles)
+        .filter(each -> each.declaration().bundleVersion().equals(name))
+        .findFirst();
+  }
+
+  /** With a bundle that was published at this index: a new release, or a further platform. */
+  Catalogue published(long index, VerifiedManifest verified) {
+    Release earlier = find(verified.manifest().component(), verified.manifest().version());
+    Release bundle = Release.published(index, verified);
+    return with(earlier == null ? bundle : earlier.plus(bundle));
   }
 
   /** The releases of a component. */

@@ -3,6 +3,7 @@ package io.mycelium.distribution.release;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cose.CoseSign;
 import io.mycelium.distribution.release.AppendResult.Reason;
@@ -87,8 +88,18 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
       if (entry.statement() instanceof ReleaseStatement.Publish publish) {
         Release release =
             Objects.requireNonNull(catalogue.find(publish.component(), publish.version()));
-        Release published = Release.published(entry.index(), release.verified());
-        past = new LogState(past.after(told), past.authority, past.catalogue.with(published));
+        VerifiedManifest verified =
+            release
+                .bundles()
+                .filter(each -> each.index() == entry.index())
+                .findFirst()
+                .orElseThrow()
+                .verified();
+        past =
+            new LogState(
+                past.after(told),
+                past.authority,
+                past.catalogue.published(entry.index(), verified));
       } else {
         past = ((Verdict.Added) past.judgeSaid(told)).next();
       }
@@ -131,12 +142,34 @@ record LogState(History history, Authority authority, Catalogue catalogue) {
           "%s by %s carries the manifest %s by %s"
               .formatted(publish, told.signers(), verified, verified.signers()));
     }
-    Release earlier = catalogue.find(publish.component(), publish.version());
-    if (earlier != null) {
-      return again(earlier, verified);
+    Declaration declaration = verified.manifest().declaration();
+    Optional<Release> named = catalogue.bundle(publish.component(), declaration.bundleVersion());
+    if (named.isPresent()) {
+      return again(named.get(), verified);
+    }
+    Optional<String> conflict =
+        catalogue
+            .bundle(publish.component(), publish.version())
+            .flatMap(earlier -> conflict(earlier, declaration));
+    if (conflict.isPresent()) {
+      return refused(
+          Reason.VERSION_TAKEN,
+          "%s %s can't get a bundle for %s: %s; publish a new version"
+              .formatted(
+                  publish.component(), publish.version(), declaration.platform(), conflict.get()));
     }
     History next = after(told);
-    return added(next, catalogue.with(Release.published(next.lastIndex(), verified)));
+    return added(next, catalogue.published(next.lastIndex(), verified));
+  }
+
+  private static Optional<String> conflict(Release earlier, Declaration further) {
+    if (!earlier.declaration().version().equals(further.version())) {
+      return Optional.of("that is the name of a bundle of " + earlier.declaration().version());
+    }
+    return earlier
+        .withdrawn()
+        .map(withdrawn -> "it was " + withdrawn)
+        .or(() -> further.conflictWith(earlier.declaration()));
   }
 
   private static Verdict again(Release earlier, VerifiedManifest verified) {

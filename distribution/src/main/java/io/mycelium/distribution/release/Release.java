@@ -2,9 +2,13 @@ package io.mycelium.distribution.release;
 
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.trust.NamePattern;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A release of a component, as recorded in the release log.
@@ -13,15 +17,52 @@ import java.util.Optional;
  * @param verified its manifest
  * @param withdrawn the yank or revocation, if any
  * @param barredBy the directors' version bound that excludes this release, if any
+ * @param others the bundles that were added for further platforms; they share the state of this one
  */
 public record Release(
     long index,
     VerifiedManifest verified,
     Optional<Withdrawn> withdrawn,
-    Optional<Bound> barredBy) {
+    Optional<Bound> barredBy,
+    List<Release> others) {
+  /** Copies the list. */
+  public Release {
+    others = List.copyOf(others);
+  }
+
   /** A newly published release, neither withdrawn nor barred. */
   static Release published(long index, VerifiedManifest verified) {
-    return new Release(index, verified, Optional.empty(), Optional.empty());
+    return new Release(index, verified, Optional.empty(), Optional.empty(), List.of());
+  }
+
+  /** The release once for each of its bundles, in the order of the log. */
+  public Stream<Release> bundles() {
+    return Stream.concat(Stream.of(this), others.stream())
+        .map(each -> new Release(each.index, each.verified, withdrawn, barredBy, List.of()));
+  }
+
+  /** The bundle that runs on a platform. */
+  public Optional<Release> bundleFor(String platform) {
+    return bundles().filter(each -> each.declaration().runsOn(platform)).findFirst();
+  }
+
+  /** The platforms of its bundles. */
+  public List<String> platforms() {
+    return bundles().map(each -> Platform.canonical(each.declaration().platform())).toList();
+  }
+
+  /** The declaration of its first bundle. */
+  public Declaration declaration() {
+    return verified.manifest().declaration();
+  }
+
+  Release plus(Release bundle) {
+    return new Release(
+        index,
+        verified,
+        withdrawn,
+        barredBy,
+        Stream.concat(others.stream(), Stream.of(bundle)).toList());
   }
 
   /** Whether a new use may begin: the release is neither withdrawn nor barred by the directors. */
@@ -40,11 +81,11 @@ public record Release(
   }
 
   Release with(Withdrawn withdrawal) {
-    return new Release(index, verified, Optional.of(withdrawal), barredBy);
+    return new Release(index, verified, Optional.of(withdrawal), barredBy, others);
   }
 
   Release within(Optional<Bound> barrier) {
-    return new Release(index, verified, withdrawn, barrier);
+    return new Release(index, verified, withdrawn, barrier, others);
   }
 
   /**

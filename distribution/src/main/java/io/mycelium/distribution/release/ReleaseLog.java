@@ -4,6 +4,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.release.AppendResult.Appended;
 import io.mycelium.distribution.release.AppendResult.Refused;
 import io.mycelium.distribution.trust.KeyId;
@@ -14,6 +15,7 @@ import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.distribution.trust.VerificationException.Reason;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The ordered log of one fleet's signed release statements. Immutable; every node with the same
@@ -207,6 +209,16 @@ public final class ReleaseLog {
   /** One release of a component. */
   public Optional<Release> release(ComponentId component, Version version) {
     return Optional.ofNullable(state.catalogue().find(component, version));
+  }
+
+  /** The bundle with a {@link Declaration#bundleVersion}; for a plain version, the release. */
+  public Optional<Release> bundle(ComponentId component, Version bundleVersion) {
+    return state.catalogue().bundle(component, bundleVersion);
+  }
+
+  /** The bundles of all releases, yanked ones too. */
+  public Stream<Release> bundles() {
+    return components().stream().flatMap(each -> releases(each).stream()).flatMap(Release::bundles);
   }
 
   /** All components with a release. */

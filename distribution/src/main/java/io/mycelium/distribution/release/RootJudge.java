@@ -94,8 +94,13 @@ final class RootJudge {
   }
 
   private static boolean hasNoKeyLeft(Release release, TrustView trust) {
-    return release.verified().signers().stream()
-        .allMatch(signer -> trust.revokedAt(signer).isPresent());
+    // A version is withdrawn as a whole, so one such bundle is enough.
+    return release
+        .bundles()
+        .anyMatch(
+            bundle ->
+                bundle.verified().signers().stream()
+                    .allMatch(signer -> trust.revokedAt(signer).isPresent()));
   }
 
   /** A node that this log has never heard of can be revoked, too: nodes are admitted elsewhere. */

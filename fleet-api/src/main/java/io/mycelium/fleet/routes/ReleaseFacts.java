@@ -30,7 +30,7 @@ public sealed interface ReleaseFacts extends ApiRecord {
   /** The bound that excludes it. */
   record Barred(String reason) implements ReleaseFacts {}
 
-  /** From its manifest. */
+  /** From the manifest of its first bundle, and the root of each platform's bundle. */
   record Contents(
       String root,
       String envelope,
@@ -42,6 +42,7 @@ public sealed interface ReleaseFacts extends ApiRecord {
       String isolation,
       Map<String, String> operations,
       List<String> permissions,
-      String component)
+      String component,
+      Map<String, String> platforms)
       implements ReleaseFacts {}
 }

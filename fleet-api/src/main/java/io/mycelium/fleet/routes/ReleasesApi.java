@@ -32,7 +32,11 @@ public final class ReleasesApi {
           "upload",
           String.class,
           "An id that the client chooses: 1 to 64 characters of a-z, 0-9 and hyphens");
-  private static final Detail VERSION = path("version", String.class, "An exact version");
+  private static final Detail VERSION =
+      path(
+          "version",
+          String.class,
+          "An exact version; for a program's bundle of one platform, like 1.0.0-linux-x86-64");
 
   public static final Operation<Void, Report> LIST_WITNESSES =
       API.get(

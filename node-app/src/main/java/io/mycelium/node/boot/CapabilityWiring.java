@@ -2,6 +2,7 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.CapabilityExchange;
+import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.machine.settings.DeclaredCapabilities;
 import io.mycelium.node.capability.CapabilityProbe;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ final class CapabilityWiring {
         "capabilities",
         CapabilityExchange.create(
             context.node(),
-            () -> with(latest.get(), kubernetes.get()),
+            () -> with(with(latest.get(), kubernetes.get()), Capability.ofPlatform(Platform.HERE)),
             context.spores().capabilities(),
             EXCHANGE_EVERY));
   }

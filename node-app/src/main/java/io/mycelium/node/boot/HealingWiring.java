@@ -11,7 +11,9 @@ import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.release.Release;
 import io.mycelium.machine.settings.CacheSettings;
 import java.time.Duration;
 import java.util.List;
@@ -78,12 +80,19 @@ final class HealingWiring {
 
   private CompletionStage<PreheatReply> preheat(NodeId node, FleetView.ReleaseFacts release) {
     Cause cause = Cause.of("core:copies", "heal");
+    Version bundle =
+        context.registry().log().release(release.component(), release.version()).stream()
+            .flatMap(Release::bundles)
+            .filter(each -> each.verified().manifest().root().equals(release.root()))
+            .map(each -> each.declaration().bundleVersion())
+            .findFirst()
+            .orElse(release.version());
     return context
         .entities()
         .ask(
             ComponentActor.KEY,
             new InstanceId(node, release.component()).toString(),
-            replyTo -> new ComponentCommand.Preheat(release.version(), cause, replyTo),
+            replyTo -> new ComponentCommand.Preheat(bundle, cause, replyTo),
             ANSWER_LIMIT);
   }
 }

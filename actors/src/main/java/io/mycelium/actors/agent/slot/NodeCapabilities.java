@@ -1,10 +1,9 @@
 package io.mycelium.actors.agent.slot;
 
 import io.mycelium.api.Version;
-import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.Platform;
-import java.util.Locale;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,12 +14,6 @@ import java.util.Optional;
  */
 record NodeCapabilities(Version api, String platform) {
 
-  /** The platform in the words of manifests. */
-  static String platformOf(String operatingSystem, String machine) {
-    String name = operatingSystem.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "");
-    return Platform.canonical(name + "-" + machine.toLowerCase(Locale.ROOT));
-  }
-
   /** Why a component can't work here; empty when it can. */
   Optional<String> refusal(Manifest manifest) {
     String release = manifest.component() + " " + manifest.version();
@@ -29,11 +22,8 @@ record NodeCapabilities(Version api, String platform) {
           "%s needs the component API %s, this node has %s: publish a release for it"
               .formatted(release, manifest.api(), api));
     }
-    if (!manifest.platform().equals(Declaration.ANY_PLATFORM)
-        && !Platform.canonical(manifest.platform()).equals(platform)) {
-      return Optional.of(
-          "%s is for %s, this node is %s: publish a release for it"
-              .formatted(release, manifest.platform(), platform));
+    if (!manifest.declaration().runsOn(platform)) {
+      return Optional.of(Platform.mismatch(release, List.of(manifest.platform()), platform));
     }
     return Optional.empty();
   }

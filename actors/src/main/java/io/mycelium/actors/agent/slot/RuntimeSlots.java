@@ -11,6 +11,7 @@ import io.mycelium.distribution.bundle.ConfidentialFiles;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Service;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheException;
@@ -67,10 +68,7 @@ public final class RuntimeSlots implements Slots {
   }
 
   private static final NodeCapabilities HERE =
-      new NodeCapabilities(
-          Component.API_VERSION,
-          NodeCapabilities.platformOf(
-              System.getProperty("os.name"), System.getProperty("os.arch")));
+      new NodeCapabilities(Component.API_VERSION, Platform.HERE);
 
   private final NodeId node;
   private final Tiers tiers;

@@ -11,6 +11,7 @@ import io.mycelium.distribution.bundle.Dependency;
 import io.mycelium.distribution.bundle.Entry;
 import io.mycelium.distribution.bundle.Layout;
 import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.Service;
 import io.mycelium.distribution.trust.SigningKey;
 import java.security.SecureRandom;
@@ -77,7 +78,7 @@ class NodeCapabilitiesTest {
 
   @Test
   void platform_isNamedAsInManifests() {
-    assertThat(NodeCapabilities.platformOf("Linux", "amd64")).isEqualTo("linux-x86_64");
-    assertThat(NodeCapabilities.platformOf("Mac OS X", "aarch64")).isEqualTo("macosx-aarch64");
+    assertThat(Platform.of("Linux", "amd64")).isEqualTo("linux-x86_64");
+    assertThat(Platform.of("Mac OS X", "aarch64")).isEqualTo("macosx-aarch64");
   }
 }

@@ -199,7 +199,8 @@ public final class BundleOrders implements RemoteApi.BundleControl {
                 ComponentActor.KEY,
                 new InstanceId(node, release.component()).toString(),
                 (ActorRef<PreheatReply> replyTo) ->
-                    new ComponentCommand.Preheat(release.version(), cause, replyTo)))
+                    new ComponentCommand.Preheat(
+                        release.declaration().bundleVersion(), cause, replyTo)))
         .orElse(new PreheatReply.Refused("node %s did not answer".formatted(node), true));
   }
 
@@ -261,10 +262,10 @@ public final class BundleOrders implements RemoteApi.BundleControl {
 
   /** A release may have been published a moment ago, and need not be witnessed yet. */
   private Optional<VerifiedManifest> release(ComponentId component, Version version) {
-    if (parts.registry().verified().release(component, version).isEmpty()) {
+    if (parts.registry().verified().bundle(component, version).isEmpty()) {
       var _ = KnownLog.await(parts.registry(), asking);
     }
-    return parts.registry().verified().release(component, version).map(Release::verified);
+    return parts.registry().verified().bundle(component, version).map(Release::verified);
   }
 
   private static Outcome progress(boolean done, int machines, String state) {

@@ -49,14 +49,14 @@ public record LastCopies(
         others.stream().map(each -> ask(new NodeId(each.id()))).toList();
     List<PeerEndpoint.Inventory> elsewhere =
         asked.stream().flatMap(each -> each.join().stream()).toList();
-    ReleaseLog known = log.get();
-    return known.components().stream()
-        .flatMap(component -> known.releases(component).stream())
+
+    return log.get()
+        .bundles()
         .filter(release -> release.withdrawn().isEmpty())
         .map(release -> release.verified().manifest())
         .filter(release -> own.join().map(held -> held.has(release.root())).orElse(true))
         .filter(release -> elsewhere.stream().noneMatch(held -> held.has(release.root())))
-        .map(release -> release.component() + "@" + release.version())
+        .map(release -> release.component() + "@" + release.declaration().bundleVersion())
         .sorted()
         .toList();
   }

@@ -95,6 +95,7 @@ public record PolicyFacts(
   List<Manifest> releases(NetworkTask.Need need) {
     return registry.log().releases(need.component()).stream()
         .filter(Release::isUsable)
+        .flatMap(Release::bundles)
         .map(release -> release.verified().manifest())
         .filter(manifest -> need.range().contains(manifest.version()))
         .toList();

@@ -104,7 +104,10 @@ final class PreheatOrders {
   }
 
   private Optional<Manifest> release(ComponentId component, Version version) {
-    return registry.manifest(component, version).map(VerifiedManifest::manifest);
+    return registry
+        .manifest(component, version)
+        .map(VerifiedManifest::manifest)
+        .filter(is -> is.version().equals(version));
   }
 
   private CopyPlan plan(PreheatOrder order, Manifest release) {
@@ -113,9 +116,21 @@ final class PreheatOrders {
         spores.current().cards().values().stream()
             .filter(card -> now.reachable().contains(card.node()))
             .filter(card -> !card.facts().drained())
-            .map(card -> place(card, release))
+            .flatMap(card -> bundleOf(card, release).map(own -> place(card, own)).stream())
             .toList();
     return CopyPlan.of(nodes, order.zones(), order.copies(), release.root());
+  }
+
+  /** The bundle of the release for a node's platform. */
+  private Optional<Manifest> bundleOf(NodeCard card, Manifest release) {
+    Optional<String> platform = spores.capabilities().platformOf(card.node());
+    return platform.isEmpty() || release.program().isEmpty()
+        ? Optional.of(release)
+        : registry
+            .log()
+            .release(release.component(), release.version())
+            .flatMap(all -> all.bundleFor(platform.get()))
+            .map(own -> own.verified().manifest());
   }
 
   private CopyPlan.Place place(NodeCard card, Manifest release) {

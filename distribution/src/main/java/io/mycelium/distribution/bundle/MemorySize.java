@@ -1,27 +1,22 @@
-package io.mycelium.kit;
+package io.mycelium.distribution.bundle;
 
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses the sizes that authors write in the POM. */
-final class MemorySize {
+/** Parses the sizes that authors write. */
+public final class MemorySize {
   private static final Pattern SHAPE = Pattern.compile("(\\d{1,15})|(\\d{1,9}) ?(KiB|MiB|GiB)");
   private static final Map<String, Integer> SHIFTS = Map.of("KiB", 10, "MiB", 20, "GiB", 30);
 
   private MemorySize() {}
 
   /** Reads {@code 64 MiB}, {@code 512 KiB}, {@code 2 GiB} or a plain number of bytes. */
-  static long parse(String text) {
-    return parse("memory", text);
-  }
-
-  /** Like {@link #parse(String)}; an error names the given POM element. */
-  static long parse(String element, String text) {
+  public static long parse(String text) {
     Matcher matcher = SHAPE.matcher(text);
     if (!matcher.matches()) {
-      throw new KitException(
-          "<%s> '%s' is not like 64 MiB, 512 KiB, 2 GiB or 67108864".formatted(element, text));
+      throw new IllegalArgumentException(
+          "'%s' is not like 64 MiB, 512 KiB, 2 GiB or 67108864".formatted(Names.shorten(text)));
     }
     if (matcher.group(1) != null) {
       return Long.parseLong(matcher.group(1));
