@@ -32,6 +32,8 @@ import io.mycelium.cli.login.LoginCommand;
 import io.mycelium.cli.login.LogoutCommand;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.cli.publish.InitCommand;
+import io.mycelium.cli.publish.PublishCommand;
 import io.mycelium.cli.release.ReleaseCommand;
 import io.mycelium.cli.release.ReleaseWitnessCommand;
 import io.mycelium.cli.release.RolloutCommand;
@@ -88,6 +90,8 @@ public final class RootCommand implements Callable<Integer> {
           EventsCommand.class,
           AuditCommand.class,
           JournalCommand.class,
+          InitCommand.class,
+          PublishCommand.class,
           RunCommand.class,
           TaskCommand.class,
           ResidentVerbsCommand.class,
@@ -297,6 +301,9 @@ public final class RootCommand implements Callable<Integer> {
       }
       if (type.equals(NodeRemoveCommand.class)) {
         return type.cast(new NodeRemoveCommand(keys));
+      }
+      if (type.equals(PublishCommand.class)) {
+        return type.cast(new PublishCommand(keys));
       }
       if (type.equals(BundleCommand.class)) {
         return type.cast(new BundleCommand(keys));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Verbs {
   private static final Duration LIMIT = Duration.ofMinutes(3);
-  private static final Set<String> WITHOUT_FLEET = Set.of("keys", "bundle");
+  private static final Set<String> WITHOUT_FLEET = Set.of("keys", "bundle", "init");
   private static final Optional<ToolProvider> IN_PROCESS = ToolProvider.findFirst("mycelium");
 
   private final Path home;

@@ -53,7 +53,7 @@ public final class BundleCommand implements Runnable {
   @Command(
       name = "create",
       description =
-          "Creates a signed bundle from a prepared folder, such as a module's" + " target/bundle.",
+          "Creates a signed bundle from a folder with a component.yaml, or from a Maven module's target/bundle.",
       mixinStandardHelpOptions = true)
   int create(
       @Parameters(paramLabel = "DIR") Path folder,
@@ -79,7 +79,7 @@ public final class BundleCommand implements Runnable {
               description = "Overrides the declared retention time, for example 30s or 2h.")
           @Nullable Duration retention) {
     try {
-      PreparedBundle prepared = PreparedBundle.read(folder);
+      PreparedBundle prepared = prepared(folder, key);
       if (retention != null) {
         prepared = prepared.withRetention(retention);
       }
@@ -164,6 +164,20 @@ public final class BundleCommand implements Runnable {
           "%s can't be read: %s".formatted(file, RefusedException.reason(e)), e);
     }
     return ExitCodes.DONE;
+  }
+
+  private static PreparedBundle prepared(Path folder, Path key) throws IOException {
+    if (!ProgramFolder.isAt(folder)) {
+      return PreparedBundle.read(folder);
+    }
+    ProgramFolder.refuseSecrets(folder, key);
+    ProgramFolder program = ProgramFolder.read(folder, null);
+    if (!program.hasVersion()) {
+      throw new RefusedException(
+          "%s names no version, and only 'publish' can choose one: add a line like 'version: 1.0.0'"
+              .formatted(folder.resolve(ProgramFolder.FILE)));
+    }
+    return program.bundle();
   }
 
   private void show(Path file, BundleReader bundle, VerifiedManifest manifest, OutputOptions output)

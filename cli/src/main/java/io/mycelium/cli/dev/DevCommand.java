@@ -1,15 +1,16 @@
 package io.mycelium.cli.dev;
 
 import io.mycelium.cli.Verbs;
+import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.publish.MavenBuild;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ public final class DevCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "DIR",
       arity = "0..1",
-      description = "The component's Maven module (default: the current folder).")
+      description = "The folder with component.yaml or pom.xml (default: the current folder).")
   private Path module = Path.of("");
 
   @Option(
@@ -72,15 +73,13 @@ public final class DevCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Path folder = module.toAbsolutePath().normalize();
-    if (!Files.isRegularFile(folder.resolve("pom.xml"))) {
-      throw new RefusedException(
-          "%s has no pom.xml: name the folder of a component's Maven module".formatted(folder));
-    }
-    MavenBuild build = new MavenBuild(folder, mavenArguments, this::say);
+    boolean isProgram = ProgramFolder.isProgram(folder);
+    MavenBuild maven = new MavenBuild(folder, mavenArguments, this::say);
+    Supplier<PreparedBundle> build = isProgram ? () -> program(folder) : maven::run;
     DevFleet fleet = new DevFleet(options, new Verbs(program, options.data()), this::say);
-    Runtime.getRuntime().addShutdownHook(new Thread(build::cancel));
+    Runtime.getRuntime().addShutdownHook(new Thread(maven::cancel));
     if (once) {
-      publish(build.run(), fleet);
+      publish(build.get(), fleet);
       return ExitCodes.DONE;
     }
     Runtime.getRuntime().addShutdownHook(new Thread(fleet::stopIfStarted));
@@ -89,9 +88,19 @@ public final class DevCommand implements Callable<Integer> {
     }
   }
 
-  private void watchOnce(MavenBuild build, DevFleet fleet, SourceFiles built) {
+  private PreparedBundle program(Path folder) {
     try {
-      PreparedBundle bundle = build.run();
+      ProgramFolder.refuseSecrets(folder, options.data());
+      return ProgramFolder.read(folder, null).bundle();
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be read: %s".formatted(folder, RefusedException.reason(e)), e);
+    }
+  }
+
+  private void watchOnce(Supplier<PreparedBundle> build, DevFleet fleet, SourceFiles built) {
+    try {
+      PreparedBundle bundle = build.get();
       if (built.changed()) {
         say("the sources changed during the build");
         return;

@@ -6,12 +6,13 @@ import io.mycelium.api.Version;
 import io.mycelium.cli.Verbs;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.keys.Statements;
+import io.mycelium.cli.publish.LocalKey;
+import io.mycelium.cli.publish.NextVersion;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.release.Release;
 import io.mycelium.distribution.release.ReleaseLog;
-import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.KeyId;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.fleet.api.Resource;
@@ -27,7 +28,6 @@ import io.mycelium.machine.warden.WardenClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,16 +40,14 @@ final class DevFleet {
   private final FleetOptions fleet;
   private final Verbs verbs;
   private final Consumer<String> lines;
-  private final Path keyFile;
-  private final Path publicKeyFile;
+  private final LocalKey own;
   private volatile boolean started;
 
   DevFleet(FleetOptions fleet, Verbs verbs, Consumer<String> lines) {
     this.fleet = fleet;
     this.verbs = verbs;
     this.lines = lines;
-    this.keyFile = fleet.data().resolve("development.key");
-    this.publicKeyFile = fleet.data().resolve("development.pub");
+    this.own = LocalKey.development(fleet.data());
   }
 
   /**
@@ -62,18 +60,18 @@ final class DevFleet {
     ComponentId component = build.declaration().component();
     ReleaseLog log = Statements.log(fleet);
     List<Release> earlier = log.releases(component);
-    SigningKey key = key();
+    SigningKey key = own.key();
     if (!log.trust().allows(key.id(), component)) {
       delegate(log, component, key.id(), replace);
     }
     Version version =
-        DevVersion.next(
+        NextVersion.next(
             build.declaration().version(),
             earlier.stream().map(release -> release.verified().manifest().version()).toList());
     Path file = Files.createTempFile("mycelium-dev", ".bundle");
     try {
-      new PreparedBundle(build.declaration().withVersion(version), build.files()).sign(key, file);
-      run("release", "publish", file.toString(), "--key", keyFile.toString());
+      build.withVersion(version).sign(key, file);
+      run("release", "publish", file.toString(), "--key", own.file().toString());
     } finally {
       Files.deleteIfExists(file);
     }
@@ -106,23 +104,8 @@ final class DevFleet {
     }
   }
 
-  private SigningKey key() throws IOException {
-    if (Files.notExists(keyFile)) {
-      KeyFiles.writePrivate(keyFile, SigningKey.generate(new SecureRandom()));
-      Files.deleteIfExists(publicKeyFile);
-    }
-    SigningKey key = KeyFiles.readPrivate(keyFile);
-    if (Files.notExists(publicKeyFile)) {
-      KeyFiles.writePublic(publicKeyFile, key.publicKeys());
-    }
-    return key;
-  }
-
   private void delegate(ReleaseLog log, ComponentId component, KeyId key, boolean replace) {
-    if (log.trust().revokedAt(key).isPresent()) {
-      throw new RefusedException(
-          "the development key was revoked: delete %s to get a new one".formatted(keyFile));
-    }
+    own.requireNotRevoked(log, key);
     if (log.trust().thresholdFor(component) > 1) {
       throw new RefusedException(
           "releases of '%s' need %d signers in this fleet: develop in another with --data DIR"
@@ -134,13 +117,8 @@ final class DevFleet {
                   + " them: use a separate fleet with --data DIR, or pass --replace")
               .formatted(component, fleet.data()));
     }
-    run("release", "delegate", component.value(), publicKeyFile.toString());
-    lines.accept(
-        "delegated the name '%s' to the development key %s, which has no passphrase"
-            .formatted(component, keyFile));
-    lines.accept(
-        "to end that trust: mycelium keys revoke %s --reason TEXT --data %s"
-            .formatted(publicKeyFile, fleet.data()));
+    run("release", "delegate", component.value(), own.publicFile().toString());
+    own.reportDelegation(component, lines);
   }
 
   private static void awaitKnown(
@@ -176,13 +154,12 @@ final class DevFleet {
           "--reason",
           "replaced by a newer development build",
           "--key",
-          keyFile.toString());
+          own.file().toString());
     }
     // Releases with equal content share one file.
     ReleaseLog log = Statements.log(fleet);
     List<Digest> needed =
-        log.components().stream()
-            .flatMap(component -> log.releases(component).stream())
+        log.bundles()
             .filter(Release::isUsable)
             .map(release -> release.verified().manifest().root())
             .toList();

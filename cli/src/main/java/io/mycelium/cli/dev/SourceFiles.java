@@ -1,5 +1,7 @@
 package io.mycelium.cli.dev;
 
+import io.mycelium.cli.bundle.ProgramFiles;
+import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.fleet.client.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,34 +16,38 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * The inputs of a module's build at one moment. They are polled, which also works on network and
  * container mounts that send no change events.
  *
- * @param stamps the size and modification time of each file
+ * @param stamps the size, modification time and executable bit of each file
  */
 record SourceFiles(Path module, Map<Path, String> stamps) {
   private static final long POLL_MS = 300;
 
-  /** Swap, lock and backup files of editors. */
-  private static final Pattern OF_EDITORS = Pattern.compile("\\..*\\.sw.|\\.#.*|#.*#|.*~");
-
   static SourceFiles read(Path module) {
     Map<Path, String> stamps = new HashMap<>();
+    boolean isProgram = Files.exists(module.resolve(ProgramFolder.FILE));
     Path tests = module.resolve("src/test");
     var visitor =
         new SimpleFileVisitor<Path>() {
           @Override
           public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-            return folder.equals(tests) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            boolean skipped = isProgram ? ProgramFiles.isLeftOut(folder) : folder.equals(tests);
+            return skipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
           }
 
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            if (!OF_EDITORS.matcher(file.getFileName().toString()).matches()) {
-              stamps.put(file, attributes.size() + " " + attributes.lastModifiedTime());
+            if (!ProgramFiles.isLeftOut(file)) {
+              stamps.put(
+                  file,
+                  attributes.size()
+                      + " "
+                      + attributes.lastModifiedTime()
+                      + " "
+                      + Files.isExecutable(file));
             }
             return FileVisitResult.CONTINUE;
           }
@@ -52,10 +58,10 @@ record SourceFiles(Path module, Map<Path, String> stamps) {
           }
         };
     try {
-      for (String input : List.of("pom.xml", "src", ".mvn")) {
+      for (String input : isProgram ? List.of(".") : List.of("pom.xml", "src", ".mvn")) {
         Files.walkFileTree(
             module.resolve(input),
-            Set.of(FileVisitOption.FOLLOW_LINKS),
+            isProgram ? Set.of() : Set.of(FileVisitOption.FOLLOW_LINKS),
             Integer.MAX_VALUE,
             visitor);
       }

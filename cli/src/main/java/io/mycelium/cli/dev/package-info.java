@@ -1,6 +1,6 @@
 /**
- * {@code mycelium dev}: builds a component with Maven and publishes it to a local fleet, again
- * after each change.
+ * {@code mycelium dev}: reads a program's folder, or builds a module with Maven, and publishes it
+ * to a local fleet, again after each change.
  *
  * <p>Each build goes through the ordinary commands and the release log. It is signed with a key in
  * the fleet's directory, to which the root delegates the component's exact name. It gets the next

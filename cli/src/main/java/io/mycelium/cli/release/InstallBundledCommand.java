@@ -161,7 +161,7 @@ final class InstallBundledCommand implements Callable<Integer> {
       // A warning is for the author, and the operator can do nothing about these components.
       var _ =
           Ticker.during(
-              step -> release.publish(fleet, file, file, publisher, step, _ -> {}), status);
+              step -> ReleaseCommand.publish(fleet, file, file, publisher, step, _ -> {}), status);
     } finally {
       Files.deleteIfExists(file);
     }

@@ -161,7 +161,8 @@ public final class ReleaseCommand extends ReleaseRulesCommand implements Runnabl
     return keys;
   }
 
-  JsonNode publish(
+  /** Verifies a bundle file, stores it in the fleet, and returns the release log's answer. */
+  public static JsonNode publish(
       FleetOptions fleet,
       Path file,
       Path key,

@@ -34,6 +34,19 @@ final class SourceFilesTest {
   }
 
   @Test
+  void program_changesWithEachFileThatIsPublished_andWithItsExecutableBit() throws IOException {
+    write("component.yaml", "");
+    Path script = write("bin/main.sh", "");
+    SourceFiles before = SourceFiles.read(module);
+    write(".git/index", "");
+    assertThat(before.changed()).isFalse();
+
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+
+    assertThat(before.changed()).isTrue();
+  }
+
+  @Test
   void editAndDeletion_areChanges() throws IOException {
     Path source = write("src/main/java/A.java", "one");
     SourceFiles first = SourceFiles.read(module);

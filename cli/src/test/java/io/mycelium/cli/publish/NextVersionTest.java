@@ -1,4 +1,4 @@
-package io.mycelium.cli.dev;
+package io.mycelium.cli.publish;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class DevVersionTest {
+final class NextVersionTest {
   @ParameterizedTest
   @CsvSource({
     "1.0.0-SNAPSHOT, '', 1.0.0",
@@ -22,6 +22,6 @@ final class DevVersionTest {
     List<Version> versions =
         Stream.of(published.split(" ")).filter(v -> !v.isEmpty()).map(Version::parse).toList();
 
-    assertThat(DevVersion.next(Version.parse(project), versions)).hasToString(next);
+    assertThat(NextVersion.next(Version.parse(project), versions)).hasToString(next);
   }
 }

@@ -1,4 +1,4 @@
-package io.mycelium.cli.dev;
+package io.mycelium.cli.publish;
 
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.PreparedBundle;
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Runs Maven on one module, without its tests, and shows the warnings and errors. */
-final class MavenBuild {
+public final class MavenBuild {
   private static final Duration PROGRESS = Duration.ofSeconds(10);
 
   /** Blank lines, and the advice that Maven prints after every failure. */
@@ -30,14 +30,15 @@ final class MavenBuild {
   private final Consumer<String> lines;
   private volatile @Nullable Process running;
 
-  MavenBuild(Path module, List<String> arguments, Consumer<String> lines) {
+  /** A build that has not started. */
+  public MavenBuild(Path module, List<String> arguments, Consumer<String> lines) {
     this.module = module;
     this.arguments = List.copyOf(arguments);
     this.lines = lines;
   }
 
   /** Returns what the build prepared; a failure is thrown as a refusal. */
-  PreparedBundle run() {
+  public PreparedBundle run() {
     lines.accept("building " + module);
     Path bundle = module.resolve("target/bundle");
     try {
@@ -64,7 +65,7 @@ final class MavenBuild {
   }
 
   /** Ends a running build. */
-  void cancel() {
+  public void cancel() {
     Process maven = running;
     if (maven != null) {
       maven.descendants().forEach(ProcessHandle::destroy);

@@ -1,0 +1,168 @@
+package io.mycelium.cli.bundle;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.TextFile;
+import io.mycelium.distribution.bundle.BundleLimits;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.MemorySize;
+import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.distribution.bundle.Retention;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A folder with a {@value #FILE}, read as a bundle. {@code docs/authors/programs.md} lists the
+ * fields.
+ *
+ * @param bundle has the version {@link #FIRST_VERSION} if the file names none
+ * @param hasVersion whether the file names its version
+ */
+public record ProgramFolder(PreparedBundle bundle, boolean hasVersion) {
+  /** The name of the file that describes a program. */
+  public static final String FILE = "component.yaml";
+
+  /** The first version of a component whose file names none. */
+  public static final Version FIRST_VERSION = Version.parse("0.1.0");
+
+  private static final List<String> FIELDS =
+      List.of(
+          "component",
+          "version",
+          "platform",
+          "memory",
+          "network",
+          "retention",
+          "env",
+          "operations");
+  private static final List<String> OPERATION_FIELDS = List.of("command", "description");
+
+  /** Whether the folder holds a program. */
+  static boolean isAt(Path folder) {
+    return Files.exists(folder.resolve(FILE));
+  }
+
+  /**
+   * Reads the description and lists the files.
+   *
+   * @param platform replaces the platform of the file; null to keep it
+   */
+  public static ProgramFolder read(Path folder, @Nullable String platform) throws IOException {
+    Path file = folder.resolve(FILE);
+    if (!Files.isRegularFile(file) || Files.size(file) > BundleLimits.MAX_MANIFEST_BYTES) {
+      throw new RefusedException(
+          "%s must be a file of at most %d bytes".formatted(file, BundleLimits.MAX_MANIFEST_BYTES));
+    }
+    YamlField root = YamlField.parse(file, TextFile.read(file));
+    Map<String, YamlField> fields = root.fields(FIELDS);
+    ComponentId component = root.required("component").as(ComponentId::new);
+    ProgramFiles content = ProgramFiles.read(folder);
+    Map<String, Program.Operation> operations = new TreeMap<>();
+    Map<String, String> descriptions = new TreeMap<>();
+    YamlField listed = root.required("operations");
+    for (Map.Entry<String, YamlField> each : listed.fields().entrySet()) {
+      YamlField field = each.getValue();
+      String description = read(field.fields(OPERATION_FIELDS), "description", String::strip, "");
+      descriptions.put(
+          field.checked(() -> Declaration.checkOperation(each.getKey(), description)), description);
+      operations.put(each.getKey(), operation(field.required("command"), folder, content));
+    }
+    if (operations.isEmpty()) {
+      throw listed.refusal("add an operation, like 'main: {command: [sh, main.sh]}'");
+    }
+    Program program =
+        new Program(
+            operations,
+            fields.containsKey("env") ? env(root.required("env")) : Map.of(),
+            read(fields, "network", ProgramFolder::flag, false),
+            content.executables(),
+            content.links());
+    String written = read(fields, "platform", Platform::require, Declaration.ANY_PLATFORM);
+    Declaration declaration =
+        Declaration.ofProgram(
+            component,
+            read(fields, "version", Version::parse, FIRST_VERSION),
+            platform == null ? written : platform,
+            read(fields, "memory", MemorySize::parse, 0L),
+            descriptions,
+            program);
+    Declaration kept =
+        read(
+            fields,
+            "retention",
+            text -> declaration.withRetention(Retention.parse(text)),
+            declaration);
+    return new ProgramFolder(
+        new PreparedBundle(kept, content.files()), fields.containsKey("version"));
+  }
+
+  private static Program.Operation operation(YamlField command, Path folder, ProgramFiles content)
+      throws IOException {
+    Program.Operation operation =
+        command.checked(
+            () -> new Program.Operation(command.list("[sh, count.sh]; no shell splits a command")));
+    Optional<String> problem = content.whyNotRunnable(folder, operation.command().getFirst());
+    if (problem.isPresent()) {
+      throw command.refusal(problem.get());
+    }
+    return operation;
+  }
+
+  private static Map<String, String> env(YamlField env) {
+    Map<String, String> variables = new TreeMap<>();
+    env.fields()
+        .forEach(
+            (name, field) ->
+                variables.put(name, field.as(value -> Program.checkVariable(name, value))));
+    return variables;
+  }
+
+  private static boolean flag(String text) {
+    if (!text.equals("true") && !text.equals("false")) {
+      throw new IllegalArgumentException("'%.80s' is neither true nor false".formatted(text));
+    }
+    return text.equals("true");
+  }
+
+  private static <T> T read(
+      Map<String, YamlField> fields, String name, Function<String, T> parser, T absent) {
+    YamlField field = fields.get(name);
+    return field == null ? absent : field.as(parser);
+  }
+
+  /** Refuses a folder that holds one of these keys or fleet directories. */
+  public static void refuseSecrets(Path folder, Path... secrets) throws IOException {
+    for (Path secret : secrets) {
+      Path real = Files.exists(secret) ? secret.toRealPath() : secret.toAbsolutePath();
+      if (real.startsWith(folder.toRealPath())) {
+        throw new RefusedException(
+            "%s is inside %s, so every node would get it: move one of the two"
+                .formatted(secret, folder));
+      }
+    }
+  }
+
+  /**
+   * Whether a component's folder holds a program rather than a Maven module.
+   *
+   * @throws RefusedException if it holds neither
+   */
+  public static boolean isProgram(Path folder) {
+    if (!isAt(folder) && !Files.isRegularFile(folder.resolve("pom.xml"))) {
+      throw new RefusedException(
+          "%s has no pom.xml and no %s: name the folder of a component, or write one with 'mycelium init DIR'"
+              .formatted(folder, FILE));
+    }
+    return isAt(folder);
+  }
+}

@@ -1,0 +1,134 @@
+package io.mycelium.cli.bundle;
+
+import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.reader.ReaderException;
+
+/**
+ * A field of a YAML file that people write. Every error names the file, the line and the field.
+ * Values stay as they are written, so {@code 1.10} and {@code no} are texts.
+ *
+ * @param name the path of the field, such as {@code operations.count}; empty for the whole file
+ */
+record YamlField(Path file, String name, int line, Node value) {
+  /** Parses a text whose lines end with a line feed. */
+  static YamlField parse(Path file, String text) {
+    try {
+      Node root = new Yaml().compose(new StringReader(text));
+      if (root == null) {
+        throw new RefusedException(file + " is empty; 'mycelium init DIR' writes an example");
+      }
+      return new YamlField(file, "", root.getStartMark().getLine() + 1, root);
+    } catch (MarkedYAMLException e) {
+      Mark begun = e.getContextMark();
+      int line = e.getProblemMark().getLine() + 1;
+      String problem =
+          e.getProblem().contains("(TAB)")
+              ? "YAML allows no tab here; use spaces"
+              : "%s%s; check the indentation, and put text with any of []{},:#*& in quotes"
+                  .formatted(
+                      e.getProblem(),
+                      begun == null || begun.getLine() + 1 == line
+                          ? ""
+                          : " (in what begins in line %d)".formatted(begun.getLine() + 1));
+      throw new RefusedException("%s, line %d: %s".formatted(file, line, problem), e);
+    } catch (ReaderException e) {
+      long line = text.substring(0, text.indexOf(e.getCodePoint()) + 1).lines().count();
+      throw new RefusedException(
+          "%s, line %d: remove the character U+%04X".formatted(file, line, e.getCodePoint()), e);
+    } catch (YAMLException e) {
+      throw new RefusedException("%s: %s".formatted(file, e.getMessage()), e);
+    }
+  }
+
+  /** The fields inside this one, by name. */
+  Map<String, YamlField> fields() {
+    if (!(value instanceof MappingNode mapping)) {
+      throw refusal("expected lines like 'name: value'");
+    }
+    Map<String, YamlField> fields = new LinkedHashMap<>();
+    for (NodeTuple pair : mapping.getValue()) {
+      int keyLine = pair.getKeyNode().getStartMark().getLine() + 1;
+      String key = new YamlField(file, name, keyLine, pair.getKeyNode()).text();
+      YamlField field =
+          new YamlField(
+              file, name.isEmpty() ? key : name + "." + key, keyLine, pair.getValueNode());
+      YamlField earlier = fields.put(key, field);
+      if (earlier != null) {
+        throw field.refusal("it is also in line %d; remove one".formatted(earlier.line));
+      }
+    }
+    return fields;
+  }
+
+  /** The same, if all have one of these names. */
+  Map<String, YamlField> fields(List<String> known) {
+    Map<String, YamlField> fields = fields();
+    fields.forEach(
+        (key, field) -> {
+          if (!known.contains(key)) {
+            throw field.refusal("unknown field; there are " + String.join(", ", known));
+          }
+        });
+    return fields;
+  }
+
+  /** A field inside this one that must be there. */
+  YamlField required(String key) {
+    return Optional.ofNullable(fields().get(key))
+        .orElseThrow(() -> refusal("the field '%s' is missing".formatted(key)));
+  }
+
+  String text() {
+    if (!(value instanceof ScalarNode scalar)) {
+      throw refusal("expected a single value; put text with any of []{},: in quotes");
+    }
+    return scalar.getValue();
+  }
+
+  List<String> list(String example) {
+    if (!(value instanceof SequenceNode sequence)) {
+      throw refusal("expected a list like " + example);
+    }
+    return sequence.getValue().stream()
+        .map(each -> new YamlField(file, name, each.getStartMark().getLine() + 1, each).text())
+        .toList();
+  }
+
+  /** The text as a parser reads it. */
+  <T> T as(Function<String, T> parser) {
+    return checked(() -> parser.apply(text()));
+  }
+
+  /** Makes a value, and reports its refusal as an error of this field. */
+  <T> T checked(Supplier<T> value) {
+    try {
+      return value.get();
+    } catch (IllegalArgumentException | VerificationException e) {
+      throw refusal(String.valueOf(e.getMessage()));
+    }
+  }
+
+  RefusedException refusal(String problem) {
+    return new RefusedException(
+        "%s, line %d%s: %s"
+            .formatted(file, line, name.isEmpty() ? "" : ", field '%s'".formatted(name), problem));
+  }
+}

@@ -1,0 +1,113 @@
+package io.mycelium.cli.publish;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.cli.bundle.ProgramFolder;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Writes the folder of a new program. */
+@Command(
+    name = "init",
+    description =
+        "Writes a folder with a component.yaml and a script, ready for 'publish'. It overwrites nothing.",
+    mixinStandardHelpOptions = true)
+public final class InitCommand implements Callable<Integer> {
+  private static final String DESCRIPTION =
+      """
+      component: %s
+      # version: 1.0.0   # without it, each change is published as the next patch version
+      # platform: any    # or linux-x86_64, linux-aarch64, ...
+      # network: true
+      # env: {LC_ALL: C}
+      memory: 64 MiB     # for each attempt
+      operations:
+        main:
+          description: Greets, and counts the lines of the input files
+          command: [sh, main.sh]
+      """;
+
+  private static final String SCRIPT =
+      """
+      # Standard output is the result, standard error is the log, and exit status 0 is success.
+      # Files that you write to $MYCELIUM_OUTPUTS are kept with the task.
+      set -eu
+      echo "attempt $MYCELIUM_ATTEMPT of task $MYCELIUM_TASK" >&2
+      printf 'Hello, %s!\\n' "${MYCELIUM_INPUT_NAME:-world}"
+      for file in "$MYCELIUM_INPUTS"/*; do
+        if [ -f "$file" ]; then
+          printf '%s has %d lines\\n' "${file##*/}" "$(wc -l <"$file")"
+        fi
+      done
+      """;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Parameters(paramLabel = "DIR", description = "The folder; it is created if necessary.")
+  private Path folder = Path.of("");
+
+  @Option(
+      names = "--component",
+      paramLabel = "NAME",
+      description = "The name of the component (default: that of the folder).")
+  private @Nullable String name;
+
+  @Override
+  public Integer call() {
+    ComponentId component = component();
+    Path description = folder.resolve(ProgramFolder.FILE);
+    Path script = folder.resolve("main.sh");
+    if (Files.exists(description, LinkOption.NOFOLLOW_LINKS)) {
+      throw new RefusedException(
+          "%s exists, and nothing was written: edit it, or name another folder"
+              .formatted(description));
+    }
+    boolean hasScript = Files.exists(script, LinkOption.NOFOLLOW_LINKS);
+    try {
+      Files.createDirectories(folder.toAbsolutePath());
+      if (!hasScript) {
+        Files.writeString(script, SCRIPT, StandardOpenOption.CREATE_NEW);
+      }
+      Files.writeString(
+          description, DESCRIPTION.formatted(component), StandardOpenOption.CREATE_NEW);
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be written: %s".formatted(folder, RefusedException.reason(e)), e);
+    }
+    spec.commandLine()
+        .getOut()
+        .printf(
+            "Wrote %s%s. Next:%n  mycelium publish %s%n  mycelium run %s main%n",
+            description,
+            hasScript ? "" : " and " + script,
+            FleetOptions.word(folder.toString()),
+            component);
+    return ExitCodes.DONE;
+  }
+
+  private ComponentId component() {
+    try {
+      return new ComponentId(
+          name != null
+              ? name
+              : Objects.toString(folder.toAbsolutePath().normalize().getFileName(), ""));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(e.getMessage() + "; name the component with --component NAME", e);
+    }
+  }
+}

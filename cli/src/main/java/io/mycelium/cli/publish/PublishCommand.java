@@ -1,0 +1,304 @@
+package io.mycelium.cli.publish;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.api.ComponentId;
+import io.mycelium.cli.bundle.ProgramFolder;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.keys.PrivateKeys;
+import io.mycelium.cli.keys.SigningOptions;
+import io.mycelium.cli.keys.Statements;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.cli.release.ReleaseCommand;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.extension.Step;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.trust.NamePattern;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Polling;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.routes.ComponentFacts;
+import io.mycelium.fleet.routes.ResourcesApi;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Takes a component from its folder into the release log in one step. */
+@Command(
+    name = "publish",
+    description =
+        "Bundles, signs and publishes a folder with a component.yaml, or builds and publishes a Maven module. It is safe to repeat.",
+    mixinStandardHelpOptions = true)
+public final class PublishCommand implements Callable<Integer> {
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final int MAX_POLLS = 60;
+
+  private final PrivateKeys keys;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(
+      paramLabel = "DIR",
+      arity = "0..1",
+      description = "The folder with component.yaml or pom.xml (default: the current folder).")
+  private Path folder = Path.of(".");
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description =
+          "The publisher's private key (default: a key in the fleet's directory, to which the root key there delegates the component's name).")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--platform",
+      paramLabel = "PLATFORM",
+      description =
+          "The platform of a program's bundle, such as linux-aarch64, instead of the one in component.yaml.")
+  private @Nullable String platform;
+
+  @Option(
+      names = "--replace",
+      description = "Without --key: also takes over a component that other keys have published.")
+  private boolean replace;
+
+  /** Reads private keys through these. */
+  public PublishCommand(PrivateKeys keys) {
+    this.keys = keys;
+  }
+
+  @Override
+  public Integer call() {
+    try {
+      if (ProgramFolder.isProgram(folder)) {
+        publishProgram();
+      } else {
+        publishModule();
+      }
+      return ExitCodes.DONE;
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be published: %s".formatted(folder, RefusedException.reason(e)), e);
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void publishProgram() throws IOException {
+    ProgramFolder.refuseSecrets(
+        folder, fleet.data(), Objects.requireNonNullElse(key, fleet.data()));
+    ProgramFolder program =
+        ProgramFolder.read(folder, platform == null ? null : Platform.require(platform));
+    PreparedBundle bundle = program.bundle();
+    ReleaseLog log = Statements.log(fleet);
+    Declaration declared = bundle.declaration();
+    Digest root = root(bundle);
+    SigningKey publisher = publisher(log, declared.component());
+    if (!program.hasVersion()) {
+      bundle =
+          bundle.withVersion(
+              NextVersion.of(declared, root, publisher.id(), log.releases(declared.component())));
+    }
+    publish(
+        bundle,
+        root,
+        publisher,
+        log,
+        ProgramFolder.FILE + ", or remove it there to get the next one");
+  }
+
+  private void publishModule() throws IOException {
+    if (platform != null) {
+      throw new RefusedException(
+          "--platform is for programs; a Maven module names its platform in pom.xml");
+    }
+    // A fleet that can't be reached is reported before the build.
+    var _ = Statements.log(fleet);
+    MavenBuild build = new MavenBuild(folder.toAbsolutePath().normalize(), List.of(), this::note);
+    Runtime.getRuntime().addShutdownHook(new Thread(build::cancel));
+    PreparedBundle bundle = build.run();
+    ReleaseLog log = Statements.log(fleet);
+    publish(bundle, root(bundle), publisher(log, bundle.declaration().component()), log, "pom.xml");
+  }
+
+  private Digest root(PreparedBundle bundle) {
+    return during("reading the files", _ -> bundle.root());
+  }
+
+  private void publish(
+      PreparedBundle bundle, Digest root, SigningKey publisher, ReleaseLog log, String versionFile)
+      throws IOException {
+    Declaration declared = bundle.declaration();
+    String name =
+        declared.component()
+            + " "
+            + declared.version()
+            + (declared.platform().equals(Declaration.ANY_PLATFORM)
+                ? ""
+                : " for " + declared.platform());
+    Optional<Manifest> earlier =
+        log.bundle(declared.component(), declared.bundleVersion())
+            .map(is -> is.verified().manifest());
+    if (earlier
+        .filter(is -> !is.root().equals(root) || !is.declaration().equals(declared))
+        .isPresent()) {
+      throw new RefusedException(
+          "%s is published already, with other content: raise the version in %s"
+              .formatted(name, versionFile));
+    }
+    if (earlier.filter(is -> !is.publisher().equals(publisher.id())).isPresent()) {
+      throw new RefusedException(
+          "%s is published already, with this content but by another key: to sign it anew, name a higher version"
+              .formatted(name));
+    }
+    JsonNode answer = during("signing", status -> send(bundle, publisher, status));
+    awaitKnown(declared);
+    if (answer.path("facts") instanceof ObjectNode facts) {
+      facts.put("release", declared.component() + "@" + declared.version());
+    }
+    String sentence =
+        "%s is published%s, with %d %s."
+            .formatted(
+                name,
+                earlier.isPresent() ? " already" : "",
+                bundle.files().size(),
+                bundle.files().size() == 1 ? "file" : "files");
+    spec.commandLine().getOut().println(SigningOptions.done(output, sentence, answer));
+  }
+
+  /** Also for a release that the log has, since the first run may not have stored its bundle. */
+  private JsonNode send(PreparedBundle bundle, SigningKey publisher, Consumer<String> status)
+      throws IOException {
+    Path file = Files.createTempFile("mycelium-", "-" + bundle.fileName());
+    file.toFile().deleteOnExit();
+    try {
+      var _ = bundle.sign(publisher, file);
+      return ReleaseCommand.publish(
+          fleet, file, file, publisher, status, warning -> note("warning: " + warning));
+    } finally {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private SigningKey publisher(ReleaseLog log, ComponentId component) throws IOException {
+    int signers = log.trust().thresholdFor(component);
+    if (signers > 1) {
+      throw new RefusedException(
+          "a release of %s needs %d signers: use 'bundle create', 'bundle sign' and 'release publish'"
+              .formatted(component, signers));
+    }
+    return key == null ? delegatedKey(log, component) : keys.read(key);
+  }
+
+  private SigningKey delegatedKey(ReleaseLog log, ComponentId component) throws IOException {
+    LocalKey own = LocalKey.publishing(fleet.data());
+    Optional<Path> rootKey = fleet.rootKeyHere();
+    if (rootKey.isPresent() || Files.exists(own.file())) {
+      SigningKey publisher = own.key();
+      if (log.trust().allows(publisher.id(), component)) {
+        return publisher;
+      }
+      if (rootKey.isPresent()) {
+        own.requireNotRevoked(log, publisher.id());
+        refuseTakeover(log, component);
+        var delegation =
+            new ReleaseStatement.Delegate(
+                new NamePattern(component.value()), publisher.publicKeys(), 1);
+        var _ = new SigningOptions().tell(fleet, output, delegation, keys, rootKey.get());
+        own.reportDelegation(component, this::note);
+        return publisher;
+      }
+    }
+    throw new RefusedException(
+        ("the fleet's root key is not here, so name your key with --key FILE. To get one, run 'mycelium keys generate NAME',"
+                + " and where the root key is 'mycelium release delegate %s NAME.pub'")
+            .formatted(component));
+  }
+
+  private void refuseTakeover(ReleaseLog log, ComponentId component) {
+    LocalKey development = LocalKey.development(fleet.data());
+    if (!replace
+        && log.releases(component).stream()
+            .anyMatch(is -> is.isUsable() && !development.signed(is))) {
+      throw new RefusedException(
+          "'%s' has releases of another key: name that key with --key, rename the component, or pass --replace"
+              .formatted(component));
+    }
+  }
+
+  /** Gives the nodes a moment to read the statement, so that the next task gets this version. */
+  private void awaitKnown(Declaration release) {
+    int polls = 0;
+    try {
+      for (ApiClient node : fleet.clientsOfEachNode().values()) {
+        while (polls < MAX_POLLS && !knows(node, release)) {
+          polls++;
+          Polling.pause(POLL);
+        }
+      }
+    } catch (RefusedException e) {
+      note("not every node has confirmed the release yet: " + e.getMessage());
+    }
+  }
+
+  private static boolean knows(ApiClient node, Declaration release) {
+    return node.send(ResourcesApi.all(ResourceKind.COMPONENTS)).items().stream()
+        .map(item -> item.as(ComponentFacts.Summary.class))
+        .anyMatch(
+            is ->
+                is.component().equals(release.component().value())
+                    && is.versions().contains(release.version().toString()));
+  }
+
+  /** Work that reads files and says what it is doing. */
+  private interface Step<T> {
+    T run(Consumer<String> status) throws IOException;
+  }
+
+  private <T> T during(String what, Step<T> step) {
+    return Ticker.during(
+        status -> {
+          status.accept(what);
+          try {
+            return step.run(status);
+          } catch (IOException e) {
+            throw new RefusedException(
+                "%s can't be published: %s".formatted(folder, RefusedException.reason(e)), e);
+          }
+        },
+        new ProgressLines(spec.commandLine().getErr(), "publish: "));
+  }
+
+  private void note(String line) {
+    spec.commandLine().getErr().println(line);
+    spec.commandLine().getErr().flush();
+  }
+}

@@ -1,0 +1,140 @@
+package io.mycelium.cli.bundle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.distribution.bundle.BundleReader;
+import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.PreparedBundle;
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.trust.NamePattern;
+import io.mycelium.distribution.trust.SigningKey;
+import io.mycelium.distribution.trust.TrustView;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ProgramFolderTest {
+  private static final String PLAIN =
+      "component: a\noperations:\n  main:\n    command: [sh, a.sh]\n";
+
+  @TempDir private Path temp;
+
+  private Path write(String name, String text) throws IOException {
+    Path file = temp.resolve("program").resolve(name);
+    Files.createDirectories(file.resolveSibling(""));
+    return Files.writeString(file, text);
+  }
+
+  private PreparedBundle read(String yaml) throws IOException {
+    return ProgramFolder.read(write("component.yaml", yaml).resolveSibling(""), null).bundle();
+  }
+
+  @Test
+  void file_withAMarkOrCrLf_declaresTheSame() throws IOException {
+    String full =
+        PLAIN + "memory: 64 MiB\nnetwork: true\nenv: {A: 1.10, B: no}\nplatform: linux-arm64\n";
+    Declaration declared = read(full).declaration();
+
+    assertThat(declared.memoryBytes()).isEqualTo(64 << 20);
+    assertThat(declared.platform()).isEqualTo("linux-aarch64");
+    assertThat(declared.extras().program())
+        .isEqualTo(
+            new Program(
+                Map.of("main", new Program.Operation(List.of("sh", "a.sh"))),
+                Map.of("A", "1.10", "B", "no"),
+                true,
+                Set.of(),
+                Map.of()));
+    assertThat(read(Character.toString(0xfeff) + full.strip().replace("\n", "\r\n")).declaration())
+        .isEqualTo(declared);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          memory: lots | line 5, field 'memory': 'lots' is not like 64 MiB
+          version: 1.0 | line 5, field 'version'
+          network: yes | line 5, field 'network': 'yes' is neither true nor false
+          platform: vax | line 5, field 'platform': no node has the platform
+          memroy: 1 | line 5, field 'memroy': unknown field; there are component, version
+          component: b | line 5, field 'component': it is also in line 1
+          env: {MYCELIUM_TASK: x} | line 5, field 'env.MYCELIUM_TASK'
+          "\tmemory: 1" | line 5: YAML allows no tab here
+          "  b: {command: sh b.sh}" | line 5, field 'operations.b.command': expected a list
+          "  b: {command: []}" | line 5, field 'operations.b.command': the command is empty
+          "  b: {description: x}" | line 5, field 'operations.b': the field 'command' is missing
+          "  b c: {command: [sh]}" | line 5, field 'operations.b c'
+          "  b: {command: [./gone]}" | './gone' is no file in
+          "  b: {command: [component.yaml]}" | is not executable: run chmod +x
+          "  b: {command: [sh}" | line 5: expected ',' or ']'
+          """)
+  void wrongLine_isNamedWithItsField(String line, String message) {
+    assertThatThrownBy(() -> read(PLAIN + line))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void script_withCrLf_isRefusedAsACommand() throws IOException {
+    assertThat(write("a.sh", "#!/bin/sh\r\ntrue\r\n").toFile().setExecutable(true)).isTrue();
+
+    assertThatThrownBy(() -> read(PLAIN.replace("sh, ", "./")))
+        .hasMessageContaining("LF line ends");
+  }
+
+  @Test
+  void executableBitsAndLinks_surviveSigningAndUnpacking() throws IOException {
+    Path tool = write("bin/tool", "#!/bin/sh\n");
+    assertThat(tool.toFile().setExecutable(true)).isTrue();
+    write(".git/config", "private");
+    Files.createSymbolicLink(tool.resolveSibling("../alias"), tool);
+    Files.createSymbolicLink(tool.resolveSibling("top"), Path.of(".."));
+    SigningKey key = SigningKey.generate(new SecureRandom());
+    Path bundle = temp.resolve("a.bundle");
+    Path slot = Files.createDirectory(temp.resolve("slot"));
+    var _ = read(PLAIN.replace("sh, a.sh", "./alias")).sign(key, bundle);
+
+    try (BundleReader reader = BundleReader.open(bundle)) {
+      VerifiedManifest signed =
+          ComponentSignatureVerifier.verify(
+              reader.envelope(), TrustView.of(NamePattern.ALL, key.publicKeys()));
+      assertThat(reader.extract(signed, _ -> true, slot)).hasSize(2);
+      signed.manifest().program().orElseThrow().restoreIn(slot);
+    }
+
+    assertThat(Files.readSymbolicLink(slot.resolve("alias"))).hasToString("bin/tool");
+    assertThat(slot.resolve("bin/top/alias")).isExecutable();
+    assertThat(Files.isExecutable(slot.resolve("component.yaml"))).isFalse();
+  }
+
+  @Test
+  void link_outOfTheFolder_isRefused() throws IOException {
+    Files.createSymbolicLink(
+        write("a.sh", "").resolveSibling("out"), Files.createFile(temp.resolve("other")));
+
+    assertThatThrownBy(() -> read(PLAIN)).hasMessageContaining("replace the link with a copy");
+  }
+
+  @Test
+  void key_insideTheFolder_isRefused() throws IOException {
+    Path key = write("my.key", "");
+
+    assertThatThrownBy(() -> ProgramFolder.refuseSecrets(key.resolveSibling(""), key))
+        .hasMessageContaining("every node would get it");
+  }
+}
