@@ -11,9 +11,10 @@ import io.mycelium.api.TaskId;
  * @param operation what to do
  * @param input at most {@link TaskContext#MAX_INPUT_BYTES} bytes
  * @param listener is told how it goes
+ * @param folders its input and output files
  */
 public record TaskInvocation(
-    TaskId task, long attempt, String operation, byte[] input, Listener listener) {
+    TaskId task, long attempt, String operation, byte[] input, Listener listener, AttemptFolders folders) {
   /** Is told how a task goes, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** How far it is; thinned out. */
@@ -37,4 +38,8 @@ public record TaskInvocation(
       throw new IllegalArgumentException("attempt of task %s is %d".formatted(task, attempt));
     }
   }
+
+/** An attempt that uses no files. */
+public TaskInvocation(TaskId task, long attempt, String operation, byte[] input, Listener listener) {
+this(task, attempt, operation, input, listener, AttemptFolders.NONE); }
 }
