@@ -68,13 +68,14 @@ public interface Processes {
   }
 
   /**
-   * Starts a program. Its standard input is empty, and its output is discarded.
+   * Starts a program. Its standard input is empty, and its output is discarded. Waits while the
+   * component runs as many programs, or with as much memory, as the node allows.
    *
-   * @throws IOException if the operating system refuses
+   * @throws IOException if the operating system refuses, or the wait is interrupted
    * @throws IllegalArgumentException if the command or the environment is too long, the memory
    *     limit is too low, or the directory does not exist
-   * @throws IllegalStateException if the component runs 64 programs already, or its programs would
-   *     ask for more memory together than the node gives them
+   * @throws IllegalStateException instead of a wait that may never end: if all running programs
+   *     belong to this task or to others that wait, or if the slot has called {@link #adopted}
    */
   Child start(Spec spec) throws IOException;
 

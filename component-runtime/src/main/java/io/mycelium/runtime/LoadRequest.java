@@ -3,10 +3,12 @@ package io.mycelium.runtime;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.runtime.services.Contract;
 import io.mycelium.runtime.services.ServiceEndpoint;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What to load. The caller has verified the jars and keeps them unchanged until the slot is gone.
@@ -17,12 +19,14 @@ import java.util.List;
  * @param node the node that loads
  * @param mainClass the class that implements {@link io.mycelium.api.Component}, from the manifest;
  *     or the exported function of WebAssembly that runs tasks
- * @param jars the modules of the bundle, named or automatic; or its one module of WebAssembly
+ * @param jars the modules of the bundle, named or automatic; or its one module of WebAssembly; or
+ *     the folder of a program
  * @param storage where the component may write
  * @param facilities what the node lends
  * @param memoryBytes what the manifest expects it to use; 0 says nothing
  * @param provides the services that it may offer to other components
  * @param requires the services of other components that must be there
+ * @param program how the files are run, if the component is a program
  */
 public record LoadRequest(
     ComponentId component,
@@ -35,7 +39,8 @@ public record LoadRequest(
     NodeFacilities facilities,
     long memoryBytes,
     List<Contract> provides,
-    List<Contract> requires) {
+    List<Contract> requires,
+    @Nullable Program program) {
   /** The most jars of one component. */
   public static final int MAX_JARS = 256;
 
@@ -49,6 +54,34 @@ public record LoadRequest(
           "component %s has %d jars, it must have 1 to %d"
               .formatted(component, jars.size(), MAX_JARS));
     }
+  }
+
+  /** A request for a component that is no program. */
+  public LoadRequest(
+      ComponentId component,
+      Version version,
+      long generation,
+      NodeId node,
+      String mainClass,
+      List<Path> jars,
+      SlotStorage storage,
+      NodeFacilities facilities,
+      long memoryBytes,
+      List<Contract> provides,
+      List<Contract> requires) {
+    this(
+        component,
+        version,
+        generation,
+        node,
+        mainClass,
+        jars,
+        storage,
+        facilities,
+        memoryBytes,
+        provides,
+        requires,
+        null);
   }
 
   /** A request that says nothing about memory, and of a component without services. */

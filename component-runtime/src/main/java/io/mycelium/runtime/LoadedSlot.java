@@ -4,6 +4,7 @@ import io.mycelium.api.Version;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A started component in some tier. Safe for use by several threads. */
@@ -30,6 +31,11 @@ public interface LoadedSlot {
    *     tasks already, or has used up its quota
    */
   RunningTask run(TaskInvocation invocation);
+
+  /** What confines its attempts on this node, for people; empty if the tier says it all. */
+  default Optional<String> confinement() {
+    return Optional.empty();
+  }
 
   /** Whether the component has a say in when it is replaced. */
   default boolean mayDefer() {

@@ -67,6 +67,21 @@ public record NodeFacilities(
     ERROR
   }
 
+  /** Gives back the metrics, programs and ports of a slot that has no context to do so. */
+  public void close() {
+    ports.close();
+    if (programs != null) {
+      programs.close();
+    }
+    if (metrics instanceof AutoCloseable closeable) {
+      try {
+        closeable.close();
+      } catch (Exception e) {
+        log.line(Level.ERROR, "the slot's metrics could not be closed: " + e);
+      }
+    }
+  }
+
   /** A node that only has a log. */
   public static NodeFacilities logOnly(LogSink log) {
     return new NodeFacilities(log, null, null, null, null);

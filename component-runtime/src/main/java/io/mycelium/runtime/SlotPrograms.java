@@ -7,6 +7,7 @@ import io.mycelium.runtime.memory.MemoryFigure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -64,13 +65,14 @@ public interface SlotPrograms extends AutoCloseable {
   }
 
   /**
-   * Starts a program.
+   * Starts a program, or waits a moment for room.
    *
+   * @return empty if programs of other tasks still take the room
    * @throws IOException if the operating system refuses
    * @throws IllegalArgumentException if what to start is beyond the limits
-   * @throws IllegalStateException if the component runs as many as it may
+   * @throws IllegalStateException if there is no room, and waiting would make none
    */
-  Kept start(Processes.Spec spec) throws IOException;
+  Optional<Kept> tryStart(Processes.Spec spec) throws IOException;
 
   /**
    * Takes the programs that earlier slots of the component have left, and says all it has taken.

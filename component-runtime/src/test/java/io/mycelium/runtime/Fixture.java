@@ -127,9 +127,13 @@ public final class Fixture implements AutoCloseable {
   }
 
   public RunningTask start(LoadedComponent component, String operation) {
+    return start(component, operation, "t");
+  }
+
+  public RunningTask start(LoadedComponent component, String operation, String task) {
     return component.run(
         new TaskInvocation(
-            new TaskId("t"),
+            new TaskId(task),
             1,
             operation,
             "in".getBytes(StandardCharsets.UTF_8),

@@ -1,12 +1,16 @@
 package io.mycelium.distribution;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A folder with all that is in it. */
@@ -20,7 +24,25 @@ public final class FileTree {
    * @throws IOException when something can't be deleted; what was deleted before it stays deleted
    */
   public static void delete(Path root) throws IOException {
-    Files.walkFileTree(root, new Deletion());
+    try {
+      Files.walkFileTree(root, new Deletion());
+    } catch (AccessDeniedException e) {
+      allowChanges(root.toFile());
+      Files.walkFileTree(root, new Deletion());
+    }
+  }
+
+  /** Gives the owner back the access to folders that a program or the node has made read-only. */
+  private static void allowChanges(File folder) {
+    if (Files.isDirectory(folder.toPath(), LinkOption.NOFOLLOW_LINKS)
+        && folder.setReadable(true)
+        && folder.setWritable(true)
+        && folder.setExecutable(true)) {
+      for (File each :
+          Objects.requireNonNullElse(folder.listFiles(File::isDirectory), new File[0])) {
+        allowChanges(each);
+      }
+    }
   }
 
   private static final class Deletion extends SimpleFileVisitor<Path> {

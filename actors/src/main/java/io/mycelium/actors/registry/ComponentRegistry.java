@@ -219,7 +219,7 @@ public final class ComponentRegistry implements Releases {
         manifest.version(),
         manifest.root(),
         manifest.contentBytes(),
-        manifest.memoryBytes(),
+        manifest.slotMemoryBytes(),
         manifest.operations().containsKey(FleetView.ReleaseFacts.DRAIN));
   }
 

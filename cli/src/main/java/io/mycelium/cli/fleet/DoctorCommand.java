@@ -1,5 +1,6 @@
 package io.mycelium.cli.fleet;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.FleetReleases;
 import io.mycelium.cli.output.ExitCodes;
@@ -102,7 +103,7 @@ public final class DoctorCommand implements Callable<Integer> {
     checks.add(readiness());
     checks.add(releases());
     checks.add(checkpoints());
-    checks.add(kubernetes());
+    checks.addAll(capabilities());
     List<Resource> items = checks.stream().map(Check::resource).toList();
     spec.commandLine().getOut().println(output.list(Json.MAPPER.valueToTree(items), COLUMNS));
     return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
@@ -305,22 +306,32 @@ public final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  private Check kubernetes() {
-    KubernetesReport report = new KubernetesReport();
+  /** The checks of Kubernetes and of the confinement of programs. */
+  private List<Check> capabilities() {
+    KubernetesReport kubernetes = new KubernetesReport();
+    ConfinementReport programs = new ConfinementReport();
     for (WardenState.NodeState node : started()) {
       try {
-        report.add(
-            node.name(),
+        JsonNode facts =
             fleet
                 .clientOf(node)
                 .json(ResourcesApi.one(ResourceKind.NODES, node.node()))
-                .path("facts"));
+                .path("facts");
+        kubernetes.add(node.name(), facts);
+        programs.add(node.name(), facts);
       } catch (RefusedException e) {
-        report.add(node.name(), "not known: " + OperatorWords.of(e));
+        kubernetes.add(node.name(), "not known: " + OperatorWords.of(e));
+        programs.add(node.name(), "not known: " + OperatorWords.of(e));
       }
     }
-    Finding finding = report.isFailing() ? Finding.BAD : report.isOff() ? Finding.HINT : Finding.OK;
-    return new Check("kubernetes", finding, report.text());
+    return List.of(
+        new Check(
+            "kubernetes", finding(kubernetes.isFailing(), kubernetes.isOff()), kubernetes.text()),
+        new Check("programs", finding(programs.isFailing(), programs.isOpen()), programs.text()));
+  }
+
+  private static Finding finding(boolean bad, boolean hint) {
+    return bad ? Finding.BAD : hint ? Finding.HINT : Finding.OK;
   }
 
   private static String withAdvice(String why) {

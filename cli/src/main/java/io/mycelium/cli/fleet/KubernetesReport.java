@@ -38,7 +38,8 @@ final class KubernetesReport {
     nodesByText.computeIfAbsent(text, _ -> new ArrayList<>()).add(node);
   }
 
-  private static String remedy(JsonNode facts, String capability) {
+  /** What a node lacks for a capability; empty if it does not say that it lacks it. */
+  static String remedy(JsonNode facts, String capability) {
     return facts
         .path("missing-capabilities")
         .valueStream()
@@ -59,6 +60,11 @@ final class KubernetesReport {
   }
 
   String text() {
+    return text(nodesByText);
+  }
+
+  /** Each text after the nodes to which it applies. */
+  static String text(Map<String, List<String>> nodesByText) {
     return nodesByText.isEmpty()
         ? "not known while no node runs"
         : nodesByText.entrySet().stream()

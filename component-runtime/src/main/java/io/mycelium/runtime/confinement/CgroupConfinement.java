@@ -202,6 +202,11 @@ public final class CgroupConfinement implements Confinement {
   }
 
   @Override
+  public boolean hasLimits() {
+    return !controllers.isEmpty();
+  }
+
+  @Override
   public String describe() {
     return controllers.isEmpty()
         ? ("killed as a group by control groups below %s, which enforce no limits:"

@@ -2,6 +2,9 @@ package io.mycelium.runtime.confinement;
 
 /** Holds processes to limits of the operating system. A port: not every system can, or lets us. */
 public interface Confinement {
+  /** The name of the capability of a node on which it {@linkplain #hasLimits has limits}. */
+  String CAPABILITY = "cgroup-limits";
+
   /**
    * What processes may have together.
    *
@@ -37,6 +40,11 @@ public interface Confinement {
 
   /** Kills and lets go of all whose names begin so, which an earlier start of a node has left. */
   void endLeftovers(String names);
+
+  /** Whether it limits anything, and does not only kill as a group. */
+  default boolean hasLimits() {
+    return false;
+  }
 
   /** What it does and why, for people. */
   String describe();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * small task. So one that was within its quota is walked again only when a file has come into it or
  * left it, and at least once a second for what files have grown or lie deeper.
  */
-final class QuotaWatch {
+public final class QuotaWatch {
   /** How long a directory may be above its quota unseen. */
   static final Duration EVERY = Duration.ofSeconds(1);
 
@@ -25,13 +25,14 @@ final class QuotaWatch {
   /** The directory was within its quota then. */
   private record Within(long atNanos, FileTime changed) {}
 
-  QuotaWatch(SlotDirectory directory, LongSupplier nanos) {
+  /** Watches a directory by a monotonic clock. */
+  public QuotaWatch(SlotDirectory directory, LongSupplier nanos) {
     this.directory = directory;
     this.nanos = nanos;
   }
 
   /** The quota that is used up, as text, or null. */
-  @Nullable String overQuota() {
+  public @Nullable String overQuota() {
     long now = nanos.getAsLong();
     FileTime changed = changed();
     Within before = last;

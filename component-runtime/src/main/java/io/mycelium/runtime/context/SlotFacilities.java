@@ -12,6 +12,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.SlotPrograms;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -199,7 +200,14 @@ final class SlotFacilities {
 
     @Override
     public Child start(Spec spec) throws IOException {
-      return new TrackedChild(programs.start(spec));
+      Optional<SlotPrograms.Kept> started = programs.tryStart(spec);
+      while (started.isEmpty()) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw new InterruptedIOException("interrupted while waiting for other programs to exit");
+        }
+        started = programs.tryStart(spec);
+      }
+      return new TrackedChild(started.get());
     }
 
     @Override

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The versions of all components' secrets as this node has heard them, for slots to wait on. */
 public final class SecretVersions {
@@ -22,7 +24,20 @@ public final class SecretVersions {
 
   /** The port of a component whose values {@code values} reads by name. */
   public SecretPort port(ComponentId component, Function<String, Optional<byte[]>> values) {
+    return port(component, values, () -> of(component).keySet());
+  }
+
+  /** The same for a store that lists a secret before this node has heard of it. */
+  public SecretPort port(
+      ComponentId component,
+      Function<String, Optional<byte[]>> values,
+      Supplier<Set<String>> names) {
     return new SecretPort() {
+      @Override
+      public Set<String> names() {
+        return names.get();
+      }
+
       @Override
       public Optional<byte[]> read(String name) {
         return values.apply(PortNames.checked("secret name", name));

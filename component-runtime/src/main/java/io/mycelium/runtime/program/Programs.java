@@ -2,21 +2,26 @@ package io.mycelium.runtime.program;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Processes;
+import io.mycelium.api.TaskId;
 import io.mycelium.runtime.SlotPrograms;
 import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.LimitedProcess;
 import io.mycelium.runtime.confinement.NodeLease;
 import io.mycelium.runtime.confinement.ProcessLimits;
 import io.mycelium.runtime.confinement.ProcessTree;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -40,8 +45,8 @@ public final class Programs implements AutoCloseable {
   /** The least memory that a program can be held to. */
   static final long MIN_MEMORY_BYTES = 1L << 20;
 
-  /** What all processes of a program hold beside twice the memory of one: code, pages of files. */
-  private static final long BESIDE_BYTES = 64L << 20;
+  /** How long one try to start a program waits for room. */
+  private static final Duration WAIT = Duration.ofMillis(500);
 
   /** In marks and names, since programs of an earlier JVM of the node may still continue. */
   private static final long PID = ProcessHandle.current().pid();
@@ -68,9 +73,9 @@ public final class Programs implements AutoCloseable {
       this(perComponent, adoption, kill, process.maxMemoryBytes(), process.pids(), process.files());
     }
 
-    /** The same within the limits of the tier {@code process}. */
-    public Limits within(ProcessLimits process) {
-      return new Limits(perComponent, adoption, kill, process);
+    /** The same with this many programs, within the limits of the tier {@code process}. */
+    public Limits within(int programs, ProcessLimits process) {
+      return new Limits(programs, adoption, kill, process);
     }
 
     /** Refuses what nobody can keep. */
@@ -177,86 +182,67 @@ public final class Programs implements AutoCloseable {
     }
   }
 
-  private void requireRoom(ComponentId component, Set<Program> all, long memoryBytes) {
+  /** Why a program can't start beside these; empty if it can. */
+  private Optional<String> lackOfRoom(ComponentId component, Set<Program> all, long memoryBytes) {
     if (all.size() >= limits.perComponent()) {
-      throw new IllegalStateException(
-          "%s runs %d programs, the limit is %d: stop one first"
+      return Optional.of(
+          "%s runs %d programs, the limit is %d: stop one first, or raise mycelium.programs.max-running"
               .formatted(component, all.size(), limits.perComponent()));
     }
     long held = all.stream().mapToLong(Program::memoryBytes).sum();
-    if (memoryBytes > limits.memoryBytes() - held) {
-      throw new IllegalStateException(
-          ("%s requests %d bytes for a program, its running programs may use %d, and the"
-                  + " total limit is %d: stop one first, or raise"
-                  + " mycelium.isolation.process.max-memory")
-              .formatted(component, memoryBytes, held, limits.memoryBytes()));
-    }
-  }
-
-  /** It waits for a line before it does anything: until then it can be held. */
-  private Process begin(Processes.Spec spec, String mark) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.addAll(
-        List.of(
-            "/bin/sh",
-            "-c",
-            "read -r go && ulimit -d \"$0\" && {"
-                + " ulimit -n \"$1\" 2>/dev/null; shift; exec \"$@\" </dev/null; }",
-            Long.toString(spec.memoryBytes() >> 10),
-            Integer.toString(limits.files())));
-    command.addAll(spec.command());
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(spec.directory().toFile())
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.DISCARD);
-    builder.environment().clear();
-    builder.environment().putAll(spec.environment());
-    builder.environment().put(ProcessTree.VARIABLE, mark);
-    return builder.start();
+    return memoryBytes <= limits.memoryBytes() - held
+        ? Optional.empty()
+        : Optional.of(
+            ("%s requests %d bytes for a program, its running programs may use %d, and the"
+                    + " total limit is %d: stop one first, or raise"
+                    + " mycelium.isolation.process.max-memory")
+                .formatted(component, memoryBytes, held, limits.memoryBytes()));
   }
 
   private Program begun(OfSlot slot, Processes.Spec spec) throws IOException {
     long next = number.incrementAndGet();
     // It ends with a character that no number has, so that no mark begins with another.
     String mark = NodeLease.taskMark(owner, PID, spec.task()) + next + ";";
-    Process process = begin(spec, mark);
-    boolean begun = false;
-    try (OutputStream go = process.getOutputStream()) {
-      Confinement.Held held = hold(slot.component, next, process, spec.memoryBytes());
-      go.write('\n');
-      begun = true;
-      return new Program(spec, process, ProcessTree.of(mark), held, limits.kill(), slot);
-    } catch (IllegalStateException e) {
-      throw new IOException(e);
-    } finally {
-      if (!begun) {
-        process.destroyForcibly();
-      }
-    }
+    ProcessBuilder builder =
+        new ProcessBuilder(spec.command())
+            .directory(spec.directory().toFile())
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().clear();
+    builder.environment().putAll(spec.environment());
+    builder.environment().put(ProcessTree.VARIABLE, mark);
+    LimitedProcess limited =
+        LimitedProcess.start(
+            builder,
+            new LimitedProcess.Inherited(spec.memoryBytes(), limits.files(), Path.of("/dev/null")),
+            pid -> hold(slot.component, next, pid, spec.memoryBytes()));
+    return new Program(
+        spec, limited.process(), ProcessTree.of(mark), limited.held(), limits.kill(), slot);
   }
 
-  private Confinement.Held hold(
-      ComponentId component, long program, Process process, long memoryBytes) {
+  private Confinement.Held hold(ComponentId component, long program, long pid, long memoryBytes) {
     return confinement
         .within(
             "%s-%s-programs".formatted(owner, component),
-            new Confinement.Limits(together(limits.memoryBytes()), limits.pids()))
+            new Confinement.Limits(
+                LimitedProcess.ceilingBytes(limits.memoryBytes()), limits.pids()))
         .hold(
             PID + "-" + program,
-            process.pid(),
-            new Confinement.Limits(together(memoryBytes), limits.pids()));
-  }
-
-  /** What all processes of programs hold that ask for so much. */
-  private static long together(long memoryBytes) {
-    return 2 * Math.min(memoryBytes, Long.MAX_VALUE / 4) + BESIDE_BYTES;
+            pid,
+            new Confinement.Limits(LimitedProcess.ceilingBytes(memoryBytes), limits.pids()));
   }
 
   private final class OfSlot implements SlotPrograms {
     private final ComponentId component;
     private final AtomicLong measureAt = new AtomicLong(nanos.getAsLong());
+
+    /** The task of each start that waits for room. */
+    private final List<TaskId> waiting = new CopyOnWriteArrayList<>();
+
     private volatile boolean closed;
+
+    /** Whether it has asked for programs to adopt, which means that they run for long. */
+    private volatile boolean adopts;
 
     OfSlot(ComponentId component) {
       this.component = component;
@@ -281,25 +267,66 @@ public final class Programs implements AutoCloseable {
     }
 
     @Override
-    public Kept start(Processes.Spec spec) throws IOException {
+    public Optional<Kept> tryStart(Processes.Spec spec) throws IOException {
       check(spec);
       Set<Program> all = of(component, true);
       synchronized (all) {
-        requireRoom(component, all, spec.memoryBytes());
+        if (!awaitRoom(all, spec)) {
+          return Optional.empty();
+        }
         Program program = begun(this, spec);
         all.add(program);
-        var _ = program.onExit(status -> all.remove(program));
+        var _ = program.onExit(status -> exited(all, program));
         if (closed || Programs.this.closed) {
           var _ = program.kill();
-          throw new IllegalStateException(
-              closed ? "the slot is unloaded" : "the node is shutting down");
+          requireOpen();
         }
-        return program;
+        return Optional.of(program);
       }
+    }
+
+    private void requireOpen() {
+      if (closed || Programs.this.closed) {
+        throw new IllegalStateException(
+            closed ? "the slot is unloaded" : "the node is shutting down");
+      }
+    }
+
+    private static void exited(Set<Program> all, Program program) {
+      synchronized (all) {
+        all.remove(program);
+        all.notifyAll();
+      }
+    }
+
+    /** Waits once, and refuses where no other task can be expected to make room. */
+    @SuppressWarnings("WaitNotInLoop") // The caller tries again.
+    private boolean awaitRoom(Set<Program> all, Processes.Spec spec) throws InterruptedIOException {
+      Optional<String> lack = lackOfRoom(component, all, spec.memoryBytes());
+      if (lack.isEmpty()) {
+        return true;
+      }
+      requireOpen();
+      waiting.add(spec.task());
+      try {
+        if (adopts
+            || spec.memoryBytes() > limits.memoryBytes()
+            || all.stream().map(Program::task).allMatch(waiting::contains)) {
+          throw new IllegalStateException(lack.get());
+        }
+        all.wait(WAIT.toMillis());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while waiting: " + lack.get());
+      } finally {
+        waiting.remove(spec.task());
+      }
+      return lackOfRoom(component, all, spec.memoryBytes()).isEmpty();
     }
 
     @Override
     public List<Kept> adopt() {
+      adopts = true;
       List<Kept> taken =
           of(component, false).stream()
               .filter(program -> program.takenBy(this))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import io.mycelium.runtime.Fixture;
+import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotPrograms;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
@@ -401,5 +402,25 @@ final class ProgramsTest {
         .contains("demo runs 2 programs, the limit is 2: stop one first");
     run(component, "stop 10");
     await().atMost(SOON).until(() -> run(component, "sh exec sleep 600").matches("\\d+"));
+  }
+
+  @Test
+  void start_beyondTheLimit_waitsForTheProgramsOfOtherTasks() throws Exception {
+    LoadedComponent slot = fixture.load(jar);
+    long first = Long.parseLong(run(slot, "sh exec sleep 600"));
+    var _ = Long.parseLong(run(slot, "sh exec sleep 600"));
+    RunningTask given = fixture.start(slot, "sh exec sleep 600", "a");
+    RunningTask waiting = fixture.start(slot, "sh exec sleep 600", "b");
+    await().during(Duration.ofMillis(600)).until(() -> !waiting.outcome().isDone());
+
+    given.cancel();
+    assertThat(given.outcome()).succeedsWithin(SOON).isInstanceOf(TaskOutcome.Cancelled.class);
+    ProcessHandle.of(first).orElseThrow().destroy();
+    assertThat(waiting.outcome()).succeedsWithin(SOON).isInstanceOf(TaskOutcome.Succeeded.class);
+
+    run(slot, "adopt");
+    assertThat(Fixture.await(fixture.start(slot, "sh true", "c").outcome()).toString())
+        .as("programs that are adopted run for long")
+        .contains("stop one first");
   }
 }

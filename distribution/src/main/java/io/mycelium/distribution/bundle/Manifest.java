@@ -42,6 +42,11 @@ public record Manifest(Declaration declaration, KeyId publisher, Layout layout) 
     return Optional.ofNullable(declaration.extras().program());
   }
 
+  /** The memory that a loaded slot takes; none for a program, whose memory is its attempts'. */
+  public long slotMemoryBytes() {
+    return program().isPresent() ? 0 : memoryBytes();
+  }
+
   /** The name of the component. */
   public ComponentId component() {
     return declaration.component();

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the defaults of {@code mycelium.memory} from the machine's memory and the heap. */
+/** Derives the defaults of the memory limits from the machine's memory and the heap. */
 final class MemoryDefaults {
   private static final String HARD = "mycelium.memory.hard";
   private static final String SOFT = "mycelium.memory.soft";
@@ -27,11 +27,10 @@ final class MemoryDefaults {
     // In a container, this is the limit of its control group.
     long machineBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    return of(
-        System.getenv("MYCELIUM_HEAP"),
-        Runtime.getRuntime().maxMemory(),
-        machineBytes / Math.max(1, nodes),
-        set);
+    long shareBytes = machineBytes / Math.max(1, nodes);
+    return of(System.getenv("MYCELIUM_HEAP"), Runtime.getRuntime().maxMemory(), shareBytes, set)
+        .withFallback(
+            ConfigFactory.parseMap(Map.of("mycelium.programs.total-memory", shareBytes / 2)));
   }
 
   /**

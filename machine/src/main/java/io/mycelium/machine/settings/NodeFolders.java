@@ -11,6 +11,11 @@ import java.nio.file.Path;
  * @param root the directory of the node
  */
 public record NodeFolders(Path root) {
+  /** The fleet directory, which holds the directories of the machine's nodes in a folder. */
+  public Path fleet() {
+    return root.toAbsolutePath().resolveSibling("").resolveSibling("");
+  }
+
   /** The bundles. */
   public Path cache() {
     return root.resolve("cache");

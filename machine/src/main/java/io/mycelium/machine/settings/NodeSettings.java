@@ -7,6 +7,7 @@ import io.mycelium.actors.fleet.PromotionSettings;
 import io.mycelium.actors.release.ReleaseLogLimit;
 import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.runtime.confinement.ProcessLimits;
+import io.mycelium.runtime.exec.ProgramSettings;
 import io.mycelium.runtime.wasm.WasmLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.List;
  * @param isolation how far components are kept from the node
  * @param processes what holds for components in processes of their own
  * @param modules what holds for components that were built to WebAssembly
+ * @param programs what holds for components that are programs
  * @param components what is set for components, which they read themselves
  */
 public record NodeSettings(
@@ -42,8 +44,10 @@ public record NodeSettings(
     IsolationPolicy isolation,
     ProcessLimits processes,
     WasmLimits modules,
+    ProgramSettings programs,
     ComponentValues components) {
   private static final String PROCESS = "mycelium.isolation.process";
+  private static final String PROGRAMS = "mycelium.programs";
   private static final String WASM = "mycelium.isolation.wasm";
 
   public NodeSettings {
@@ -81,7 +85,20 @@ public record NodeSettings(
         IsolationPolicy.from(config),
         processes(config),
         modules(config),
+        programs(config),
         ComponentValues.from(config.getConfig("mycelium.configuration")));
+  }
+
+  private static ProgramSettings programs(Config config) {
+    return new ProgramSettings(
+        config.getInt(PROGRAMS + ".max-running"),
+        config.getBytes(PROGRAMS + ".total-memory"),
+        config.getBytes(PROGRAMS + ".default-memory"),
+        config.getBytes(PROGRAMS + ".max-disk"),
+        config.getDuration(PROGRAMS + ".stop-grace"),
+        ProgramSettings.Mode.parse(config.getString(PROGRAMS + ".sandbox")),
+        config.getString(PROGRAMS + ".path"),
+        config.getStringList(PROGRAMS + ".visible-paths").stream().map(Path::of).toList());
   }
 
   private static WasmLimits modules(Config config) {

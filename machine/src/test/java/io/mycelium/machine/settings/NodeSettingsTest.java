@@ -17,6 +17,7 @@ import io.mycelium.distribution.source.SourceSettings;
 import io.mycelium.distribution.source.access.ProxySettings;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.runtime.confinement.ProcessLimits;
+import io.mycelium.runtime.exec.ProgramSettings;
 import io.mycelium.runtime.wasm.WasmLimits;
 import java.net.URI;
 import java.nio.file.Path;
@@ -127,6 +128,16 @@ final class NodeSettingsTest {
                   attempt-limit = 9s
                 }
               }
+              programs {
+                max-running = 3
+                total-memory = 5 MiB
+                default-memory = 2 MiB
+                max-disk = 7 MiB
+                stop-grace = 4s
+                sandbox = required
+                path = /opt/bin
+                visible-paths = [/opt]
+              }
             }\
             """
                 .formatted(NODE));
@@ -176,6 +187,15 @@ final class NodeSettingsTest {
                 new ProcessLimits(
                     64 << 20, 256 << 20, Duration.ofSeconds(6), Duration.ofSeconds(7), 8, 100),
                 new WasmLimits(1 << 20, 2 << 20, 3 << 20, Duration.ofSeconds(9)),
+                new ProgramSettings(
+                    3,
+                    5 << 20,
+                    2 << 20,
+                    7 << 20,
+                    Duration.ofSeconds(4),
+                    ProgramSettings.Mode.REQUIRED,
+                    "/opt/bin",
+                    List.of(Path.of("/opt"))),
                 new ComponentValues(Map.of())));
   }
 

@@ -7,8 +7,9 @@ import io.mycelium.machine.settings.DeclaredCapabilities;
 import io.mycelium.node.capability.CapabilityProbe;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -20,28 +21,32 @@ final class CapabilityWiring {
 
   private CapabilityWiring() {}
 
-  static void start(NodeContext context, Supplier<Capability> kubernetes) {
+  static void start(
+      NodeContext context,
+      Supplier<List<Capability>> confinement,
+      Supplier<Capability> kubernetes) {
     List<String> declared = DeclaredCapabilities.from(context.system().settings().config());
     CapabilityProbe probe =
         new CapabilityProbe(
             Path.of("/"), System.getenv().getOrDefault("PATH", ""), System.getProperty("os.arch"));
-    AtomicReference<List<Capability>> latest = new AtomicReference<>(probe.probe(declared));
-    context.repeatBlocking("probing", PROBE_EVERY, () -> latest.set(probe.probe(declared)));
+    Supplier<List<Capability>> probed = () -> with(probe.probe(declared), confinement.get());
+    AtomicReference<List<Capability>> latest = new AtomicReference<>(probed.get());
+    context.repeatBlocking("probing", PROBE_EVERY, () -> latest.set(probed.get()));
     context.spawn(
         "capabilities",
         CapabilityExchange.create(
             context.node(),
-            () -> with(with(latest.get(), kubernetes.get()), Capability.ofPlatform(Platform.HERE)),
+            () ->
+                with(latest.get(), List.of(kubernetes.get(), Capability.ofPlatform(Platform.HERE))),
             context.spores().capabilities(),
             EXCHANGE_EVERY));
   }
 
   /** A capability of that name is in the list if it was declared, and then stays. */
-  private static List<Capability> with(List<Capability> probed, Capability more) {
-    return probed.stream().anyMatch(each -> each.name().equals(more.name()))
-        ? probed
-        : Stream.concat(probed.stream(), Stream.of(more))
-            .sorted(Comparator.comparing(Capability::name))
-            .toList();
+  private static List<Capability> with(List<Capability> probed, List<Capability> more) {
+    Map<String, Capability> byName = new TreeMap<>();
+    Stream.concat(probed.stream(), more.stream())
+        .forEach(each -> byName.putIfAbsent(each.name(), each));
+    return List.copyOf(byName.values());
   }
 }

@@ -74,7 +74,8 @@ final class LiveNode implements AutoCloseable {
     this.features = new NodeFeatures(context, setup, signer);
     ObservationSigner observations = observationSigner(setup, signer);
     EntityWiring entities = new EntityWiring(context, journal, features.taskMetrics());
-    CapabilityWiring.start(context, features.ports().kubernetes().runtime()::capability);
+    CapabilityWiring.start(
+        context, features::confinement, features.ports().kubernetes().runtime()::capability);
     entities.start(features.agent(), identity, setup.root(), observations);
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
     RoleWiring.start(context, signer, setup.names());

@@ -3,6 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.peer.PeerEndpoints;
+import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.spore.CardFacts;
@@ -186,6 +187,11 @@ final class NodeFeatures implements AutoCloseable {
     return runtime.memory().limits().hardBytes();
   }
 
+  /** How this node can confine programs. May block. */
+  List<Capability> confinement() {
+    return runtime.capabilities();
+  }
+
   /** The port of the data plane. */
   int dataPort() {
     return dataPlane.port();
@@ -193,7 +199,7 @@ final class NodeFeatures implements AutoCloseable {
 
   @Override
   public void close() {
-    CompletableFuture<Void> programsEnd = runtime.programs().end();
+    CompletableFuture<Void> programsEnd = runtime.endPrograms();
     CompletableFuture<Void> k3sEnd =
         CompletableFuture.runAsync(ports.kubernetes().runtime()::close, Thread::startVirtualThread);
     dataPlane.close();

@@ -7,12 +7,16 @@ import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.actors.agent.slot.RuntimeSlots;
 import io.mycelium.actors.agent.slot.StorageQuotas;
 import io.mycelium.actors.agent.slot.Tiers;
+import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.confinement.CgroupConfinement;
 import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.exec.ProgramTier;
+import io.mycelium.runtime.exec.Sandbox;
 import io.mycelium.runtime.layer.ComponentRuntime;
 import io.mycelium.runtime.layer.ExitWitness;
 import io.mycelium.runtime.leak.FullHeap;
@@ -40,6 +44,9 @@ final class RuntimeWiring implements AutoCloseable {
   private final HeapDumps dumps;
   private final ComponentRuntime runtime;
   private final Programs programs;
+  private final Confinement confinement;
+  private final Sandbox sandbox;
+  private final ProgramTier programTier;
   private final Tiers tiers;
 
   RuntimeWiring(NodeContext context) {
@@ -53,25 +60,32 @@ final class RuntimeWiring implements AutoCloseable {
     this.runtime =
         ComponentRuntime.create(
             RuntimeLimits.DEFAULTS.withCollectionInterval(settings.collectionInterval()), dumps);
-    Confinement confinement = CgroupConfinement.ofThisProcess();
+    this.confinement = CgroupConfinement.ofThisProcess();
     this.programs =
         new Programs(
             context.node().value(),
-            Programs.Limits.DEFAULTS.within(settings.processes()),
+            Programs.Limits.DEFAULTS.within(settings.programs().maxRunning(), settings.processes()),
             confinement,
             (after, action) ->
                 CompletableFuture.delayedExecutor(
                         after.toMillis(), TimeUnit.MILLISECONDS, context.blocking())
                     .execute(action),
             System::nanoTime);
+    this.sandbox =
+        new Sandbox(settings.programs(), folders.fleet(), System.getenv().getOrDefault("PATH", ""));
+    this.programTier =
+        new ProgramTier(
+            new ProgramTier.Settings(
+                settings.programs(), settings.processes(), sandbox, confinement, System::nanoTime));
     this.tiers =
         NodeTiers.of(
-            context.node(),
-            runtime,
-            confinement,
-            folders.processes(),
-            settings,
-            context.blocking());
+                context.node(),
+                runtime,
+                confinement,
+                folders.processes(),
+                settings,
+                context.blocking())
+            .with(Isolation.PROGRAM, programTier);
   }
 
   /** Records which component ends the JVM, by an exit or by filling the heap. */
@@ -142,6 +156,19 @@ final class RuntimeWiring implements AutoCloseable {
   /** The external programs of components. */
   Programs programs() {
     return programs;
+  }
+
+  /** Kills all programs; completes when they are gone, or their time is over. */
+  CompletableFuture<Void> endPrograms() {
+    return CompletableFuture.allOf(programs.end(), programTier.end());
+  }
+
+  /** How this node can confine programs. May block. */
+  List<Capability> capabilities() {
+    return List.of(
+        new Capability(Sandbox.CAPABILITY, sandbox.remedy()),
+        new Capability(
+            Confinement.CAPABILITY, confinement.hasLimits() ? "" : confinement.describe()));
   }
 
   @Override

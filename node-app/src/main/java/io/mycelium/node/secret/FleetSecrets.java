@@ -18,11 +18,13 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,7 +102,19 @@ public final class FleetSecrets implements SecretControl {
 
   /** The port of a component, which reaches only its own secrets. */
   public SecretPort port(ComponentId component) {
-    return versions.port(component, name -> live(component + "/" + name).map(this::decrypt));
+    return versions.port(
+        component, name -> live(component + "/" + name).map(this::decrypt), () -> names(component));
+  }
+
+  /** While the store does not answer, a component without secrets must still run. */
+  private Set<String> names(ComponentId component) {
+    try {
+      return store.apply(CORE).list(component + "/").stream()
+          .map(FleetSecrets::name)
+          .collect(Collectors.toSet());
+    } catch (UncheckedIOException unanswered) {
+      return versions.port(component, _ -> Optional.empty()).names();
+    }
   }
 
   private Optional<KeyValueStore.Entry> live(String path) {

@@ -136,13 +136,20 @@ public final class RuntimeSlots implements Slots {
           extract(bundle, manifest, unpacked).stream()
               .filter(file -> file.toString().endsWith(choice.isolation().codeSuffix()))
               .toList();
-      LoadRequest request = request(wanted, manifest, code, storage);
+      boolean isProgram = choice.isolation() == Isolation.PROGRAM;
+      LoadedSlot loaded =
+          tiers
+              .tier(choice)
+              .load(request(wanted, manifest, isProgram ? List.of(unpacked) : code, storage));
       return new Working(
-          tiers.tier(choice).load(request),
+          loaded,
           unpacked,
-          choice,
+          new IsolationPolicy.Choice(choice.isolation(), loaded.confinement().orElse(choice.why())),
           mostCounted(wanted, manifest.manifest()));
     } catch (LoadException e) {
+      if (choice.isolation() == Isolation.PROGRAM) {
+        deleteTree(unpacked);
+      }
       throw new SlotException(
           e.reason() + ": " + e.getMessage(),
           choice.isolation() == Isolation.LAYER
@@ -215,7 +222,7 @@ public final class RuntimeSlots implements Slots {
 
   private long memoryBytes(Wanted wanted, Manifest manifest) {
     Tier tier = tiers.tiers().get(isolation(wanted, manifest).isolation());
-    return Math.max(manifest.memoryBytes(), tier == null ? 0 : tier.leastBytes());
+    return Math.max(manifest.slotMemoryBytes(), tier == null ? 0 : tier.leastBytes());
   }
 
   private IsolationPolicy.Choice isolation(Wanted wanted, Manifest manifest) {
@@ -260,7 +267,8 @@ public final class RuntimeSlots implements Slots {
         facilities.apply(manifest.manifest()),
         manifest.manifest().memoryBytes(),
         contracts(manifest.manifest().provides()),
-        contracts(manifest.manifest().requires()));
+        contracts(manifest.manifest().requires()),
+        manifest.manifest().program().orElse(null));
   }
 
   /** A process counts at most with its declared heap: the node's limit is a share of a heap too. */

@@ -2,6 +2,7 @@ package io.mycelium.actors.agent.slot;
 
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.runtime.Tier;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -14,6 +15,13 @@ public record Tiers(IsolationPolicy policy, Map<Isolation, Tier> tiers) {
   /** Copies the map. */
   public Tiers {
     tiers = Map.copyOf(tiers);
+  }
+
+  /** The same with one more tier. */
+  public Tiers with(Isolation isolation, Tier tier) {
+    Map<Isolation, Tier> all = new HashMap<>(tiers);
+    all.put(isolation, tier);
+    return new Tiers(policy, all);
   }
 
   /** Everything in the JVM of the node. */

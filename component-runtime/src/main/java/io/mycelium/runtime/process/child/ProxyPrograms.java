@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -32,17 +33,18 @@ final class ProxyPrograms implements SlotPrograms {
   }
 
   @Override
-  public Kept start(Processes.Spec spec) throws IOException {
+  public Optional<Kept> tryStart(Processes.Spec spec) throws IOException {
     Programs.check(spec);
     try {
       // An answer that is lost would be a program that nobody can stop.
-      return watched(
-          uninterruptible.start(
+      return uninterruptible
+          .start(
               spec.task(),
               spec.command(),
               spec.environment(),
               spec.directory().toAbsolutePath().toString(),
-              spec.memoryBytes()));
+              spec.memoryBytes())
+          .map(this::watched);
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }

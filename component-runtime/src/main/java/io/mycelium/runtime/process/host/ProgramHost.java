@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -33,7 +34,7 @@ final class ProgramHost implements FacilityPorts.Launcher, AutoCloseable {
   }
 
   @Override
-  public Started start(
+  public Optional<Started> start(
       TaskId task,
       List<String> command,
       Map<String, String> environment,
@@ -41,9 +42,9 @@ final class ProgramHost implements FacilityPorts.Launcher, AutoCloseable {
       long memoryBytes) {
     requireRoom();
     try {
-      return is(
-          programs.start(
-              new Processes.Spec(task, command, environment, Path.of(directory), memoryBytes)));
+      return programs
+          .tryStart(new Processes.Spec(task, command, environment, Path.of(directory), memoryBytes))
+          .map(this::is);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -86,8 +86,8 @@ public final class FacilityPorts {
     /** A running program, and the number by which the node knows it. */
     record Started(long program, TaskId task, long pid) {}
 
-    /** Starts a program. */
-    Started start(
+    /** Starts a program; empty if there is no room yet. */
+    Optional<Started> start(
         TaskId task,
         List<String> command,
         Map<String, String> environment,

@@ -152,9 +152,13 @@ public final class ProcessFixture {
   }
 
   RunningTask start(LoadedSlot slot, String operation, String input) {
+    return start(slot, operation, input, "t");
+  }
+
+  RunningTask start(LoadedSlot slot, String operation, String input, String task) {
     return slot.run(
         new TaskInvocation(
-            new TaskId("t"),
+            new TaskId(task),
             1,
             operation,
             input.getBytes(StandardCharsets.UTF_8),

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.SlotPrograms;
+import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.nio.file.Path;
@@ -185,5 +186,20 @@ class ProcessProgramsTest {
         .filter(figure -> figure.kind() == MemoryFigure.Kind.PROGRAMS)
         .mapToLong(MemoryFigure::bytes)
         .sum();
+  }
+
+  @Test
+  void start_beyondTheLimit_waitsForTheProgramsOfOtherTasks() throws Exception {
+    LoadedSlot slot = fixture.load(jar);
+    long first = begin(slot, "exec sleep 600");
+    var _ = begin(slot, "exec sleep 600");
+    RunningTask given = fixture.start(slot, "sh", "exec sleep 600", "a");
+    RunningTask waiting = fixture.start(slot, "sh", "exec sleep 600", "b");
+    await().during(Duration.ofMillis(600)).until(() -> !waiting.outcome().isDone());
+
+    given.cancel();
+    assertThat(given.outcome()).succeedsWithin(SOON).isInstanceOf(TaskOutcome.Cancelled.class);
+    ProcessHandle.of(first).orElseThrow().destroy();
+    assertThat(waiting.outcome()).succeedsWithin(SOON).isInstanceOf(TaskOutcome.Succeeded.class);
   }
 }

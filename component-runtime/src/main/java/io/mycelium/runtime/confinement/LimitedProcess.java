@@ -1,0 +1,73 @@
+package io.mycelium.runtime.confinement;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+
+/**
+ * A process that was put under its limits before it ran any code of its own.
+ *
+ * @param held its control group, if it has one
+ */
+public record LimitedProcess(Process process, Confinement.Held held) {
+  /** Allows for code and cached pages of files. */
+  private static final long BESIDE_BYTES = 64L << 20;
+
+  /**
+   * Waits for a line, then sets the limits. The command is in the arguments and is never parsed.
+   */
+  private static final String SCRIPT =
+      "read -r go && ulimit -d \"$0\" && {"
+          + " ulimit -n \"$1\" 2>/dev/null; exec <\"$2\"; shift 2; exec \"$@\"; }";
+
+  /**
+   * What each process inherits.
+   *
+   * @param dataBytes its {@code RLIMIT_DATA}
+   * @param files its {@code RLIMIT_NOFILE}
+   * @param input the file that is its standard input
+   */
+  public record Inherited(long dataBytes, int files, Path input) {}
+
+  /**
+   * Starts the builder's command.
+   *
+   * @param hold puts the process with this id into its control group
+   */
+  public static LimitedProcess start(
+      ProcessBuilder builder, Inherited inherited, LongFunction<Confinement.Held> hold)
+      throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "/bin/sh",
+                "-c",
+                SCRIPT,
+                Long.toString(inherited.dataBytes() >> 10),
+                Integer.toString(inherited.files()),
+                inherited.input().toAbsolutePath().toString()));
+    command.addAll(builder.command());
+    Process process = builder.command(command).start();
+    boolean begun = false;
+    try (OutputStream go = process.getOutputStream()) {
+      Confinement.Held held = hold.apply(process.pid());
+      go.write('\n');
+      begun = true;
+      return new LimitedProcess(process, held);
+    } catch (IllegalStateException e) {
+      throw new IOException(e);
+    } finally {
+      if (!begun) {
+        process.destroyForcibly();
+      }
+    }
+  }
+
+  /** The kernel's limit for all processes of a program that asks for this much memory. */
+  public static long ceilingBytes(long memoryBytes) {
+    return 2 * Math.min(memoryBytes, Long.MAX_VALUE / 4) + BESIDE_BYTES;
+  }
+}

@@ -1,0 +1,107 @@
+package io.mycelium.runtime.exec;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.api.json.Json;
+import io.mycelium.runtime.TaskInvocation;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the environment and the arguments of an attempt. Does no I/O. */
+final class AttemptCommand {
+  /** The most fields of an input that become variables. */
+  static final int MAX_INPUT_VARIABLES = 256;
+
+  private static final String INPUT = "MYCELIUM_INPUT_";
+  private static final Pattern REFERENCE = Pattern.compile("\\$(MYCELIUM_[A-Z0-9_]+)(/.*)?");
+  private static final Pattern NOT_IN_A_NAME = Pattern.compile("[^A-Z0-9]");
+
+  private AttemptCommand() {}
+
+  /** The variables that the node sets, for the folders as the program sees them. */
+  static Map<String, String> variables(TaskInvocation attempt, NodeId node, ProgramFolders seen) {
+    Map<String, String> variables = new TreeMap<>(inputVariables(attempt.input()));
+    variables.put("MYCELIUM_INPUTS", seen.inputs().toString());
+    variables.put("MYCELIUM_OUTPUTS", seen.outputs().toString());
+    variables.put("MYCELIUM_STATE", seen.state().toString());
+    variables.put("MYCELIUM_SECRETS", seen.secrets().toString());
+    variables.put("MYCELIUM_JAVA", Sandbox.JAVA_HOME.resolve("bin/java").toString());
+    variables.put("MYCELIUM_TASK", attempt.task().toString());
+    variables.put("MYCELIUM_ATTEMPT", Long.toString(attempt.attempt()));
+    variables.put("MYCELIUM_NODE", node.value());
+    return variables;
+  }
+
+  /** The usual variables of a process, which the component's {@code env} may replace. */
+  static Map<String, String> defaults(String path, ProgramFolders seen, long memoryBytes) {
+    String temporary = seen.temporary().toString();
+    // A JVM would size its heap by the machine's memory, and ignores TMPDIR.
+    String java =
+        "-Xmx%dk -Djava.io.tmpdir=\"%s\"".formatted(Math.max(memoryBytes >> 11, 8192), temporary);
+    return Map.of(
+        "PATH", path,
+        "LANG", "C.UTF-8",
+        "HOME", temporary,
+        "TMPDIR", temporary,
+        "JAVA_TOOL_OPTIONS", java);
+  }
+
+  /** The fields of an input that is a JSON object: text as it is, other values as JSON. */
+  private static Map<String, String> inputVariables(byte[] input) {
+    Map<String, String> variables = new HashMap<>();
+    for (Map.Entry<String, @Nullable Object> field : fields(input).entrySet()) {
+      String name = NOT_IN_A_NAME.matcher(field.getKey().toUpperCase(Locale.ROOT)).replaceAll("_");
+      String value =
+          field.getValue() instanceof String text
+              ? text
+              : new String(Json.bytes(field.getValue()), StandardCharsets.UTF_8);
+      if (value.indexOf(0) < 0 && variables.size() < MAX_INPUT_VARIABLES) {
+        variables.putIfAbsent(INPUT + name, value);
+      }
+    }
+    return variables;
+  }
+
+  private static Map<String, @Nullable Object> fields(byte[] input) {
+    try {
+      return Json.object(input);
+    } catch (IllegalArgumentException notAnObject) {
+      return Map.of();
+    }
+  }
+
+  /**
+   * Replaces each word that is one of the node's variables, or one of its folders followed by a
+   * slash. Nothing is replaced inside a word, where an input could become part of a script.
+   */
+  static List<String> expand(List<String> command, Map<String, String> variables)
+      throws AttemptException {
+    List<String> words = new ArrayList<>();
+    for (String word : command) {
+      Matcher reference = REFERENCE.matcher(word);
+      if (!reference.matches() || (word.startsWith("$" + INPUT) && reference.group(2) != null)) {
+        words.add(word);
+      } else if (variables.containsKey(reference.group(1))) {
+        words.add(variables.get(reference.group(1)) + word.substring(reference.end(1)));
+      } else {
+        throw AttemptException.notStarted(
+            "the command uses $%s, which is not set: %s"
+                .formatted(reference.group(1), remedy(reference.group(1))));
+      }
+    }
+    return words;
+  }
+
+  private static String remedy(String name) {
+    return name.startsWith(INPUT)
+        ? "pass %s=VALUE".formatted(name.substring(INPUT.length()).toLowerCase(Locale.ROOT))
+        : "correct its name in component.yaml";
+  }
+}

@@ -1,0 +1,128 @@
+package io.mycelium.runtime.exec;
+
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.LimitedProcess;
+import io.mycelium.runtime.confinement.NodeLease;
+import io.mycelium.runtime.confinement.ProcessLimits;
+import io.mycelium.runtime.confinement.ProcessTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The child process of an attempt with all its descendants. */
+final class AttemptProcess {
+  /** In marks and names, since programs of an earlier JVM of the node may still run. */
+  private static final long PID = ProcessHandle.current().pid();
+
+  private static final AtomicLong NUMBERS = new AtomicLong();
+
+  private final ProgramSlot.Parts slot;
+  private final LimitedProcess limited;
+  private final ProcessTree tree;
+
+  private AttemptProcess(ProgramSlot.Parts slot, LimitedProcess limited, ProcessTree tree) {
+    this.slot = slot;
+    this.limited = limited;
+    this.tree = tree;
+  }
+
+  /** Starts it. The calling thread must live until {@link #end} has returned. */
+  static AttemptProcess start(
+      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
+      throws AttemptException, IOException {
+    String node = slot.request().node().value();
+    long number = NUMBERS.incrementAndGet();
+    // It ends with a character that no number has, so that no mark begins with another.
+    String mark = NodeLease.taskMark(node, PID, attempt.task()) + "attempt-" + number + ";";
+    ProcessBuilder builder = builder(slot, attempt, folders);
+    builder.environment().put(ProcessTree.VARIABLE, mark);
+    Path input =
+        attempt.input().length == 0
+            ? Path.of("/dev/null")
+            : Files.write(attempt.folders().root().resolve("stdin"), attempt.input());
+    ProcessLimits limits = slot.node().processes();
+    long ceilingBytes = LimitedProcess.ceilingBytes(slot.memoryBytes());
+    Confinement confinement = slot.node().confinement();
+    // A sandbox ends its own processes, and a move into a control group takes milliseconds.
+    Confinement used =
+        slot.sandbox() == null || confinement.hasLimits() ? confinement : Confinement.none("");
+    LimitedProcess limited =
+        LimitedProcess.start(
+            builder,
+            new LimitedProcess.Inherited(ceilingBytes, limits.files(), input),
+            pid ->
+                used.hold(
+                    node + "-attempt-" + PID + "-" + number,
+                    pid,
+                    // The margin lets a measurement see the excess, and report it.
+                    new Confinement.Limits(ceilingBytes, limits.pids() + limits.pids() / 8)));
+    return new AttemptProcess(slot, limited, ProcessTree.of(mark));
+  }
+
+  private static ProcessBuilder builder(
+      ProgramSlot.Parts slot, TaskInvocation attempt, ProgramFolders folders)
+      throws AttemptException, IOException {
+    Program.Operation operation = slot.program().operations().get(attempt.operation());
+    if (operation == null) {
+      throw AttemptException.notStarted(
+          "there is no operation '%s'; the component has: %s"
+              .formatted(
+                  attempt.operation(), String.join(", ", slot.program().operations().keySet())));
+    }
+    Sandbox.Working sandbox = slot.sandbox();
+    ProgramFolders seen = sandbox == null ? folders : ProgramFolders.SANDBOXED;
+    Map<String, String> variables = AttemptCommand.variables(attempt, slot.request().node(), seen);
+    String path = slot.program().env().getOrDefault("PATH", slot.node().programs().path());
+    Map<String, String> declared =
+        new TreeMap<>(AttemptCommand.defaults(path, seen, slot.memoryBytes()));
+    declared.putAll(slot.program().env());
+    List<String> command = AttemptCommand.expand(operation.command(), variables);
+    command.set(0, new Executables(slot.files(), path, sandbox).resolve(command.getFirst()));
+    ProcessBuilder builder = new ProcessBuilder(command).directory(slot.files().toFile());
+    builder.environment().clear();
+    builder.environment().putAll(variables);
+    if (sandbox == null) {
+      builder.environment().putAll(declared);
+      return builder;
+    }
+    return builder.command(sandbox.around(command, declared, folders, slot.program().network()));
+  }
+
+  Process process() {
+    return limited.process();
+  }
+
+  /** Sends SIGTERM to the program and its descendants; false if none has started yet. */
+  boolean terminate() {
+    ProcessHandle root = process().toHandle();
+    // Bubblewrap and its process 1 are spared: their end would kill the others at once.
+    List<ProcessHandle> own =
+        slot.sandbox() == null
+            ? List.copyOf(tree.living(Optional.of(root)).values())
+            : root.children().flatMap(ProcessHandle::descendants).toList();
+    // Parents first, so that a script does not run its next command when a child ends.
+    own.stream()
+        .sorted(Comparator.comparing(each -> each.pid() != root.pid()))
+        .forEach(ProcessHandle::destroy);
+    return !own.isEmpty();
+  }
+
+  /** Kills all that still runs, and returns the ids of the processes that outlast the limit. */
+  List<Long> end() {
+    try (Confinement.Held held = limited.held()) {
+      if (slot.sandbox() != null && !process().isAlive()) {
+        return List.of();
+      }
+      held.kill();
+      return tree.end(Optional.of(process().toHandle()), slot.node().processes().kill()).join();
+    }
+  }
+}

@@ -1,0 +1,232 @@
+package io.mycelium.runtime.exec;
+
+import io.mycelium.api.NotAvailableException.Facility;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.runtime.FailureText;
+import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.port.SecretPort;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt of a program, from its place in the queue to its outcome. */
+final class ProgramAttempt implements RunningTask, Runnable {
+  /** A young process is measured often, because most that exceed a limit do so at once. */
+  private static final Duration MIN_CHECK_INTERVAL = Duration.ofMillis(20);
+
+  private static final Duration MAX_CHECK_INTERVAL = Duration.ofMillis(200);
+  private static final int SIGNALS = 128;
+  private static final int MAX_SIGNAL = 64;
+  private static final int SIGKILL = 9;
+  private static final int MAX_QUOTED_LENGTH = 300;
+  private static final Pattern OUT_OF_MEMORY = Pattern.compile("(?i)memory|alloc");
+
+  private final ProgramSlot.Parts slot;
+  private final TaskInvocation invocation;
+  private final LongSupplier nanos;
+  private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
+
+  /** When it is killed; null unless it was cancelled. */
+  private volatile @Nullable Long killAtNanos;
+
+  private volatile @Nullable AttemptLimits limits;
+  private volatile List<Long> left = List.of();
+  private volatile boolean waited;
+  private boolean hasSecrets;
+
+  ProgramAttempt(ProgramSlot.Parts slot, TaskInvocation invocation) {
+    this.slot = slot;
+    this.invocation = invocation;
+    this.nanos = slot.node().nanos();
+  }
+
+  /** Has it run as soon as the node has room. */
+  void enqueue() {
+    slot.queue()
+        .add(
+            this,
+            slot.memoryBytes(),
+            why -> {
+              waited = true;
+              invocation.listener().progress(0, why);
+            });
+  }
+
+  @Override
+  public void run() {
+    TaskOutcome result = new TaskOutcome.Failed("the node could not run the program");
+    try {
+      if (waited) {
+        invocation.listener().progress(0, "");
+      }
+      if (killAtNanos == null) {
+        result = execute();
+      }
+    } catch (AttemptException e) {
+      result = e.outcome();
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      result = new TaskOutcome.Failed("the node could not run the program: " + e);
+    } finally {
+      limits = null;
+      slot.queue().release(slot.memoryBytes());
+      outcome.complete(killAtNanos == null ? result : new TaskOutcome.Cancelled());
+    }
+  }
+
+  private TaskOutcome execute() throws AttemptException, IOException, InterruptedException {
+    String overQuota = slot.state().overQuota();
+    if (overQuota != null) {
+      throw new AttemptException(AttemptLimits.DISK, overQuota);
+    }
+    ProgramFolders folders =
+        ProgramFolders.create(slot.files(), slot.request().storage().data(), invocation.folders());
+    try {
+      writeSecrets(folders.secrets());
+      return supervise(AttemptProcess.start(slot, invocation, folders), folders);
+    } catch (AttemptException e) {
+      // What a stopped program has written is incomplete, and may be what fills the disk.
+      FileTree.delete(folders.outputs());
+      Files.createDirectory(folders.outputs());
+      throw e;
+    } finally {
+      FileTree.delete(folders.secrets());
+    }
+  }
+
+  private void writeSecrets(Path folder) throws IOException {
+    Object port = slot.request().facilities().ports().provided().get(Facility.SECRETS);
+    if (port instanceof SecretPort secrets) {
+      for (String name : secrets.names()) {
+        Optional<byte[]> value = secrets.read(name);
+        if (value.isPresent()) {
+          hasSecrets = true;
+          Files.write(folder.resolve(name), value.get());
+        }
+      }
+    }
+  }
+
+  private TaskOutcome supervise(AttemptProcess child, ProgramFolders folders)
+      throws AttemptException, IOException, InterruptedException {
+    Path overflow = invocation.folders().root().resolve(AttemptOutput.STDOUT);
+    AttemptOutput output = null;
+    boolean drained;
+    try {
+      output =
+          new AttemptOutput(
+              child.process(),
+              overflow,
+              slot.node().programs().maxDiskBytes(),
+              invocation.listener()::log,
+              slot.threads());
+      awaitExit(
+          child,
+          output,
+          new AttemptLimits(slot, List.of(folders.outputs(), folders.temporary(), overflow)));
+    } finally {
+      left = child.end();
+      drained = output != null && output.awaitEnd(slot.node().processes().kill());
+    }
+    output.check();
+    if (!drained || !left.isEmpty()) {
+      throw new AttemptException(
+          "program-failed",
+          "a process of the program could not be ended: let it wait for the processes it starts");
+    }
+    int status = child.process().waitFor();
+    byte[] result = output.result(folders.outputs());
+    if (status == 0) {
+      return new TaskOutcome.Succeeded(result);
+    }
+    // A task without success has no result, and many programs print their errors there.
+    new String(result, StandardCharsets.UTF_8)
+        .lines()
+        .forEach(line -> invocation.listener().log("(stdout) " + line));
+    return new AttemptException("program-failed", failure(status, output.lastLine())).outcome();
+  }
+
+  /** Returns when the process has exited, or when its grace period is over. */
+  private void awaitExit(AttemptProcess child, AttemptOutput output, AttemptLimits measured)
+      throws AttemptException, InterruptedException {
+    limits = measured;
+    long begun = nanos.getAsLong();
+    boolean terminated = false;
+    while (!child.process().waitFor(checkInterval(nanos.getAsLong() - begun))) {
+      Long killAt = killAtNanos;
+      if (killAt != null) {
+        if (nanos.getAsLong() - killAt >= 0) {
+          return;
+        }
+        terminated = terminated || child.terminate();
+      }
+      output.check();
+      measured.check(child.process().toHandle());
+    }
+  }
+
+  private static Duration checkInterval(long ageNanos) {
+    return Duration.ofNanos(
+        Math.clamp(ageNanos / 8, MIN_CHECK_INTERVAL.toNanos(), MAX_CHECK_INTERVAL.toNanos()));
+  }
+
+  private String failure(int status, String lastLine) {
+    StringBuilder text = new StringBuilder("the program exited with status " + status);
+    if (status > SIGNALS && status <= SIGNALS + MAX_SIGNAL) {
+      text.append(" (signal %d)".formatted(status - SIGNALS));
+    }
+    if (status == SIGNALS + SIGKILL || OUT_OF_MEMORY.matcher(lastLine).find()) {
+      text.append(
+          ", perhaps at its limit of %s ('memory' in component.yaml)"
+              .formatted(ProgramSettings.mebibytes(slot.memoryBytes())));
+    }
+    // The reason is stored in an event, and the line might show a secret.
+    if (!lastLine.isEmpty() && !hasSecrets) {
+      text.append(": ").append(FailureText.cut(lastLine.strip(), MAX_QUOTED_LENGTH));
+    }
+    return text.toString();
+  }
+
+  /** The memory of its processes at the last check. */
+  long memoryBytes() {
+    AttemptLimits measured = limits;
+    return measured == null ? 0 : measured.memoryBytes();
+  }
+
+  /** The processes that did not end when they were killed. */
+  List<Long> left() {
+    return left;
+  }
+
+  @Override
+  public CompletableFuture<TaskOutcome> outcome() {
+    return outcome;
+  }
+
+  @Override
+  public void cancel() {
+    cancelWithin(slot.node().programs().stopGrace());
+  }
+
+  /** Cancels it, with a grace period of at most this long. */
+  void cancelWithin(Duration limit) {
+    long at =
+        nanos.getAsLong() + Math.min(limit.toNanos(), slot.node().programs().stopGrace().toNanos());
+    synchronized (this) {
+      Long earlier = killAtNanos;
+      killAtNanos = earlier != null && earlier - at < 0 ? earlier : Long.valueOf(at);
+    }
+    if (slot.queue().remove(this)) {
+      outcome.complete(new TaskOutcome.Cancelled());
+    }
+  }
+}

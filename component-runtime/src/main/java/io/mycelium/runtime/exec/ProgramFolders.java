@@ -1,0 +1,43 @@
+package io.mycelium.runtime.exec;
+
+import io.mycelium.runtime.AttemptFolders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * The folders of an attempt, by their absolute paths on the node or in the sandbox.
+ *
+ * @param component the working directory
+ */
+record ProgramFolders(
+    Path component, Path inputs, Path outputs, Path state, Path secrets, Path temporary) {
+  /** The paths in the sandbox, which are the same for all attempts. */
+  static final ProgramFolders SANDBOXED =
+      new ProgramFolders(
+          Path.of("/mycelium/component"),
+          Path.of("/mycelium/inputs"),
+          Path.of("/mycelium/outputs"),
+          Path.of("/mycelium/state"),
+          Path.of("/mycelium/secrets"),
+          Path.of("/tmp"));
+
+  /** Creates those that are missing. Only the node's user can enter the last two. */
+  static ProgramFolders create(Path component, Path state, AttemptFolders attempt)
+      throws IOException {
+    return new ProgramFolders(
+        component,
+        attempt.inputs().toAbsolutePath(),
+        attempt.outputs().toAbsolutePath(),
+        Files.createDirectories(state.toAbsolutePath()),
+        createPrivate(attempt.root().resolve("secrets")),
+        createPrivate(attempt.root().resolve("tmp")));
+  }
+
+  private static Path createPrivate(Path folder) throws IOException {
+    return Files.createDirectory(
+        folder.toAbsolutePath(),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+  }
+}

@@ -1,0 +1,72 @@
+package io.mycelium.runtime.exec;
+
+import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Starts the attempts of a node as the count and the memory allow. They start in order of arrival,
+ * except that one that fits may pass one that does not.
+ */
+final class ProgramQueue {
+  private final ProgramSettings settings;
+  private final Executor threads;
+
+  /** The memory that each asks for. Their leases bound their number. */
+  private final Map<Runnable, Long> waiting = new LinkedHashMap<>();
+
+  private int running;
+  private long reservedBytes;
+
+  ProgramQueue(ProgramSettings settings, Executor threads) {
+    this.settings = settings;
+    this.threads = threads;
+  }
+
+  /**
+   * Runs an attempt now or later; it must call {@link #release} at its end.
+   *
+   * @param waits is told the reason, before the attempt runs, if it has to wait
+   */
+  synchronized void add(Runnable attempt, long memoryBytes, Consumer<String> waits) {
+    waiting.put(attempt, memoryBytes);
+    startWhatFits();
+    if (waiting.containsKey(attempt)) {
+      waits.accept(
+          running >= settings.maxRunning()
+              ? "not started: the node runs %d programs (mycelium.programs.max-running)"
+                  .formatted(running)
+              : "not started: other programs have %s of %s (mycelium.programs.total-memory)"
+                  .formatted(mebibytes(reservedBytes), mebibytes(settings.totalMemoryBytes())));
+    }
+  }
+
+  /** Removes an attempt; false if it has started. */
+  synchronized boolean remove(Runnable attempt) {
+    return waiting.remove(attempt) != null;
+  }
+
+  /** Gives back the room of an attempt whose processes have exited. */
+  synchronized void release(long memoryBytes) {
+    running--;
+    reservedBytes -= memoryBytes;
+    startWhatFits();
+  }
+
+  private void startWhatFits() {
+    Iterator<Map.Entry<Runnable, Long>> all = waiting.entrySet().iterator();
+    while (running < settings.maxRunning() && all.hasNext()) {
+      Map.Entry<Runnable, Long> next = all.next();
+      if (next.getValue() <= settings.totalMemoryBytes() - reservedBytes) {
+        threads.execute(next.getKey());
+        running++;
+        reservedBytes += next.getValue();
+        all.remove();
+      }
+    }
+  }
+}

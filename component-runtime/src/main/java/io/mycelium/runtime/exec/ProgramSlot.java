@@ -1,0 +1,157 @@
+package io.mycelium.runtime.exec;
+
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.LoadRequest;
+import io.mycelium.runtime.LoadedSlot;
+import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.UnloadOutcome;
+import io.mycelium.runtime.context.QuotaWatch;
+import io.mycelium.runtime.context.SlotDirectory;
+import io.mycelium.runtime.memory.MemoryFigure;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The verified files of a program, and its attempts that wait or run. */
+final class ProgramSlot implements LoadedSlot {
+  /**
+   * What its attempts share.
+   *
+   * @param files the folder of the component's files
+   * @param memoryBytes the limit of each attempt
+   * @param sandbox null if attempts run without one
+   * @param state watches the quota of the component's state folder
+   */
+  record Parts(
+      ProgramTier.Settings node,
+      LoadRequest request,
+      Program program,
+      Path files,
+      long memoryBytes,
+      Sandbox.@Nullable Working sandbox,
+      QuotaWatch state,
+      ProgramQueue queue,
+      Executor threads) {}
+
+  private final Parts parts;
+  private final String whyNoSandbox;
+  private final Set<ProgramAttempt> attempts = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<UnloadOutcome> unloaded = new CompletableFuture<>();
+  private boolean unloading;
+
+  ProgramSlot(Parts parts, String whyNoSandbox) {
+    this.parts = parts;
+    this.whyNoSandbox = whyNoSandbox;
+  }
+
+  @Override
+  public String name() {
+    return parts.request().slotName();
+  }
+
+  @Override
+  public Optional<String> confinement() {
+    return Optional.of(
+        "%s; %s and %d processes for each attempt; control groups: %s"
+            .formatted(
+                parts.sandbox() == null
+                    ? "no sandbox (%s)".formatted(whyNoSandbox)
+                    : "bubblewrap sandbox %s network"
+                        .formatted(parts.program().network() ? "with" : "without"),
+                ProgramSettings.mebibytes(parts.memoryBytes()),
+                parts.node().processes().pids(),
+                parts.node().confinement().describe()));
+  }
+
+  @Override
+  public long memoryBytes() {
+    return attempts.stream().mapToLong(ProgramAttempt::memoryBytes).sum();
+  }
+
+  @Override
+  public List<MemoryFigure> memory() {
+    return List.of(
+        new MemoryFigure(
+            MemoryFigure.Kind.PROGRAMS,
+            memoryBytes(),
+            "resident memory of the processes of its attempts, without mapped files",
+            "sampled several times a second"));
+  }
+
+  @Override
+  public int runningTasks() {
+    return attempts.size();
+  }
+
+  @Override
+  public synchronized RunningTask run(TaskInvocation invocation) {
+    if (unloading) {
+      throw new RejectedExecutionException("slot %s unloads".formatted(name()));
+    }
+    ProgramAttempt attempt = new ProgramAttempt(parts, withFolder(invocation));
+    attempts.add(attempt);
+    var _ = attempt.outcome().thenRun(() -> attempts.remove(attempt));
+    attempt.enqueue();
+    return attempt;
+  }
+
+  /** An attempt that comes without a folder gets one in the slot's scratch folder. */
+  private TaskInvocation withFolder(TaskInvocation is) {
+    if (is.folders().location().isPresent()) {
+      return is;
+    }
+    Path root = parts.request().storage().scratch().resolve(is.task() + "-" + is.attempt());
+    return new TaskInvocation(
+        is.task(),
+        is.attempt(),
+        is.operation(),
+        is.input(),
+        is.listener(),
+        new AttemptFolders(root));
+  }
+
+  @Override
+  public synchronized CompletableFuture<UnloadOutcome> unload(Duration deadline) {
+    List<ProgramAttempt> open = List.copyOf(attempts);
+    open.forEach(attempt -> attempt.cancelWithin(deadline.dividedBy(2)));
+    if (!unloading) {
+      unloading = true;
+      long begun = parts.node().nanos().getAsLong();
+      var _ =
+          CompletableFuture.allOf(
+                  open.stream().map(ProgramAttempt::outcome).toArray(CompletableFuture<?>[]::new))
+              .thenRunAsync(() -> unloaded.complete(proof(open, begun)), parts.threads());
+    }
+    return unloaded;
+  }
+
+  private UnloadOutcome proof(List<ProgramAttempt> ended, long begunNanos) {
+    parts.request().facilities().close();
+    new SlotDirectory(parts.request().storage().scratch(), 0).delete();
+    List<Long> left = ended.stream().flatMap(attempt -> attempt.left().stream()).toList();
+    long millis = TimeUnit.NANOSECONDS.toMillis(parts.node().nanos().getAsLong() - begunNanos);
+    return left.isEmpty()
+        ? new UnloadOutcome.Unloaded(millis, 0, 0)
+        : new UnloadOutcome.Leaked(
+            "processes %s did not end when they were killed".formatted(left));
+  }
+
+  CompletableFuture<UnloadOutcome> unloaded() {
+    return unloaded;
+  }
+
+  @Override
+  public CompletableFuture<String> died() {
+    return new CompletableFuture<>();
+  }
+}

@@ -1,0 +1,124 @@
+package io.mycelium.runtime.exec;
+
+import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
+
+import io.mycelium.runtime.LoadException;
+import io.mycelium.runtime.LoadRequest;
+import io.mycelium.runtime.LoadedSlot;
+import io.mycelium.runtime.SlotStorage;
+import io.mycelium.runtime.Tier;
+import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.ProcessLimits;
+import io.mycelium.runtime.context.QuotaWatch;
+import io.mycelium.runtime.context.SlotDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** Loads components that are programs. The one file of a request is the folder of their files. */
+public final class ProgramTier implements Tier {
+  /**
+   * What the tier works with.
+   *
+   * @param processes has the limits of processes and open files, and the time to exit once killed
+   * @param confinement holds processes to limits of the system, where it can
+   * @param nanos a monotonic clock
+   */
+  public record Settings(
+      ProgramSettings programs,
+      ProcessLimits processes,
+      Sandbox sandbox,
+      Confinement confinement,
+      LongSupplier nanos) {}
+
+  private final Settings settings;
+  private final Set<ProgramSlot> slots = ConcurrentHashMap.newKeySet();
+
+  /** Platform threads: they read pipes, and a sandbox ends with the thread that started it. */
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform()
+              .daemon()
+              .name("program-", 1)
+              .inheritInheritableThreadLocals(false)
+              .factory());
+
+  private final ProgramQueue queue;
+
+  /** The tier of one node. */
+  public ProgramTier(Settings settings) {
+    this.settings = settings;
+    this.queue = new ProgramQueue(settings.programs(), threads);
+  }
+
+  @Override
+  public LoadedSlot load(LoadRequest request) {
+    long memoryBytes = memoryBytes(request);
+    String remedy = settings.sandbox().remedy();
+    if (!remedy.isEmpty() && settings.programs().sandbox() == ProgramSettings.Mode.REQUIRED) {
+      throw new LoadException(
+          LoadException.Reason.PROCESS_FAILED, request.slotName() + ": " + remedy);
+    }
+    Path files = request.jars().getFirst().toAbsolutePath();
+    SlotStorage storage = request.storage();
+    try (Stream<Path> all = Files.walk(files)) {
+      all.filter(file -> !Files.isSymbolicLink(file))
+          .forEach(file -> file.toFile().setWritable(false, false));
+      Files.createDirectories(storage.data());
+    } catch (IOException e) {
+      throw new LoadException(
+          LoadException.Reason.STORAGE_FAILED, "%s: %s".formatted(request.slotName(), e));
+    }
+    QuotaWatch state =
+        new QuotaWatch(
+            new SlotDirectory(storage.data(), storage.dataQuotaBytes()), settings.nanos());
+    ProgramSlot slot =
+        new ProgramSlot(
+            new ProgramSlot.Parts(
+                settings,
+                request,
+                Objects.requireNonNull(request.program()),
+                files,
+                memoryBytes,
+                remedy.isEmpty() ? settings.sandbox().working() : null,
+                state,
+                queue,
+                threads),
+            remedy);
+    slots.add(slot);
+    var _ = slot.unloaded().thenRun(() -> slots.remove(slot));
+    return slot;
+  }
+
+  private long memoryBytes(LoadRequest request) {
+    long totalBytes = settings.programs().totalMemoryBytes();
+    if (request.memoryBytes() > totalBytes) {
+      throw new LoadException(
+          LoadException.Reason.PROCESS_FAILED,
+          ("%s asks for %s, and the programs of this node have %s: lower 'memory' in"
+                  + " component.yaml, or raise mycelium.programs.total-memory")
+              .formatted(
+                  request.slotName(), mebibytes(request.memoryBytes()), mebibytes(totalBytes)));
+    }
+    return request.memoryBytes() > 0
+        ? request.memoryBytes()
+        : Math.min(settings.programs().defaultMemoryBytes(), totalBytes);
+  }
+
+  /** Kills all attempts; completes when their processes are gone, or their time is over. */
+  public CompletableFuture<Void> end() {
+    return CompletableFuture.allOf(
+        slots.stream()
+            .map(slot -> slot.unload(Duration.ZERO))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+}

@@ -1,0 +1,208 @@
+package io.mycelium.runtime.exec;
+
+import io.mycelium.runtime.FailureText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a command under bubblewrap, with its own namespaces, no capabilities, and a file system of
+ * the attempt's folders and the system's read-only files.
+ */
+public final class Sandbox {
+  /** The name of the capability of a node on which programs run in the sandbox. */
+  public static final String CAPABILITY = "sandbox";
+
+  /** Begins the {@link #remedy} of a node that loads no program for lack of the sandbox. */
+  public static final String REQUIRED = "mycelium.programs.sandbox is required, but ";
+
+  static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+
+  private static final Duration PROBE_LIMIT = Duration.ofSeconds(20);
+
+  private static final List<String> SYSTEM =
+      List.of("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32");
+
+  /** The rest of {@code /etc} may hold keys and passwords that the node's user can read. */
+  private static final String SETTINGS =
+      "{alternatives,ld.so.cache,ld-musl-*,passwd,group,localtime,mime.types,fonts,java,java-*,"
+          + "crypto-policies,R,ImageMagick-*}";
+
+  private static final List<String> NETWORK_SETTINGS =
+      List.of(
+          "/etc/resolv.conf",
+          "/etc/hosts",
+          "/etc/nsswitch.conf",
+          "/etc/services",
+          "/etc/protocols",
+          "/etc/ssl/certs",
+          "/etc/ssl/cert.pem",
+          "/etc/ssl/openssl.cnf",
+          "/etc/ca-certificates",
+          "/etc/pki/ca-trust",
+          "/etc/pki/tls/certs",
+          "/etc/pki/tls/cert.pem");
+
+  /**
+   * Process 1 of the namespace, which reaps orphans and runs the command as its child. The kernel
+   * ends all others before bubblewrap sees it exit. Its own messages are not the program's log.
+   */
+  private static final List<String> INIT =
+      List.of("/bin/sh", "-c", "exec 3>&2 2>/dev/null; (exec \"$@\" 2>&3 3>&-); exit", "sh");
+
+  private final ProgramSettings settings;
+  private final Path hidden;
+  private final String searchPath;
+  private volatile @Nullable Working working;
+
+  /** The command line that all attempts share, and the paths that it shows. */
+  record Working(List<String> start, List<Path> visible, Path hidden) {
+    /** Whether a program sees this file of the node, and the file that it links to. */
+    boolean shows(Path file) throws IOException {
+      return Stream.of(file.normalize(), file.toRealPath())
+          .allMatch(
+              each -> visible.stream().anyMatch(each::startsWith) && !each.startsWith(hidden));
+    }
+
+    /**
+     * The command in the sandbox.
+     *
+     * @param variables set only inside, because one like {@code LD_PRELOAD} would affect bubblewrap
+     */
+    List<String> around(
+        List<String> command, Map<String, String> variables, ProgramFolders node, boolean network) {
+      ProgramFolders inside = ProgramFolders.SANDBOXED;
+      List<String> words = new ArrayList<>(start);
+      // First, so that it covers no visible path below it.
+      words.addAll(1, mount("--bind", node.temporary(), inside.temporary()));
+      if (network) {
+        words.add("--share-net");
+        NETWORK_SETTINGS.forEach(each -> words.addAll(List.of("--ro-bind-try", each, each)));
+      }
+      words.addAll(mount("--ro-bind", node.component(), inside.component()));
+      words.addAll(mount("--ro-bind", node.inputs(), inside.inputs()));
+      words.addAll(mount("--ro-bind", node.secrets(), inside.secrets()));
+      words.addAll(mount("--bind", node.outputs(), inside.outputs()));
+      words.addAll(mount("--bind", node.state(), inside.state()));
+      // What is written to a file system in memory would count towards no limit.
+      words.addAll(mount("--bind", node.temporary(), Path.of("/dev/shm")));
+      words.addAll(List.of("--remount-ro", "/dev", "--remount-ro", "/"));
+      variables.forEach((name, value) -> words.addAll(List.of("--setenv", name, value)));
+      words.addAll(List.of("--chdir", inside.component().toString(), "--"));
+      words.addAll(INIT);
+      words.addAll(command);
+      return words;
+    }
+  }
+
+  /**
+   * The sandbox of a node.
+   *
+   * @param hidden the fleet directory, which stays hidden even below a visible path
+   * @param searchPath the node's {@code PATH}, on which {@code bwrap} is looked up
+   */
+  public Sandbox(ProgramSettings settings, Path hidden, String searchPath) {
+    this.settings = settings;
+    this.hidden = hidden;
+    this.searchPath = searchPath;
+  }
+
+  /** Why there is no sandbox, and what to do; empty if programs run in it. May block. */
+  public String remedy() {
+    String lack = lack();
+    return lack.isEmpty() || settings.sandbox() != ProgramSettings.Mode.REQUIRED
+        ? lack
+        : REQUIRED + lack;
+  }
+
+  private synchronized String lack() {
+    if (settings.sandbox() == ProgramSettings.Mode.OFF) {
+      return "mycelium.programs.sandbox is off";
+    }
+    if (working != null) {
+      return "";
+    }
+    Optional<Path> bwrap = Executables.onPath("bwrap", searchPath).findFirst();
+    if (bwrap.isEmpty()) {
+      return "bwrap is not on the node's PATH: install bubblewrap";
+    }
+    try {
+      Working candidate = layout(bwrap.get());
+      probe(candidate);
+      working = candidate;
+      return "";
+    } catch (IOException e) {
+      return "bubblewrap does not work here (%s): allow user namespaces for the node's user"
+          .formatted(e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return "the test of bubblewrap was interrupted";
+    }
+  }
+
+  /** Null unless {@link #remedy} has found it to work; after that, it is never given up. */
+  @Nullable Working working() {
+    return working;
+  }
+
+  private Working layout(Path bwrap) throws IOException {
+    List<String> words = new ArrayList<>(List.of(bwrap.toString(), "--unshare-all", "--as-pid-1"));
+    words.addAll(List.of("--die-with-parent", "--new-session", "--cap-drop", "ALL"));
+    words.addAll(List.of("--proc", "/proc", "--dev", "/dev"));
+    List<Path> wanted = new ArrayList<>(SYSTEM.stream().map(Path::of).toList());
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("/etc"), SETTINGS)) {
+      files.forEach(wanted::add);
+    }
+    wanted.add(JAVA_HOME);
+    wanted.addAll(settings.visiblePaths());
+    List<Path> visible = new ArrayList<>();
+    for (Path each : wanted) {
+      if (Files.exists(each) && visible.stream().noneMatch(each::startsWith)) {
+        // A link costs less than a mount.
+        boolean linked = visible.stream().anyMatch(each.toRealPath()::startsWith);
+        words.addAll(mount(linked ? "--symlink" : "--ro-bind", each.toRealPath(), each));
+        visible.add(each);
+      }
+    }
+    Path fleet = Files.exists(hidden) ? hidden.toRealPath() : hidden;
+    for (Path each : visible) {
+      if (Files.exists(fleet) && fleet.startsWith(each.toRealPath())) {
+        String inside = each.resolve(each.toRealPath().relativize(fleet)).toString();
+        words.addAll(List.of("--tmpfs", inside, "--remount-ro", inside));
+      }
+    }
+    return new Working(List.copyOf(words), List.copyOf(visible), fleet);
+  }
+
+  private static List<String> mount(String how, Path from, Path to) {
+    return List.of(how, from.toString(), to.toString());
+  }
+
+  private static void probe(Working candidate) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(candidate.start());
+    // A virtual thread's carrier may end, and the probe would be killed with it.
+    command.remove("--die-with-parent");
+    command.addAll(List.of("--", "/bin/sh", "-c", ":"));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try {
+      if (!process.waitFor(PROBE_LIMIT)) {
+        throw new IOException("no answer within %d s".formatted(PROBE_LIMIT.toSeconds()));
+      }
+      if (process.exitValue() != 0) {
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        throw new IOException(FailureText.cut(said.strip().replace('\n', ' '), 200));
+      }
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.mycelium.runtime.exec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.runtime.LoadedSlot;
+import io.mycelium.runtime.UnloadOutcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What holds for a program with and without the sandbox. */
+abstract class ProgramContract {
+  @TempDir Path folder;
+  ProgramFixture node;
+
+  abstract ProgramSettings.Mode mode();
+
+  @BeforeEach
+  void open() {
+    node = new ProgramFixture(folder, mode());
+  }
+
+  @AfterEach
+  void leavesNoProcess() {
+    node.close();
+    assertThat(node.living()).isEmpty();
+  }
+
+  @Test
+  void attempt_getsItsInputFoldersAndIdentity() throws IOException {
+    node.secrets.put("token", "s3cret");
+    node.env.put("GREETING", "hi");
+    LoadedSlot slot =
+        node.script(
+            """
+            cat; echo
+            echo "$MYCELIUM_INPUT_MAX_LINES $MYCELIUM_INPUT_NAME $GREETING $MYCELIUM_TASK $MYCELIUM_ATTEMPT"
+            cat "$MYCELIUM_INPUTS/a book" "$MYCELIUM_SECRETS/token" plain; echo
+            echo x >>"$MYCELIUM_STATE/count"; wc -l <"$MYCELIUM_STATE/count"
+            ls "$TMPDIR/mine"; touch "$TMPDIR/mine"
+            echo out >"$MYCELIUM_OUTPUTS/result"
+            test -x "$MYCELIUM_JAVA" && echo "$MYCELIUM_NODE"
+            """);
+    String input = "{\"max-lines\":7,\"name\":\"a $b\"}";
+    for (int run = 1; run <= 2; run++) {
+      ProgramFixture.Attempt attempt = node.start(slot, input);
+      assertThat(attempt.text().lines())
+          .containsExactly(
+              input, "7 a $b hi t 3", "reads3cretecho plain", "" + run, node.node().value());
+      assertThat(attempt.folders().outputs().resolve("result")).hasContent("out");
+      assertThat(attempt.folders().root().resolve("secrets")).doesNotExist();
+    }
+  }
+
+  @Test
+  void environment_hasNothingOfTheNode() throws IOException {
+    assertThat(
+            node.start(node.load("", "env"), "not JSON")
+                .text()
+                .lines()
+                .map(line -> line.replaceAll("=.*", "")))
+        .filteredOn(name -> !name.matches("MYCELIUM_.*|PWD|SHLVL|_"))
+        .containsExactlyInAnyOrder("HOME", "JAVA_TOOL_OPTIONS", "LANG", "PATH", "TMPDIR");
+  }
+
+  @Test
+  void arguments_areNeverParsed() throws IOException {
+    LoadedSlot slot =
+        node.load(
+            "", "echo", "a\\nb;", "*", "$(id)", "", "$MYCELIUM_INPUT_X", "=$MYCELIUM_INPUT_X");
+    assertThat(node.start(slot, "{\"x\":\"`id` 'y'\"}").text())
+        .isEqualTo("a\\nb; * $(id)  `id` 'y' =$MYCELIUM_INPUT_X\n");
+    assertThat(node.start(slot, "").text()).contains("[program-not-started]", "pass x=VALUE");
+  }
+
+  @Test
+  void log_hasEveryLineOfABurst() throws IOException {
+    ProgramFixture.Attempt attempt =
+        node.run(
+            "seq 50000 >&2; head -c 20000 /dev/zero | tr '\\0' x >&2; printf '\\na\\377\\r\\nend' >/dev/stderr");
+    assertThat(attempt.text()).isEmpty();
+    assertThat(attempt.log())
+        .hasSize(50_004)
+        .endsWith("50000", "x".repeat(16_384), "x".repeat(3_616), "a\ufffd", "end");
+  }
+
+  @Test
+  void stdout_isTheResult_orAFileWhenTooLarge() throws IOException {
+    assertThat(node.run("head -c 65536 /dev/zero").text()).hasSize(65_536);
+    ProgramFixture.Attempt large = node.run("head -c 65537 /dev/zero");
+    assertThat(large.text()).isEmpty();
+    assertThat(large.folders().outputs().resolve("stdout")).hasSize(65_537);
+    assertThat(node.run("touch $MYCELIUM_OUTPUTS/stdout; head -c 65537 /dev/zero").text())
+        .contains("rename that file");
+    assertThat(node.run("exec yes").text())
+        .contains("[disk-limit] the standard output exceeds 8 MiB");
+  }
+
+  @Test
+  void failure_hasTheStatus_andTheLastLineUnlessThereAreSecrets() throws IOException {
+    LoadedSlot slot = node.script("echo said; echo no such book >&2; exit 3");
+    ProgramFixture.Attempt attempt = node.start(slot, "");
+    assertThat(attempt.text())
+        .isEqualTo("failed: [program-failed] the program exited with status 3: no such book");
+    assertThat(attempt.log()).containsExactly("no such book", "(stdout) said");
+    node.secrets.put("token", "book");
+    assertThat(node.start(slot, "").text()).endsWith("status 3");
+    assertThat(node.run("kill -SEGV $$").text()).endsWith("status 139 (signal 11)");
+  }
+
+  @Test
+  void start_ofWhatCanNotRun_namesTheCause() throws IOException {
+    assertThat(failure("", "no-such-tool")).contains("'no-such-tool' is not on the node's PATH");
+    assertThat(failure("", "./plain")).contains("not executable", "chmod +x");
+    assertThat(failure("#!/no/python\n", "run"))
+        .contains("interpreter '/no/python' of 'run' does not exist");
+    assertThat(failure("#!/usr/bin/env no-such\n", "run"))
+        .contains("interpreter 'no-such' of 'run' is not on");
+    assertThat(failure("#!/bin/sh\r\n", "run")).contains("CRLF");
+    assertThat(failure("\ufeff#!/bin/sh\n", "run")).contains("byte order mark");
+  }
+
+  private String failure(String file, String command) throws IOException {
+    String text = node.start(node.load(file, command), "").text();
+    assertThat(text).startsWith("failed: [program-not-started] ");
+    return text;
+  }
+
+  @Test
+  void exit_endsWhatTheProgramHasLeft() throws IOException {
+    assertThat(node.run("sleep 600 & setsid sleep 600 >/dev/null 2>&1 & echo done").text())
+        .isEqualTo("done\n");
+    assertThat(node.living()).isEmpty();
+  }
+
+  @Test
+  void cancel_sendsSigterm_andSigkillAfterTheGrace() throws IOException {
+    ProgramFixture.Attempt polite =
+        node.run("trap 'echo cleaned >&2; exit' TERM; sleep 600 & echo up >&2; wait")
+            .whenLogged("up");
+    ProgramFixture.Attempt deaf =
+        node.run("trap '' TERM; sleep 600 & echo up >&2; sleep 600").whenLogged("up");
+    polite.running().cancel();
+    deaf.running().cancel();
+    assertThat(List.of(polite.text(), deaf.text())).containsOnly("cancelled");
+    assertThat(polite.log()).endsWith("cleaned");
+    assertThat(node.living()).isEmpty();
+  }
+
+  @Test
+  void limits_stopTheAttempt_andNameTheirRemedy() throws IOException {
+    assertThat(node.run("for i in 1 2; do dd if=/dev/zero of=/dev/null bs=40M & done; wait").text())
+        .contains("[memory-limit]", "the limit is 64 MiB");
+    assertThat(node.run("dd if=/dev/zero of=/dev/null bs=400M count=1").text())
+        .contains("its limit of 64 MiB");
+    assertThat(node.run("for i in $(seq 50); do sleep 600 & done; wait").text())
+        .contains("[process-limit]", "the limit is 48");
+    ProgramFixture.Attempt writer =
+        node.run("head -c 9M /dev/zero >$MYCELIUM_OUTPUTS/big; sleep 600");
+    assertThat(writer.text()).contains("[disk-limit]", "max-disk");
+    assertThat(writer.folders().outputs()).isEmptyDirectory();
+  }
+
+  @Test
+  void unload_endsAttemptsThatRunOrWait() throws IOException {
+    LoadedSlot slot = node.script("echo up >&2; exec sleep 600");
+    List<ProgramFixture.Attempt> all =
+        List.of(node.start(slot, "").whenLogged("up"), node.start(slot, ""), node.start(slot, ""));
+    assertThat(slot.unload(ProgramFixture.SOON).join()).isInstanceOf(UnloadOutcome.Unloaded.class);
+    assertThat(all).extracting(ProgramFixture.Attempt::text).containsOnly("cancelled");
+    assertThatThrownBy(() -> node.start(slot, "")).isInstanceOf(RejectedExecutionException.class);
+  }
+}

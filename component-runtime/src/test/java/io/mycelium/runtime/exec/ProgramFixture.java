@@ -1,0 +1,196 @@
+package io.mycelium.runtime.exec;
+
+import static org.awaitility.Awaitility.await;
+
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.NotAvailableException.Facility;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.LoadRequest;
+import io.mycelium.runtime.LoadedSlot;
+import io.mycelium.runtime.NodeFacilities;
+import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.SlotStorage;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.confinement.Confinement;
+import io.mycelium.runtime.confinement.ProcessLimits;
+import io.mycelium.runtime.confinement.ProcessTree;
+import io.mycelium.runtime.port.SecretPort;
+import io.mycelium.runtime.port.SecretVersions;
+import io.mycelium.runtime.port.SlotPorts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A node's program tier in a folder, with real processes. */
+final class ProgramFixture implements AutoCloseable {
+  static final Duration SOON = Duration.ofSeconds(30);
+  static final long MEMORY_BYTES = 64L << 20;
+
+  final Path root;
+  final Map<String, String> secrets = new ConcurrentHashMap<>();
+  final Map<String, String> env = new HashMap<>();
+  boolean network;
+  long memoryBytes = MEMORY_BYTES;
+
+  private final NodeId node;
+  private final ProgramTier tier;
+  private final AtomicLong numbers = new AtomicLong();
+
+  /** An attempt with what it has reported. */
+  record Attempt(
+      RunningTask running, AttemptFolders folders, List<String> log, List<String> progress) {
+    TaskOutcome outcome() {
+      return running.outcome().orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join();
+    }
+
+    String text() {
+      return switch (outcome()) {
+        case TaskOutcome.Succeeded(byte[] result) -> new String(result, StandardCharsets.UTF_8);
+        case TaskOutcome.Failed(String reason) -> "failed: " + reason;
+        case TaskOutcome.Cancelled() -> "cancelled";
+      };
+    }
+
+    Attempt whenLogged(String line) {
+      await().atMost(SOON).pollInterval(Duration.ofMillis(10)).until(() -> log.contains(line));
+      return this;
+    }
+  }
+
+  ProgramFixture(Path root, ProgramSettings.Mode mode, String nodePath, Confinement confinement) {
+    this.root = root;
+    this.node = new NodeId(Digest.of(root.toString().getBytes(StandardCharsets.UTF_8)).hex());
+    ProgramSettings settings =
+        new ProgramSettings(
+            2,
+            5 * MEMORY_BYTES,
+            MEMORY_BYTES,
+            8 << 20,
+            Duration.ofMillis(500),
+            mode,
+            "/usr/bin:/bin",
+            List.of(root));
+    ProcessLimits limits = new ProcessLimits(MEMORY_BYTES, MEMORY_BYTES, SOON, SOON, 48, 256);
+    Sandbox sandbox = new Sandbox(settings, root.resolve("fleet"), nodePath);
+    this.tier =
+        new ProgramTier(
+            new ProgramTier.Settings(settings, limits, sandbox, confinement, System::nanoTime));
+  }
+
+  ProgramFixture(Path root, ProgramSettings.Mode mode) {
+    this(root, mode, System.getenv("PATH"), Confinement.none("none in a test"));
+  }
+
+  /** Loads a component with one executable file {@code run}, and one operation of that name. */
+  LoadedSlot load(String file, String... command) throws IOException {
+    long generation = numbers.incrementAndGet();
+    Path files = Files.createDirectories(root.resolve("fleet/unpacked-" + generation));
+    Files.writeString(files.resolve("run"), file);
+    Files.writeString(files.resolve("plain"), "echo plain");
+    Program program =
+        new Program(
+            Map.of("run", new Program.Operation(List.of(command))),
+            env,
+            network,
+            Set.of("run"),
+            Map.of());
+    program.restoreIn(files);
+    ComponentId id = new ComponentId("demo");
+    SecretPort port =
+        new SecretVersions()
+            .port(
+                id,
+                name ->
+                    Optional.ofNullable(secrets.get(name))
+                        .map(text -> text.getBytes(StandardCharsets.UTF_8)),
+                secrets::keySet);
+    return tier.load(
+        new LoadRequest(
+            id,
+            Version.parse("1.0.0"),
+            generation,
+            node,
+            "program",
+            List.of(files),
+            new SlotStorage(root.resolve("fleet/scratch"), 1, root.resolve("fleet/data"), 4 << 20),
+            new NodeFacilities(
+                (_, _) -> {},
+                null,
+                null,
+                null,
+                null,
+                null,
+                new SlotPorts(Map.of(Facility.SECRETS, port))),
+            memoryBytes,
+            List.of(),
+            List.of(),
+            program));
+  }
+
+  LoadedSlot script(String script) throws IOException {
+    return load("#!/bin/sh\n" + script, "run");
+  }
+
+  Attempt run(String script) throws IOException {
+    return start(script(script), "");
+  }
+
+  Attempt start(LoadedSlot slot, String input) throws IOException {
+    AttemptFolders folders =
+        new AttemptFolders(root.resolve("fleet/attempt-" + numbers.incrementAndGet()));
+    Files.writeString(folders.inputs().resolve("a book"), "read");
+    List<String> log = Collections.synchronizedList(new ArrayList<>());
+    List<String> progress = new CopyOnWriteArrayList<>();
+    TaskInvocation.Listener listener =
+        new TaskInvocation.Listener() {
+          @Override
+          public void progress(double fraction, String message) {
+            progress.add(message);
+          }
+
+          @Override
+          public void log(String line) {
+            log.add(line);
+          }
+        };
+    byte[] bytes = input.getBytes(StandardCharsets.UTF_8);
+    return new Attempt(
+        slot.run(new TaskInvocation(new TaskId("t"), 3, "run", bytes, listener, folders)),
+        folders,
+        log,
+        progress);
+  }
+
+  NodeId node() {
+    return node;
+  }
+
+  /** The processes of all attempts that still run. */
+  Set<Long> living() {
+    return ProcessTree.of(node.value() + ":").living(Optional.empty()).keySet();
+  }
+
+  @Override
+  public void close() {
+    tier.end().join();
+  }
+}

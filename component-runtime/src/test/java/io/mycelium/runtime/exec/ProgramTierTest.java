@@ -1,0 +1,62 @@
+package io.mycelium.runtime.exec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.runtime.confinement.Confinement;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** Programs without a sandbox, and their queue. */
+final class ProgramTierTest extends ProgramContract {
+  @Override
+  ProgramSettings.Mode mode() {
+    return ProgramSettings.Mode.OFF;
+  }
+
+  @Test
+  void attempt_beyondTheCount_waitsAndSaysWhy() throws IOException {
+    ProgramFixture.Attempt first = node.run("exec sleep 600");
+    var _ = node.run("exec sleep 600");
+    ProgramFixture.Attempt given = node.run("echo never >&2");
+    ProgramFixture.Attempt last = node.run("echo ran");
+    assertThat(last.progress())
+        .singleElement()
+        .asString()
+        .contains("runs 2 programs", "max-running");
+    given.running().cancel();
+    assertThat(given.text()).isEqualTo("cancelled");
+    assertThat(last.running().outcome()).isNotDone();
+    first.running().cancel();
+    assertThat(last.text()).isEqualTo("ran\n");
+    assertThat(given.log()).isEmpty();
+  }
+
+  @Test
+  void attempt_beyondTheMemory_waitsWhileASmallerOnePasses() throws IOException {
+    node.memoryBytes = 3 * ProgramFixture.MEMORY_BYTES;
+    ProgramFixture.Attempt first = node.run("exec sleep 600");
+    ProgramFixture.Attempt large = node.run("echo large");
+    assertThat(large.progress()).singleElement().asString().contains("192 MiB of 320 MiB");
+    node.memoryBytes = 0;
+    assertThat(node.run("echo small").text()).isEqualTo("small\n");
+    first.running().cancel();
+    assertThat(large.text()).isEqualTo("large\n");
+    node.memoryBytes = 6 * ProgramFixture.MEMORY_BYTES;
+    assertThatThrownBy(() -> node.script("")).hasMessageContainingAll("384 MiB", "total-memory");
+  }
+
+  @Test
+  void load_withoutBubblewrap_saysSo_orIsRefusedWhereItIsRequired() throws IOException {
+    Confinement none = Confinement.none("none");
+    try (ProgramFixture auto =
+            new ProgramFixture(folder.resolve("a"), ProgramSettings.Mode.AUTO, "", none);
+        ProgramFixture strict =
+            new ProgramFixture(folder.resolve("b"), ProgramSettings.Mode.REQUIRED, "", none)) {
+      assertThat(auto.script("").confinement().orElseThrow())
+          .contains("no sandbox", "install bubblewrap");
+      assertThatThrownBy(() -> strict.script(""))
+          .hasMessageContainingAll("is required", "install bubblewrap");
+    }
+  }
+}
