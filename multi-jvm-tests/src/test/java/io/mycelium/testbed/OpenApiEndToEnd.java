@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.distribution.Digest;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -60,6 +61,7 @@ final class OpenApiEndToEnd {
     String node = fleet.anyReady().id();
     tasks(node);
     releases(node);
+    files();
     reads(node);
     others(node);
 
@@ -105,6 +107,16 @@ final class OpenApiEndToEnd {
     call("copyBundle", NETWORK, VERSION);
     send("uploadPart", "bytes", "up", "0");
     call("discardUpload", "up");
+  }
+
+  private void files() {
+    // The body is the text in JSON, with its quotes.
+    byte[] content = Json.write("bytes").getBytes(UTF_8);
+    String digest = Digest.of(content).hex();
+    String size = Integer.toString(content.length);
+    call("storeFile", digest, size);
+    send("uploadFilePart", "bytes", digest, size, "0");
+    call("getFile", digest);
   }
 
   private void reads(String node) {

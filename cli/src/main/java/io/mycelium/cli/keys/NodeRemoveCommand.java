@@ -58,7 +58,7 @@ public final class NodeRemoveCommand implements Callable<Integer> {
   @Option(
       names = "--force",
       description =
-          "Removes the node even if it has the last copy of some data, a bundle or the authority's key, or if that is not known.")
+          "Removes the node even if it has the last copy of some data, a bundle, a task's file or the authority's key, or if that is not known.")
   private boolean force;
 
   /** The command with this source of passphrases. */
@@ -72,9 +72,7 @@ public final class NodeRemoveCommand implements Callable<Integer> {
     String other = anotherNode(id);
     NodeData data = new NodeData(fleet.client(), id.value(), spec);
     if (!force) {
-      if (fleet.isRemote() || fleet.hasOtherMachines()) {
-        requireNoLastCopy(id);
-      }
+      requireNoLastCopy(id);
       // Files outlast the instances of their component, and a removal can't be undone.
       new NodeData(fleet.client(), id.value(), spec)
           .includingUnused()
@@ -132,6 +130,12 @@ public final class NodeRemoveCommand implements Callable<Integer> {
                   bundles.getFirst(),
                   bundles.size() > 1 ? " and %d more".formatted(bundles.size() - 1) : "",
                   node));
+    }
+    long files = last.path("files").asLong();
+    if (files > 0) {
+      problems.add(
+          "no other running node has %d of the inputs, outputs and logs of tasks that %s may have; while it runs, they are copied within minutes to a node that has room (mycelium.files.max-bytes)"
+              .formatted(files, node));
     }
     if (!problems.isEmpty()) {
       throw new RefusedException("%s. %s".formatted(String.join("; and ", problems), FORCE));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Which bundles this process has hashed as a whole just now, so that the load that follows a
  * download need not do it again. It holds for a short time, and only while no file was written.
  */
-final class FreshlyVerified {
+public final class FreshlyVerified {
   /** How long it holds. */
   static final Duration HOLDS = Duration.ofSeconds(30);
 
@@ -29,19 +29,26 @@ final class FreshlyVerified {
   private final LongSupplier nanos;
   private final Map<Digest, Verified> bundles = new ConcurrentHashMap<>();
 
-  FreshlyVerified(LongSupplier nanos) {
+  /** Remembers nothing yet; {@code nanos} is a monotonic clock. */
+  public FreshlyVerified(LongSupplier nanos) {
     this.nanos = nanos;
   }
 
   /** All of these files were hashed. */
-  void note(Digest root, List<Path> files) throws IOException {
+  public void note(Digest root, List<Path> files) throws IOException {
     long now = nanos.getAsLong();
     bundles.values().removeIf(each -> now - each.atNanos() > HOLDS.toNanos());
     bundles.put(root, new Verified(stamps(files), now));
   }
 
+  /** The caller has changed the times of these files, but not their bytes. */
+  public void restamp(Digest root, List<Path> files) throws IOException {
+    List<Stamp> now = stamps(files);
+    bundles.computeIfPresent(root, (_, known) -> new Verified(now, known.atNanos()));
+  }
+
   /** Whether they need not be hashed now. */
-  boolean holds(Digest root, List<Path> files) throws IOException {
+  public boolean holds(Digest root, List<Path> files) throws IOException {
     Verified known = bundles.get(root);
     return known != null
         && nanos.getAsLong() - known.atNanos() <= HOLDS.toNanos()

@@ -80,7 +80,8 @@ public final class ComponentDistributionClient {
     return download(layout, envelope, PeerFinder.of(peers), trusted, progress);
   }
 
-  DownloadReport download(
+  /** Downloads any content; the caller answers for the digests of its chunks. */
+  public DownloadReport download(
       ContentLayout layout,
       byte[] envelope,
       PeerFinder peers,

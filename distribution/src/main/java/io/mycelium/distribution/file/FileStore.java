@@ -25,7 +25,7 @@ public interface FileStore {
 
   /**
    * The verified file on this node, downloaded from its peers if necessary. The path is read-only
-   * and stays for at least ten minutes: open, link or copy it, and never change it.
+   * and stays for at least a minute: open, link or copy it, and never change it.
    */
   Path fetch(StoredFile file, Progress progress);
 

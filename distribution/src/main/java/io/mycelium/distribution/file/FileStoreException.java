@@ -37,4 +37,14 @@ public final class FileStoreException extends RuntimeException {
   public Reason reason() {
     return reason;
   }
+
+  /** A failure of the disk, or an interrupt, during the step that {@code what} names. */
+  public static FileStoreException io(String what, Exception cause) {
+    return String.valueOf(cause.getMessage()).contains("No space left")
+        ? new FileStoreException(
+            Reason.NO_ROOM,
+            "cannot %s: the node's disk is full; free space on it".formatted(what),
+            cause)
+        : new FileStoreException(Reason.IO, "cannot %s: %s".formatted(what, cause), cause);
+  }
 }

@@ -1,6 +1,11 @@
 /**
  * Files named by their SHA-256: the inputs, outputs and finished logs of tasks. Events hold only a
  * {@code StoredFile}; the bytes are on the disks of the nodes, behind {@code FileStore}.
+ *
+ * <p>This package has one node's part. Bytes arrive in a {@code FileDraft}, from a local file, from
+ * {@code FileUploads} or from {@code FileDownloads}, and enter the {@code FileFolder} by a rename
+ * once they are verified and on disk. {@code FileChunks} presents a file to the swarm and the data
+ * plane as content in chunks, like a bundle.
  */
 @NullMarked
 package io.mycelium.distribution.file;

@@ -228,7 +228,8 @@ public final class NodesApi {
       implements ApiRecord {}
 
   /** The key and the bundles that only one node has. */
-  public record LastCopiesFacts(boolean authorityKey, List<String> bundles) implements ApiRecord {}
+  public record LastCopiesFacts(boolean authorityKey, List<String> bundles, long files)
+      implements ApiRecord {}
 
   /** The sclerotia and witnesses of the fleet. */
   public record RoleReportFacts(

@@ -21,6 +21,11 @@ public record NodeFolders(Path root) {
     return root.resolve("cache");
   }
 
+  /** The inputs, outputs and finished logs of tasks, by their digests. */
+  public Path files() {
+    return root.resolve("files");
+  }
+
   /** Heap dumps, while they are searched. */
   public Path dumps() {
     return root.resolve("dumps");

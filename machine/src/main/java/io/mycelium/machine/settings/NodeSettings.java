@@ -69,6 +69,7 @@ public record NodeSettings(
     var _ = PromotionSettings.from(config);
     var _ = ViewSettings.from(config);
     var _ = StorageQuotas.from(config);
+    var _ = FileSettings.from(config);
     var _ = EndpointSettings.from(config);
     var _ = DeclaredCapabilities.from(config);
     var _ = KubernetesSettings.from(config, Path.of("node"), true);

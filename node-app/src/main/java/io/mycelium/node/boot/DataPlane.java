@@ -3,6 +3,7 @@ package io.mycelium.node.boot;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.peer.NodeChannels;
 import io.mycelium.distribution.peer.PeerLimits;
@@ -29,27 +30,30 @@ final class DataPlane implements AutoCloseable {
   private final PeerServer server;
 
   /** Listens at once. */
-  DataPlane(NodeContext context, NodeSetup setup, NodeCache cache) {
+  DataPlane(NodeContext context, NodeSetup setup, NodeCache cache, FileDownloads files) {
     DataPlaneSettings settings = context.settings().dataPlane();
     this.transport = transport(setup.tls(), settings);
+    BundleAccess entitled =
+        new EntitledNodes(
+            settings.entitled(),
+            root ->
+                context.registry().firstManifest(root).map(known -> known.manifest().declaration()),
+            // Its own card may not be out yet.
+            asker ->
+                asker.equals(context.node())
+                    ? Optional.of(context.settings().zone())
+                    : Optional.ofNullable(context.spores().current().cards().get(asker))
+                        .map(card -> card.facts().zone()));
+    // Every member may have every file.
     this.access =
         setup
             .expulsion()
             .revoked()
             .before(
-                new EntitledNodes(
-                    settings.entitled(),
-                    root ->
-                        context
-                            .registry()
-                            .firstManifest(root)
-                            .map(known -> known.manifest().declaration()),
-                    // Its own card may not be out yet.
-                    asker ->
-                        asker.equals(context.node())
-                            ? Optional.of(context.settings().zone())
-                            : Optional.ofNullable(context.spores().current().cards().get(asker))
-                                .map(card -> card.facts().zone())));
+                (root, asker) ->
+                    entitled
+                        .refusal(root, asker)
+                        .filter(_ -> !files.isOnItsWay(root) && !files.isComplete(root)));
     this.source =
         new SharedSource(
             setup.source(),
@@ -63,7 +67,8 @@ final class DataPlane implements AutoCloseable {
         new PeerServer(
             new InetSocketAddress(setup.address().bind(), setup.address().dataPort()),
             tickets,
-            root -> cache.disk().share(root).or(() -> source.share(root)),
+            root ->
+                cache.disk().share(root).or(() -> source.share(root)).or(() -> files.share(root)),
             new PeerServerSettings(
                 transport,
                 PeerLimits.defaults().withMaxBytesPerSecond(settings.maxBytesPerSecond()),

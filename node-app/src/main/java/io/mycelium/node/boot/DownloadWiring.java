@@ -1,6 +1,7 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.fetch.PeerFirstBundles;
+import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.actors.agent.peer.PeerSearch;
 import io.mycelium.distribution.download.ComponentDistributionClient;
 import io.mycelium.distribution.download.Swarms;
@@ -48,7 +49,7 @@ final class DownloadWiring {
             new PeerFirstBundles.Origins(
                 context::manifest,
                 context.registry()::firstManifest,
-                new MeteredPeers(peers, zones),
+                metered(peers),
                 trusted.all(),
                 root -> access.refusal(root, context.node())),
             System::nanoTime,
@@ -58,6 +59,11 @@ final class DownloadWiring {
         peerFirst,
         held -> agent.describe(facts -> facts.withHoldings(held)),
         latencies);
+  }
+
+  /** These peers within the budgets of metered links. */
+  Peers metered(Peers peers) {
+    return new MeteredPeers(peers, zones);
   }
 
   /** The downloads of this node. */

@@ -85,13 +85,14 @@ final class LiveNode implements AutoCloseable {
         LiveFleet.api(parts, agent, proof.audit(), proof.proof(), features.ports().secrets());
     SecurityWiring security = features.security();
     features.ports().start(api.commands(), security.pastTasks(api.queries()));
-    RemoteWiring remote = new RemoteWiring(context, setup, parts, features.disk(), this::started);
+    RemoteWiring remote = new RemoteWiring(context, setup, parts, features, this::started);
     List<Route> routes = new ArrayList<>();
     DashboardWiring dashboard = new DashboardWiring(context, remote);
     routes.addAll(
         NamedNodeRoutes.over(
             dashboard.start(proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
     routes.addAll(PolicyRoutes.over(security.policy()));
+    routes.addAll(features.files().routes());
     routes.addAll(
         NamedNodeRoutes.over(
             remote.start(StartGate.over(Routes.over(api), this::started)),

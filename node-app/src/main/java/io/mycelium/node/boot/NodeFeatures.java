@@ -1,6 +1,7 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.NodeAgent;
+import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.capability.Capability;
@@ -8,6 +9,7 @@ import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
+import io.mycelium.api.NodeId;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.machine.settings.ViewSettings;
@@ -40,6 +42,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class NodeFeatures implements AutoCloseable {
   private final NodeContext context;
   private final FollowedReleases releases;
+  private final FileWiring files;
   private final RuntimeWiring runtime;
   private final AgentWiring agent;
   private final CacheWiring cache;
@@ -57,16 +60,21 @@ final class NodeFeatures implements AutoCloseable {
     this.context = context;
     LeaseWiring.start(context);
     this.releases = new FollowedReleases(context, setup.expulsion());
+    this.files = new FileWiring(context, setup, this::sourcesOfFiles);
     this.runtime = new RuntimeWiring(context);
     this.agent = new AgentWiring(context, signer, runtime, releases);
     PeerEndpoints endpoints = new PeerEndpoints(context.system(), context.reach()::home);
     this.cache = new CacheWiring(context, endpoints);
-    this.dataPlane = new DataPlane(context, setup, cache.cache());
+    this.dataPlane = new DataPlane(context, setup, cache.cache(), files.shared());
     this.peers = new PeerWiring(context, endpoints, cache.cache(), dataPlane, signer);
     this.ports = new ContextWiring(context, setup, agent.line(), signer, dataPlane);
     this.security = new SecurityWiring(context, setup, agent.line(), ports);
     this.downloads = new DownloadWiring(context, cache.cache(), setup.source());
     SystemStore.observe(context.system(), latencies::written);
+  }
+
+  private Peers sourcesOfFiles(List<NodeId> holders) {
+    return downloads.metered(peers.search().among(holders));
   }
 
   /** Starts the actors and timers; {@code facts} is the first content of the node's card. */
@@ -84,7 +92,8 @@ final class NodeFeatures implements AutoCloseable {
                 new TimedSlots(
                     runtime.slots(cache.cache(), facilities), latencies, System::nanoTime)),
             observations);
-    peers.start(facts.host(), bundles);
+    peers.start(facts.host(), bundles, files.shared());
+    files.start();
     cache.start(bundles);
     HealingWiring.start(context, bundles, dataPlane);
     runtime.start();
@@ -152,6 +161,11 @@ final class NodeFeatures implements AutoCloseable {
     return taskMetrics;
   }
 
+  /** The files of tasks. */
+  FileWiring files() {
+    return files;
+  }
+
   /** The node's cache of bundles. */
   ComponentDiskCache disk() {
     return cache.cache().disk();
@@ -205,6 +219,7 @@ final class NodeFeatures implements AutoCloseable {
     dataPlane.close();
     ports.close();
     cache.close();
+    files.close();
     runtime.close();
     // Both waits are bounded; the process that started this one kills any leftovers.
     programsEnd.join();

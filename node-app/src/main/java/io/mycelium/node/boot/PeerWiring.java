@@ -9,6 +9,7 @@ import io.mycelium.actors.agent.peer.RecentRequesters;
 import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.ChunkRecheck;
+import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.distribution.reputation.ReputationFile;
 import java.security.SecureRandom;
@@ -73,7 +74,7 @@ final class PeerWiring {
   }
 
   /** Starts to answer peers that ask for bundles. */
-  void start(String host, HeldBundles bundles) {
+  void start(String host, HeldBundles bundles, FileDownloads files) {
     SharedSource source = dataPlane.source();
     if (source.enabled()) {
       context.repeat(
@@ -87,7 +88,7 @@ final class PeerWiring {
             new PeerEndpoint.Address(context.node(), host, dataPlane.port()),
             dataPlane.tickets(),
             new PeerEndpoint.Terms(
-                bundles::share,
+                root -> share(root, bundles, files),
                 bundles::complete,
                 dataPlane.access(),
                 context.reach()::home,
@@ -98,5 +99,12 @@ final class PeerWiring {
                 signer,
                 InstantSource.system(),
                 context.blocking())));
+  }
+
+  private static PeerEndpoint.Share share(Digest root, HeldBundles bundles, FileDownloads files) {
+    if (files.isComplete(root)) {
+      return PeerEndpoint.Share.WHOLE;
+    }
+    return files.isOnItsWay(root) ? PeerEndpoint.Share.PART : bundles.share(root);
   }
 }

@@ -4,7 +4,6 @@ import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
-import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Readiness;
@@ -47,7 +46,7 @@ final class RemoteWiring {
       NodeContext context,
       NodeSetup setup,
       LiveFleet.Parts parts,
-      ComponentDiskCache cache,
+      NodeFeatures features,
       Supplier<Readiness> started) {
     this.started = started;
     this.context = context;
@@ -61,7 +60,7 @@ final class RemoteWiring {
             context.node(),
             context.settings().zone(),
             setup.source(),
-            cache,
+            features.disk(),
             () -> Set.copyOf(FleetDirectory.open(directory).orElseThrow().nodeIds().values()));
     this.api =
         new RemoteApi(
@@ -72,7 +71,8 @@ final class RemoteWiring {
                     () -> FleetMember.readCopy(context.folders().root()),
                     () -> context.reach().get().reachable(),
                     context.registry()::verified,
-                    new PeerEndpoints(context.system(), context.reach()::home)::inventoryOf)
+                    new PeerEndpoints(context.system(), context.reach()::home)::inventoryOf,
+                    features.files()::lastCopies)
                 ::of);
   }
 

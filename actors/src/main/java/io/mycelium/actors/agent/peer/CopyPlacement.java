@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
  * Where the copies of a bundle belong. Nodes with the same view get the same answers, so they need
  * no coordinator to add copies or to delete them.
  */
-final class CopyPlacement {
+public final class CopyPlacement {
   private CopyPlacement() {}
 
   /** A node and its zone. */
-  record Place(NodeId node, String zone) {}
+  public record Place(NodeId node, String zone) {}
 
   /**
    * The nodes that should fetch the bundle, so that there are enough copies in as many zones as
@@ -55,7 +55,7 @@ final class CopyPlacement {
    * The order in which holders have to keep the bundle: first one of each zone, so that eviction
    * does not undo what {@link #missing} asks for.
    */
-  static List<NodeId> keepers(Digest root, Collection<Place> holders) {
+  public static List<NodeId> keepers(Digest root, Collection<Place> holders) {
     List<Place> ranked = ranked(root, holders);
     Set<String> zones = new HashSet<>();
     Set<NodeId> order = new LinkedHashSet<>();

@@ -67,7 +67,20 @@ public final class PeerEndpoints {
 
   /** Looks for the door of a node; nothing if it has none now. */
   CompletionStage<Optional<ActorRef<PeerEndpoint.Command>>> find(NodeId node) {
-    ServiceKey<PeerEndpoint.Command> key = PeerEndpoint.keyOf(node);
+    return find(PeerEndpoint.keyOf(node), node);
+  }
+
+  /** Asks the actor that a node has under this key; fails without one, or without an answer. */
+  public <C, R> CompletionStage<R> ask(
+      ServiceKey<C> key, NodeId node, Function<ActorRef<R>, C> question, Duration limit) {
+    return find(key, node)
+        .thenCompose(
+            found ->
+                AskPattern.<C, R>ask(
+                    found.orElseThrow(), question::apply, limit, system.scheduler()));
+  }
+
+  private <C> CompletionStage<Optional<ActorRef<C>>> find(ServiceKey<C> key, NodeId node) {
     CompletionStage<Receptionist.Listing> listing =
         AskPattern.ask(
             system.receptionist(),
@@ -102,21 +115,17 @@ public final class PeerEndpoints {
 
   /** What a node signs for that chunk; fails if it does not say so in time. */
   CompletionStage<PeerEndpoint.Noted> noteOf(NodeId node, Digest root, int chunk) {
-    return find(node)
-        .thenCompose(
-            door ->
-                ask(
-                    door.orElseThrow(),
-                    replyTo -> new PeerEndpoint.Command.AskNote(root, chunk, replyTo),
-                    NOTE_LIMIT));
+    return ask(
+        PeerEndpoint.keyOf(node),
+        node,
+        replyTo -> new PeerEndpoint.Command.AskNote(root, chunk, replyTo),
+        NOTE_LIMIT);
   }
 
   /** Which bundles a node has; fails if it does not say so in time. */
   public CompletionStage<PeerEndpoint.Inventory> inventoryOf(NodeId node) {
-    return find(node)
-        .thenCompose(
-            door ->
-                ask(door.orElseThrow(), PeerEndpoint.Command.AskInventory::new, INVENTORY_LIMIT));
+    return ask(
+        PeerEndpoint.keyOf(node), node, PeerEndpoint.Command.AskInventory::new, INVENTORY_LIMIT);
   }
 
   private <R> CompletionStage<R> ask(

@@ -96,7 +96,12 @@ public final class PeerSearch implements Peers {
 
   @Override
   public PeerFinder finder(Digest root, RateClass rateClass) {
-    return new Search(root, sight.urgent().test(root) ? RateClass.URGENT : rateClass);
+    return new Search(root, sight.urgent().test(root) ? RateClass.URGENT : rateClass, List.of());
+  }
+
+  /** The search for content that no card lists: these holders know who else fetches it. */
+  public Peers among(List<NodeId> holders) {
+    return (root, rateClass) -> new Search(root, rateClass, holders);
   }
 
   @Override
@@ -109,12 +114,16 @@ public final class PeerSearch implements Peers {
     private final Digest root;
     private final RateClass rateClass;
 
+    /** The holders, if they are known; else the cards name them. */
+    private final List<NodeId> known;
+
     /** The look in which a node was asked last. */
     private final Map<NodeId, Integer> asked = new HashMap<>();
 
     private int looks;
 
-    Search(Digest root, RateClass rateClass) {
+    Search(Digest root, RateClass rateClass, List<NodeId> known) {
+      this.known = known;
       this.root = root;
       this.rateClass = rateClass;
     }
@@ -124,8 +133,13 @@ public final class PeerSearch implements Peers {
     public synchronized Found find() {
       looks++;
       Map<NodeId, String> zones = sight.zones().get();
-      Set<NodeId> first = new LinkedHashSet<>(choose(sight.holders().apply(root), zones));
-      SourceTurns.bringers(root, zones.keySet()).stream().limit(MEETING_PLACES).forEach(first::add);
+      Set<NodeId> first =
+          new LinkedHashSet<>(choose(known.isEmpty() ? sight.holders().apply(root) : known, zones));
+      if (known.isEmpty()) {
+        SourceTurns.bringers(root, zones.keySet()).stream()
+            .limit(MEETING_PLACES)
+            .forEach(first::add);
+      }
       Map<NodeId, PeerEndpoint.Holding> answers = ask(first);
       Set<NodeId> seekers = new LinkedHashSet<>(sight.seekers().besides(root, self));
       answers.values().forEach(answer -> seekers.addAll(seekersOf(answer)));

@@ -13,19 +13,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
- * Finds what a fleet of several machines would lose with a node: the authority's key, and bundles.
+ * Finds what a fleet would lose with a node: the authority's key, bundles, and the files of tasks.
  *
  * @param roster empty for a fleet on one machine, whose directory outlasts any of its nodes
+ * @param files counts the files of tasks that only a node has
  */
 public record LastCopies(
     Supplier<List<FleetMember>> roster,
     Supplier<Set<NodeId>> reachable,
     Supplier<ReleaseLog> log,
-    Function<NodeId, CompletionStage<PeerEndpoint.Inventory>> inventories) {
+    Function<NodeId, CompletionStage<PeerEndpoint.Inventory>> inventories,
+    ToLongFunction<NodeId> files) {
 
-  /** The facts {@code authority-key} and {@code bundles}. Blocks. */
+  /** The facts {@code authority-key}, {@code bundles} and {@code files}. Blocks. */
   public Resource of(NodeId node) {
     List<FleetMember> members = roster.get().stream().filter(each -> !each.removed()).toList();
     Set<NodeId> running = reachable.get();
@@ -39,7 +42,8 @@ public record LastCopies(
         own.stream().anyMatch(FleetMember::authority)
             && others.stream().noneMatch(FleetMember::authority);
     List<String> bundles = own.isEmpty() ? List.of() : lastBundles(node, others);
-    return Resource.of(node.value(), new LastCopiesFacts(lastKey, bundles));
+    return Resource.of(
+        node.value(), new LastCopiesFacts(lastKey, bundles, files.applyAsLong(node)));
   }
 
   /** A node that does not answer may have any bundle, and counts as a holder of none. */

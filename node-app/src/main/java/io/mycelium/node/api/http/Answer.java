@@ -1,13 +1,18 @@
 package io.mycelium.node.api.http;
 
 import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.routes.Body;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import org.eclipse.jetty.http.ByteRange;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Response;
@@ -37,10 +42,11 @@ final class Answer {
     if (error == ApiError.UNAUTHENTICATED) {
       response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
     }
-    text(
-        error.status(),
-        "application/json",
-        Json.write(Map.of("error", Map.of("code", error.code(), "message", message))));
+    text(error.status(), "application/json", body(error, message));
+  }
+
+  private static String body(ApiError error, String message) {
+    return Json.write(Map.of("error", Map.of("code", error.code(), "message", message)));
   }
 
   void text(int status, String type, String text) {
@@ -65,9 +71,43 @@ final class Answer {
     callback.succeeded();
   }
 
-  /** A failure aborts the response, so that the caller can't take a part for the whole. */
+  void ranged(ApiResponse.Ranged file) {
+    long size = file.sizeBytes();
+    HttpFields.Mutable headers = response.getHeaders();
+    List<String> asked = response.getRequest().getHeaders().getValuesList(HttpHeader.RANGE);
+    List<ByteRange> ranges = ByteRange.parse(asked, size);
+    if (ranges.isEmpty() && !asked.isEmpty()) {
+      headers.put(HttpHeader.CONTENT_RANGE, ByteRange.toNonSatisfiableHeaderValue(size));
+      text(
+          416,
+          "application/json",
+          body(
+              ApiError.INVALID,
+              "the range is not within the file's %d bytes; ask for one that is".formatted(size)));
+      return;
+    }
+    // Several ranges get the whole, as HTTP allows.
+    boolean part = ranges.size() == 1;
+    long start = part ? ranges.getFirst().first() : 0;
+    long end = part ? ranges.getFirst().last() + 1 : size;
+    if (part) {
+      headers.put(HttpHeader.CONTENT_RANGE, ranges.getFirst().toHeaderValue(size));
+    }
+    headers.put(HttpHeader.ACCEPT_RANGES, "bytes");
+    headers.put(HttpHeader.CONTENT_LENGTH, end - start);
+    download(
+        part ? 206 : 200,
+        new ApiResponse.Download(
+            Body.BYTES.contentType(), out -> file.content().writeTo(start, end, out)));
+  }
+
   void download(ApiResponse.Download file) {
-    begin(200, file.contentType());
+    download(200, file);
+  }
+
+  /** A failure aborts the response, so that the caller can't take a part for the whole. */
+  private void download(int status, ApiResponse.Download file) {
+    begin(status, file.contentType());
     if (endsWithTheHead()) {
       return;
     }
@@ -79,6 +119,9 @@ final class Answer {
       LOG.warn("a download was aborted", e);
       if (e instanceof AuditException refusal && !response.isCommitted()) {
         error(ApiError.of(refusal.reason()), String.valueOf(refusal.getMessage()));
+      } else if (e instanceof ApiException refusal && !response.isCommitted()) {
+        response.reset();
+        error(refusal.error(), String.valueOf(refusal.getMessage()));
       } else {
         callback.failed(e);
       }

@@ -2,6 +2,7 @@ package io.mycelium.node.api.http;
 
 import io.mycelium.audit.proof.FleetProof;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -20,6 +21,16 @@ public sealed interface ApiResponse {
 
   /** A file that is sent while it is written. */
   record Download(String contentType, FleetProof.Content content) implements ApiResponse {}
+
+  /** Bytes of known length, of which the header {@code Range} may ask for a part. */
+  record Ranged(long sizeBytes, Slices content) implements ApiResponse {}
+
+  /** Writes any part of some bytes; may block. */
+  @FunctionalInterface
+  interface Slices {
+    /** Writes those from {@code start} up to, but without, {@code end}. */
+    void writeTo(long start, long end, OutputStream out) throws IOException;
+  }
 
   /**
    * An answer for which the caller waits.

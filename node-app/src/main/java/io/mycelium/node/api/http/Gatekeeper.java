@@ -139,6 +139,7 @@ final class Gatekeeper extends Handler.Abstract {
       case ApiResponse.Later later -> send(later.answer().get(), answer);
       case ApiResponse.Raw(var handler) -> answer.raw(handler);
       case ApiResponse.Download file -> stream(() -> answer.download(file), answer);
+      case ApiResponse.Ranged file -> stream(() -> answer.ranged(file), answer);
     }
   }
 

@@ -101,7 +101,7 @@ public final class RemoteRoutes {
     return Version.parse(request.path("version"));
   }
 
-  private static long number(String name, String text) {
+  static long number(String name, String text) {
     if (!text.matches("[0-9]{1,18}")) {
       throw new IllegalArgumentException("%s is '%s'; use a number from 0".formatted(name, text));
     }

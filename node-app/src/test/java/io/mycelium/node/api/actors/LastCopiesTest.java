@@ -32,7 +32,8 @@ final class LastCopiesTest extends OrdersOfSeveral {
                 running.containsKey(node)
                     ? CompletableFuture.completedStage(
                         PeerEndpoint.Inventory.of(running.getOrDefault(node, Set.of())))
-                    : CompletableFuture.failedStage(new TimeoutException()))
+                    : CompletableFuture.failedStage(new TimeoutException()),
+            _ -> 0)
         .of(FOUNDER)
         .facts();
   }

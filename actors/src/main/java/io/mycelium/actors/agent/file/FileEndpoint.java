@@ -1,0 +1,99 @@
+package io.mycelium.actors.agent.file;
+
+import io.mycelium.actors.event.WireMessage;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.StoredFile;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The actor that answers other nodes' requests about files. The bytes take the data plane. */
+public final class FileEndpoint {
+  private static final Logger LOG = LoggerFactory.getLogger(FileEndpoint.class);
+
+  /** The requests; each is safe to repeat. */
+  public sealed interface Command extends WireMessage {
+    /** Who gets the reply. */
+    ActorRef<Reply> replyTo();
+
+    /** Asks which of these files the node has; {@code renew} starts their retention anew. */
+    record AskCopies(List<Digest> digests, boolean renew, ActorRef<Reply> replyTo)
+        implements Command {}
+
+    /** Asks for the digests of a large file's chunks. */
+    record AskChunks(StoredFile file, ActorRef<Reply> replyTo) implements Command {}
+
+    /** Orders the node to download a file from its holders, and to keep it as they do. */
+    record Take(FileCopy copy, List<NodeId> holders, ActorRef<Reply> replyTo) implements Command {}
+
+    /** Asks how many files the node has that no other reachable node has. */
+    record AskLast(ActorRef<Reply> replyTo) implements Command {}
+  }
+
+  /** The replies. */
+  public sealed interface Reply extends WireMessage {
+    /** The copies on the node's disk. To {@code Take}, none means that the download goes on. */
+    record Copies(List<FileCopy> copies) implements Reply {}
+
+    /** The digests, one after the other; none if the node lacks the file. */
+    record Chunks(byte[] digests) implements Reply {}
+
+    /** The number of last copies. */
+    record Last(long files) implements Reply {}
+
+    /** The request has failed; {@code full} says that it was for lack of room. */
+    record Failed(boolean full, String reason) implements Reply {}
+  }
+
+  private FileEndpoint() {}
+
+  /** The receptionist key of a node's endpoint. */
+  public static ServiceKey<Command> keyOf(NodeId node) {
+    return ServiceKey.create(Command.class, "files-" + node);
+  }
+
+  /** This node's endpoint; it answers on {@code blocking}. */
+  public static Behavior<Command> create(
+      NodeId self, FileFetcher fetcher, FileKeeper keeper, Executor blocking) {
+    return Behaviors.setup(
+        context -> {
+          context
+              .getSystem()
+              .receptionist()
+              .tell(Receptionist.register(keyOf(self), context.getSelf()));
+          return Behaviors.receiveMessage(
+              command -> {
+                blocking.execute(() -> command.replyTo().tell(answer(command, fetcher, keeper)));
+                return Behaviors.same();
+              });
+        });
+  }
+
+  private static Reply answer(Command command, FileFetcher fetcher, FileKeeper keeper) {
+    FileFolder folder = fetcher.folder();
+    try {
+      return switch (command) {
+        case Command.AskCopies ask ->
+            new Reply.Copies(FilePeers.copies(folder, ask.digests(), ask.renew()));
+        case Command.AskChunks ask -> new Reply.Chunks(folder.chunks(ask.file()));
+        case Command.Take take ->
+            new Reply.Copies(fetcher.take(take.copy(), take.holders()).stream().toList());
+        case Command.AskLast _ -> new Reply.Last(keeper.lastCopies());
+      };
+    } catch (FileStoreException e) {
+      LOG.debug("{} failed", command, e);
+      return new Reply.Failed(
+          e.reason() == FileStoreException.Reason.NO_ROOM, String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package io.mycelium.actors.agent.file;
+
+import io.mycelium.actors.agent.fetch.Peers;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.cache.SharedContent;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileChunks;
+import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileDownloads;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileReader;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.distribution.peer.RateClass;
+import io.mycelium.distribution.source.Source;
+import io.mycelium.distribution.source.SourceException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+
+/** Gets the bytes of files from the nodes that have them. Thread-safe; all methods block. */
+public final class FileFetcher {
+  private static final Duration TAKE_WAIT = Duration.ofSeconds(2);
+  private static final Duration PROGRESS_EVERY = Duration.ofMillis(200);
+  private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+  private static final int MAX_TRIES = 4;
+
+  private final FilePeers peers;
+  private final FileDownloads downloads;
+  private final Function<List<NodeId>, Peers> sources;
+  private final FileJobs jobs = new FileJobs();
+  private final Map<StoredFile, Long> verifiedBytes = new ConcurrentHashMap<>();
+
+  // Together below the connections that a peer allows one node, and small ones wait for no large.
+  private final Semaphore small = new Semaphore(8, true);
+  private final Semaphore large = new Semaphore(4, true);
+
+  /** A fetcher into the folder of {@code peers}; {@code sources} connects to given holders. */
+  public FileFetcher(
+      FilePeers peers, FileDownloads downloads, Function<List<NodeId>, Peers> sources) {
+    this.peers = peers;
+    this.downloads = downloads;
+    this.sources = sources;
+  }
+
+  FileFolder folder() {
+    return peers.folder();
+  }
+
+  /** See {@link FileStore#fetch}. */
+  Path fetch(StoredFile file, Progress progress) {
+    for (int tries = 0; tries < MAX_TRIES; tries++) {
+      Optional<Path> path = folder().open(file.digest()).filter(_ -> has(file));
+      if (path.isPresent()) {
+        return path.get();
+      }
+      FilePeers.Survey survey = peers.survey(file.digest());
+      List<NodeId> holders = List.copyOf(survey.holders(file));
+      if (holders.isEmpty()) {
+        throw peers.missing(file.digest(), survey);
+      }
+      Future<Void> job =
+          start(new FileCopy(file, survey.latest(file.digest()).orElseThrow().keptAtMs()), holders);
+      while (!FileJobs.await(job, PROGRESS_EVERY)) {
+        progress.verified(verifiedBytes.getOrDefault(file, 0L), file.sizeBytes());
+      }
+    }
+    throw new FileStoreException(
+        Reason.IO,
+        "file %s is damaged each time that this node stores it; check the node's disk"
+            .formatted(file.digest()));
+  }
+
+  private boolean has(StoredFile file) {
+    return folder().find(file.digest()).filter(copy -> copy.file().equals(file)).isPresent();
+  }
+
+  /** This node's copy, renewed like the given one; empty while its download goes on. */
+  Optional<FileCopy> take(FileCopy copy, List<NodeId> holders) {
+    return has(copy.file()) || FileJobs.await(start(copy, holders), TAKE_WAIT)
+        ? folder().renew(copy.file().digest(), copy.keptAtMs())
+        : Optional.empty();
+  }
+
+  private Future<Void> start(FileCopy copy, List<NodeId> holders) {
+    StoredFile file = copy.file();
+    Semaphore places = FileChunks.isSmall(file) ? small : large;
+    return jobs.start(
+        file,
+        () -> {
+          places.acquireUninterruptibly();
+          try {
+            if (!has(file)) {
+              download(copy, holders);
+            }
+          } finally {
+            verifiedBytes.remove(file);
+            places.release();
+          }
+        });
+  }
+
+  private void download(FileCopy copy, List<NodeId> holders) {
+    StoredFile file = copy.file();
+    ContentLayout layout = peers.layout(file, holders);
+    if (!FileChunks.isSmall(file)) {
+      downloads.download(
+          copy,
+          layout,
+          sources.apply(holders).finder(layout.root(), RateClass.NORMAL),
+          (verified, _) -> verifiedBytes.put(file, verified));
+      return;
+    }
+    // One chunk needs no scheduler and no record for resuming, which would cost more than it does.
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream((int) file.sizeBytes());
+    try {
+      readFrom(holders, file, new FileReader(layout, 0, file.sizeBytes(), bytes));
+    } catch (IOException e) {
+      throw FileStoreException.io("download file " + file.digest(), e);
+    }
+    downloads.store(copy, bytes.toByteArray());
+  }
+
+  /**
+   * Writes the bytes from {@code start} up to {@code end}, from this node's copy or straight from
+   * another's, so it needs no room. Throws an {@link IOException} only if the output does.
+   */
+  public void read(StoredFile file, long start, long end, OutputStream out) throws IOException {
+    long position = start;
+    Optional<SharedContent> own =
+        position < end && has(file) ? folder().share(file.digest()) : Optional.empty();
+    if (own.isPresent()) {
+      try (SharedContent content = own.get()) {
+        FileReader reader = new FileReader(content.layout(), position, end, out);
+        reader.from(content);
+        position = reader.position();
+      }
+    }
+    if (position < end) {
+      // This deletes a damaged copy, or mends its list of chunks.
+      var _ = folder().verify(file.digest());
+      FilePeers.Survey survey = peers.survey(file.digest());
+      List<NodeId> holders = List.copyOf(survey.holders(file));
+      if (holders.isEmpty()) {
+        throw peers.missing(file.digest(), survey);
+      }
+      readFrom(holders, file, new FileReader(peers.layout(file, holders), position, end, out));
+    }
+  }
+
+  private void readFrom(List<NodeId> holders, StoredFile file, FileReader reader)
+      throws IOException {
+    String reason = "no node offers it";
+    int tries = 0;
+    while (tries < MAX_TRIES && !Thread.currentThread().isInterrupted()) {
+      long before = reader.position();
+      for (Source source :
+          sources
+              .apply(holders)
+              .finder(FileChunks.root(file.digest()), RateClass.NORMAL)
+              .find()
+              .peers()) {
+        try {
+          reader.from(source);
+          return;
+        } catch (SourceException e) {
+          reason = String.valueOf(e.getMessage());
+        }
+      }
+      tries = reader.position() > before ? 0 : tries + 1;
+      Deadline.pauseUnlessInterrupted(RETRY_AFTER.multipliedBy(tries));
+    }
+    throw new FileStoreException(
+        Reason.UNAVAILABLE,
+        "cannot download file %s: %s; try again".formatted(file.digest(), reason));
+  }
+}

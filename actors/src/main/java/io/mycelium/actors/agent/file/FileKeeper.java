@@ -1,0 +1,230 @@
+package io.mycelium.actors.agent.file;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.FileUploads;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Goes through the files of one node: replaces lost copies, deletes expired files and abandoned
+ * uploads, and makes room. Every holder does so for its own files. All methods block.
+ */
+public final class FileKeeper {
+  private static final Logger LOG = LoggerFactory.getLogger(FileKeeper.class);
+
+  /** Between two passes while the nodes stay the same; below the shortest retention. */
+  private static final Duration PASS_EVERY = FileLimits.MIN_RETENTION.dividedBy(2);
+
+  /** Between two passes while copies are missing. */
+  private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
+
+  /** An upload without a part for this time gives way to a file that needs its room. */
+  private static final Duration IDLE_UPLOAD = Duration.ofMinutes(5);
+
+  /** After a search for room in vain, further files are refused at once for this time. */
+  private static final Duration FULL_FOR = Duration.ofSeconds(10);
+
+  private static final int COPIES_AT_ONCE = 4;
+
+  private final FleetFiles files;
+  private final FilePeers peers;
+  private final FileFolder folder;
+  private final FileUploads uploads;
+  private final FileLimits limits;
+  private final Supplier<Optional<Set<Digest>>> needed;
+  private final Lock makingRoom = new ReentrantLock();
+  private long fullUntilMs;
+  private @Nullable FileNodes seen;
+  private long dueMs = Long.MAX_VALUE;
+
+  /**
+   * A keeper.
+   *
+   * @param needed the files of all open tasks; empty while that is not known, and then no file
+   *     expires
+   */
+  public FileKeeper(
+      FleetFiles files,
+      FileUploads uploads,
+      FileLimits limits,
+      Supplier<Optional<Set<Digest>>> needed) {
+    this.files = files;
+    this.peers = files.peers();
+    this.folder = peers.folder();
+    this.uploads = uploads;
+    this.limits = limits;
+    this.needed = needed;
+  }
+
+  /** Makes a pass if one is due: regularly, and soon after the nodes have changed. One caller. */
+  public void round() {
+    FileNodes now = peers.nodes().get();
+    if (!now.equals(seen)) {
+      seen = now;
+      dueMs = Math.min(dueMs, folder.nowMs() + limits.healAfter().toMillis());
+    }
+    if (folder.nowMs() >= dueMs) {
+      dueMs = folder.nowMs() + RETRY_AFTER.toMillis();
+      uploads.dropIdle(FileUploads.KEPT);
+      long failed = pass(now);
+      if (failed > 0) {
+        LOG.warn("{} files are on this node only, because no other node takes them", failed);
+      }
+      dueMs = folder.nowMs() + (failed > 0 ? RETRY_AFTER : PASS_EVERY).toMillis();
+    }
+  }
+
+  /** Returns how many files still lack their second copy. */
+  private long pass(FileNodes nodes) {
+    Optional<Set<Digest>> open =
+        IntStream.range(0, FileFolder.GROUPS).allMatch(group -> folder.list(group).isEmpty())
+            ? Optional.empty()
+            : needed.get();
+    long failed = 0;
+    for (int group = 0; group < FileFolder.GROUPS; group++) {
+      List<FileCopy> own = folder.list(group);
+      FilePeers.Survey survey = survey(own);
+      failed +=
+          own.stream()
+              .flatMap(copy -> retained(copy, survey, open).stream())
+              .filter(
+                  copy ->
+                      !nodes.suffice(survey.holders(copy.file()))
+                          || !nodes
+                              .takers(copy.file().digest(), survey.holders(copy.file()))
+                              .isEmpty())
+              .gather(
+                  Gatherers.mapConcurrent(
+                      COPIES_AT_ONCE, copy -> heal(copy, survey.holders(copy.file()))))
+              .filter(healed -> !healed)
+              .count();
+    }
+    return failed;
+  }
+
+  private FilePeers.Survey survey(List<FileCopy> own) {
+    return peers.survey(
+        own.stream().map(copy -> copy.file().digest()).toList(), false, FilePeers.ANSWER_LIMIT);
+  }
+
+  /** The copy with its retention in the whole fleet; empty, and deleted, if that is over. */
+  private Optional<FileCopy> retained(
+      FileCopy own, FilePeers.Survey survey, Optional<Set<Digest>> open) {
+    Digest digest = own.file().digest();
+    if (open.filter(digests -> digests.contains(digest)).isPresent()) {
+      return folder.renew(digest, folder.nowMs());
+    }
+    long keptAtMs =
+        Math.max(own.keptAtMs(), survey.latest(digest).map(FileCopy::keptAtMs).orElse(0L));
+    if (open.isPresent() && folder.nowMs() - keptAtMs >= limits.retention().toMillis()) {
+      folder.remove(own);
+      return Optional.empty();
+    }
+    // The node that knows the later time may be lost.
+    return keptAtMs > own.keptAtMs() ? folder.renew(digest, keptAtMs) : Optional.of(own);
+  }
+
+  private boolean heal(FileCopy copy, Set<NodeId> holders) {
+    try {
+      files.copy(copy, holders);
+      return true;
+    } catch (FileStoreException e) {
+      LOG.debug("a copy is missing", e);
+      return false;
+    }
+  }
+
+  /** Deletes idle uploads, expired files and copies beyond two, until there is enough room. */
+  public void makeRoom(BooleanSupplier enough) {
+    makingRoom.lock();
+    try {
+      if (enough.getAsBoolean() || folder.nowMs() < fullUntilMs) {
+        return;
+      }
+      uploads.dropIdle(IDLE_UPLOAD);
+      Optional<Set<Digest>> open = needed.get();
+      FileNodes nodes = peers.nodes().get();
+      for (int group = 0; group < FileFolder.GROUPS && !enough.getAsBoolean(); group++) {
+        List<FileCopy> own = folder.list(group);
+        FilePeers.Survey survey = survey(own);
+        for (FileCopy copy : own) {
+          if (nodes.isSurplus(copy.file().digest(), survey.holders(copy.file()))) {
+            folder.remove(copy);
+          } else {
+            var _ = retained(copy, survey, open);
+          }
+        }
+      }
+      fullUntilMs = enough.getAsBoolean() ? 0 : folder.nowMs() + FULL_FOR.toMillis();
+    } finally {
+      makingRoom.unlock();
+    }
+  }
+
+  /**
+   * How many files the fleet would lose with a node. One that does not answer may have any file, so
+   * then those count that open tasks need and no other node has.
+   */
+  public long lastCopies(NodeId node) {
+    return peers
+        .lastCopies(node)
+        .orElseGet(
+            () -> {
+              List<Digest> wanted = needed.get().map(List::copyOf).orElse(List.of());
+              FilePeers.Survey survey = peers.survey(wanted, false, FilePeers.ANSWER_LIMIT);
+              return wanted.stream()
+                  .filter(
+                      digest ->
+                          survey.copies().getOrDefault(digest, Map.of()).keySet().stream()
+                              .allMatch(node::equals))
+                  .count();
+            });
+  }
+
+  /** How many files of this node no other node has that answers. */
+  long lastCopies() {
+    long last = 0;
+    for (int group = 0; group < FileFolder.GROUPS; group++) {
+      List<FileCopy> own = folder.list(group);
+      FilePeers.Survey survey = survey(own);
+      last += own.stream().filter(copy -> survey.holders(copy.file()).size() == 1).count();
+    }
+    return last;
+  }
+
+  /** Hashes every file once, at this rate, and replaces a damaged copy by another node's. */
+  public void scrub(long bytesPerSecond) {
+    for (int group = 0; group < FileFolder.GROUPS; group++) {
+      for (FileCopy copy : folder.list(group)) {
+        try {
+          if (!folder.verify(copy.file().digest())) {
+            var _ = files.fetch(copy.file(), Progress.NONE);
+          }
+        } catch (FileStoreException e) {
+          LOG.warn("a damaged file is not replaced: {}", e.getMessage());
+        }
+        Deadline.pauseUnlessInterrupted(
+            Duration.ofMillis(1 + 1_000 * copy.file().sizeBytes() / bytesPerSecond));
+      }
+    }
+  }
+}

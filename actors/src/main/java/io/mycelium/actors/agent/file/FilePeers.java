@@ -1,0 +1,212 @@
+package io.mycelium.actors.agent.file;
+
+import io.mycelium.actors.agent.file.FileEndpoint.Command;
+import io.mycelium.actors.agent.file.FileEndpoint.Reply;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.file.FileChunks;
+import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.distribution.file.StoredFile;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Asks the nodes of the fleet about files. All methods block.
+ *
+ * @param folder the files of this node
+ * @param nodes the nodes that run now
+ * @param names the names of all nodes that are not removed, running or not
+ */
+public record FilePeers(
+    FileFolder folder, Supplier<FileNodes> nodes, Supplier<Map<NodeId, String>> names, Line line) {
+  /** The most digests in one request. */
+  static final int MAX_DIGESTS = 2_000;
+
+  /** How long a node may take to answer. */
+  static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+
+  private static final Duration LAST_LIMIT = Duration.ofSeconds(25);
+
+  /** Carries a request to the endpoint of a node. */
+  @FunctionalInterface
+  public interface Line {
+    /** The reply; fails if none comes within the limit. */
+    CompletionStage<Reply> ask(
+        NodeId node, Function<ActorRef<Reply>, Command> request, Duration limit);
+  }
+
+  /** Which nodes have which files, and which nodes have answered. */
+  public record Survey(Map<Digest, Map<NodeId, FileCopy>> copies, Set<NodeId> answered) {
+    /** The nodes that have the file in its size. */
+    public Set<NodeId> holders(StoredFile file) {
+      return copies.getOrDefault(file.digest(), Map.of()).entrySet().stream()
+          .filter(each -> each.getValue().file().equals(file))
+          .map(Map.Entry::getKey)
+          .collect(Collectors.toSet());
+    }
+
+    /** The copy whose retention began last, in the size that most nodes have. */
+    public Optional<FileCopy> latest(Digest digest) {
+      return copies.getOrDefault(digest, Map.of()).values().stream()
+          .max(
+              Comparator.<FileCopy>comparingInt(copy -> holders(copy.file()).size())
+                  .thenComparingLong(FileCopy::keptAtMs));
+    }
+  }
+
+  static List<FileCopy> copies(FileFolder folder, List<Digest> digests, boolean renew) {
+    return digests.stream()
+        .flatMap(
+            digest -> (renew ? folder.renew(digest, folder.nowMs()) : folder.find(digest)).stream())
+        .toList();
+  }
+
+  /** Asks this node and every reachable one; {@code renew} starts the retention anew. */
+  public Survey survey(List<Digest> digests, boolean renew, Duration limit) {
+    FileNodes now = nodes.get();
+    Survey survey = new Survey(new HashMap<>(), new HashSet<>(now.reachable().keySet()));
+    for (List<Digest> batch :
+        digests.stream().gather(Gatherers.windowFixed(MAX_DIGESTS)).toList()) {
+      Map<NodeId, CompletionStage<Reply>> asked = new HashMap<>();
+      now.others().stream()
+          .filter(survey.answered()::contains)
+          .forEach(
+              node ->
+                  asked.put(
+                      node,
+                      line.ask(
+                          node, replyTo -> new Command.AskCopies(batch, renew, replyTo), limit)));
+      asked.put(
+          now.self(),
+          CompletableFuture.completedStage(new Reply.Copies(copies(folder, batch, renew))));
+      asked.forEach(
+          (node, reply) -> {
+            if (await(reply) instanceof Reply.Copies(List<FileCopy> copies)) {
+              copies.forEach(
+                  copy ->
+                      survey
+                          .copies()
+                          .computeIfAbsent(copy.file().digest(), _ -> new HashMap<>())
+                          .put(node, copy));
+            } else {
+              survey.answered().remove(node);
+            }
+          });
+    }
+    return survey;
+  }
+
+  /** The same for one file, without a renewal. */
+  public Survey survey(Digest digest) {
+    return survey(List.of(digest), false, ANSWER_LIMIT);
+  }
+
+  /** The failure for a file that a survey has not found. */
+  public FileStoreException missing(Digest digest, Survey survey) {
+    List<String> silent =
+        names.get().entrySet().stream()
+            .filter(each -> !survey.answered().contains(each.getKey()))
+            .map(Map.Entry::getValue)
+            .sorted()
+            .toList();
+    return silent.isEmpty()
+        ? new FileStoreException(
+            Reason.ABSENT,
+            "no node has file %s%s: it was never uploaded, its retention is over, or the fleet was restored from a backup, which holds no files; upload it again, or run its task again"
+                .formatted(
+                    digest,
+                    survey
+                        .latest(digest)
+                        .map(
+                            copy ->
+                                " in that size, but in %d bytes".formatted(copy.file().sizeBytes()))
+                        .orElse("")))
+        : new FileStoreException(
+            Reason.UNAVAILABLE,
+            "no node that answers has file %s; start %s, which may have it, or upload it again"
+                .formatted(digest, String.join(", ", silent)));
+  }
+
+  /** The layout of a file, by this node's copy or by the first holder that knows it. */
+  ContentLayout layout(StoredFile file, Collection<NodeId> holders) {
+    return FileChunks.layout(file, folder.chunks(file))
+        .or(
+            () ->
+                holders.stream()
+                    .map(
+                        node ->
+                            await(
+                                line.ask(
+                                    node,
+                                    replyTo -> new Command.AskChunks(file, replyTo),
+                                    ANSWER_LIMIT)))
+                    .flatMap(
+                        reply ->
+                            reply instanceof Reply.Chunks chunks
+                                ? FileChunks.layout(file, chunks.digests()).stream()
+                                : Stream.empty())
+                    .findFirst())
+        .orElseThrow(
+            () ->
+                new FileStoreException(
+                    Reason.UNAVAILABLE,
+                    "the nodes that have file %s do not answer; try again"
+                        .formatted(file.digest())));
+  }
+
+  /** Returns when a node has the file on its disk; else why it has not. */
+  Optional<Reply.Failed> order(NodeId node, FileCopy copy, Set<NodeId> holders) {
+    while (true) {
+      Reply reply =
+          await(
+              line.ask(
+                  node,
+                  replyTo -> new Command.Take(copy, List.copyOf(holders), replyTo),
+                  ANSWER_LIMIT));
+      if (reply instanceof Reply.Failed failed) {
+        return Optional.of(failed);
+      }
+      if (reply instanceof Reply.Copies held && !held.copies().isEmpty()) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  /** How many files only this node has; empty if it does not answer. */
+  Optional<Long> lastCopies(NodeId node) {
+    return await(line.ask(node, Command.AskLast::new, LAST_LIMIT)) instanceof Reply.Last last
+        ? Optional.of(last.files())
+        : Optional.empty();
+  }
+
+  private static Reply await(CompletionStage<Reply> reply) {
+    try {
+      return reply.toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      return new Reply.Failed(false, "it does not answer");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw FileStoreException.io("wait for another node", e);
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.mycelium.actors.agent.file;
+
+import io.mycelium.actors.agent.file.FileEndpoint.Reply;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileChunks;
+import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileStore;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.distribution.file.StoredFile;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The fleet's files, as one node uses them. */
+public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileStore {
+  /** Placement waits no longer for a node's answer. */
+  private static final Duration HOLDERS_LIMIT = Duration.ofMillis(500);
+
+  /** How often a second copy is tried while nodes do not answer, as when one is starting. */
+  private static final int MAX_TRIES = 5;
+
+  private static final Duration RETRY_AFTER = Duration.ofMillis(300);
+
+  @Override
+  public StoredFile add(Path file) {
+    return peers.folder().add(file);
+  }
+
+  @Override
+  public void keep(Collection<StoredFile> files) {
+    List<StoredFile> sought = new ArrayList<>();
+    long nowMs = peers.folder().nowMs();
+    for (StoredFile file : new LinkedHashSet<>(files)) {
+      // A small file is not worth asking every node: at worst it gets a third copy.
+      if (!FileChunks.isSmall(file)
+          || peers
+              .folder()
+              .renew(file.digest(), nowMs)
+              .filter(own -> own.file().equals(file))
+              .isEmpty()) {
+        sought.add(file);
+      } else if (!file.equals(FileFolder.EMPTY)) {
+        copyPatiently(new FileCopy(file, nowMs), Set.of(peers.nodes().get().self()));
+      }
+    }
+    if (!sought.isEmpty()) {
+      FilePeers.Survey survey = peers.survey(digests(sought), true, FilePeers.ANSWER_LIMIT);
+      for (StoredFile file : sought) {
+        if (survey.holders(file).isEmpty()) {
+          throw peers.missing(file.digest(), survey);
+        }
+        copyPatiently(new FileCopy(file, nowMs), survey.holders(file));
+      }
+    }
+  }
+
+  private void copyPatiently(FileCopy copy, Set<NodeId> holders) {
+    for (int tries = 1; ; tries++) {
+      try {
+        copy(copy, holders);
+        return;
+      } catch (FileStoreException e) {
+        if (e.reason() != Reason.UNAVAILABLE
+            || tries == MAX_TRIES
+            || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        Deadline.pauseUnlessInterrupted(RETRY_AFTER.multipliedBy(tries));
+      }
+    }
+  }
+
+  /** Has one more node take a file if these holders are too few, or too close to each other. */
+  void copy(FileCopy copy, Set<NodeId> holders) {
+    Map<NodeId, Reply.Failed> failures = new LinkedHashMap<>();
+    for (NodeId node : peers.nodes().get().takers(copy.file().digest(), holders)) {
+      Optional<Reply.Failed> failure = peers.order(node, copy, holders);
+      if (failure.isEmpty()) {
+        return;
+      }
+      failures.put(node, failure.get());
+    }
+    if (!peers.nodes().get().suffice(holders)) {
+      throw noSecondCopy(copy.file(), failures);
+    }
+  }
+
+  private FileStoreException noSecondCopy(StoredFile file, Map<NodeId, Reply.Failed> failures) {
+    Map<NodeId, String> names = peers.names().get();
+    boolean full = !failures.isEmpty() && failures.values().stream().allMatch(Reply.Failed::full);
+    String why =
+        failures.entrySet().stream()
+            .limit(3)
+            .map(
+                each ->
+                    names.getOrDefault(each.getKey(), each.getKey().shortForm())
+                        + ": "
+                        + each.getValue().reason())
+            .collect(Collectors.joining("; "));
+    return new FileStoreException(
+        full ? Reason.NO_ROOM : Reason.UNAVAILABLE,
+        "file %s is on one node only, and no second node takes it (%s)%s"
+            .formatted(
+                file.digest(),
+                why.isEmpty() ? "none can be reached" : why,
+                full ? "" : "; see 'mycelium get nodes', and try again"));
+  }
+
+  @Override
+  public Path fetch(StoredFile file, Progress progress) {
+    return fetcher.fetch(file, progress);
+  }
+
+  @Override
+  public Map<NodeId, Long> holders(Collection<StoredFile> files) {
+    List<StoredFile> sought =
+        files.stream().filter(file -> file.sizeBytes() > 0).distinct().toList();
+    Map<NodeId, Long> bytes = new HashMap<>();
+    if (!sought.isEmpty()) {
+      FilePeers.Survey survey = peers.survey(digests(sought), false, HOLDERS_LIMIT);
+      sought.forEach(
+          file ->
+              survey.holders(file).forEach(node -> bytes.merge(node, file.sizeBytes(), Long::sum)));
+    }
+    return bytes;
+  }
+
+  private static List<Digest> digests(List<StoredFile> files) {
+    return files.stream().map(StoredFile::digest).toList();
+  }
+}

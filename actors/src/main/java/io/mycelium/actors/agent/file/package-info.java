@@ -1,0 +1,13 @@
+/**
+ * Keeps each file on two nodes, without a coordinator and without gossip.
+ *
+ * <p>A node that needs a file asks the others for it ({@code FilePeers}), and downloads it over the
+ * data plane ({@code FileFetcher}). A node that has stored one orders another to download it
+ * ({@code FleetFiles}); {@code FileNodes} chooses that node. {@code FileEndpoint} answers these
+ * requests. {@code FileKeeper} goes through a node's files, replaces lost copies, and deletes what
+ * no retention and no open task needs.
+ */
+@NullMarked
+package io.mycelium.actors.agent.file;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,308 @@
+package io.mycelium.actors.agent.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.actors.agent.file.FileEndpoint.Command;
+import io.mycelium.actors.agent.file.FileEndpoint.Reply;
+import io.mycelium.actors.agent.file.FileFleet.Node;
+import io.mycelium.actors.event.RoundTrips;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.distribution.file.StoredFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class FleetFilesTest {
+  private static final ActorTestKit ACTORS = ActorTestKit.create();
+  private static final int MIB = 1 << 20;
+  private static final int LARGE = 2 * MIB + 17;
+
+  private final Path temp;
+  private final FileFleet fleet;
+  private final RandomGenerator random = new SplittableRandom(43);
+
+  FleetFilesTest(@TempDir Path temp) {
+    this.temp = temp;
+    this.fleet = new FileFleet(ACTORS, temp);
+  }
+
+  @AfterEach
+  void stopNodes() {
+    fleet.close();
+  }
+
+  @AfterAll
+  static void stopActors() {
+    ACTORS.shutdownTestKit();
+  }
+
+  private byte[] bytes(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  private static StoredFile nameOf(byte[] content) {
+    return new StoredFile(Digest.of(content), content.length);
+  }
+
+  private StoredFile keep(Node node, byte[] content) throws IOException {
+    StoredFile file = node.files.add(Files.write(temp.resolve("output"), content));
+    node.files.keep(List.of(file));
+    return file;
+  }
+
+  private static byte[] read(Node node, StoredFile file, long start, long end) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    node.files.fetcher().read(file, start, end, out);
+    return out.toByteArray();
+  }
+
+  private static void damage(Node node, StoredFile file) throws IOException {
+    Path path = node.files.fetch(file, Progress.NONE);
+    byte[] content = Files.readAllBytes(path);
+    content[content.length - 1] ^= 1;
+    Files.delete(path);
+    Files.write(path, content);
+  }
+
+  private static void assertFails(ThrowingCallable call, Reason reason, String words) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            FileStoreException.class, e -> assertThat(e.reason()).isEqualTo(reason))
+        .hasMessageContaining(words);
+  }
+
+  @Test
+  void keep_ofAnySize_leavesTwoCopiesThatEveryNodeReads() throws IOException {
+    List<Node> nodes = List.of(fleet.start("a"), fleet.start("b"), fleet.start("c"));
+    for (int size : List.of(1, MIB, MIB + 1, LARGE)) {
+      byte[] content = bytes(size);
+      StoredFile file = keep(nodes.getFirst(), content);
+
+      assertThat(file).isEqualTo(nameOf(content));
+      assertThat(nodes.getLast().files.holders(List.of(file)))
+          .hasSize(2)
+          .containsEntry(nodes.getFirst().id, (long) size);
+      for (Node node : nodes) {
+        assertThat(read(node, file, size / 2, size))
+            .isEqualTo(Arrays.copyOfRange(content, size / 2, size));
+      }
+      assertThat(fleet.holders(file)).as("reading stores nothing").hasSize(2);
+      nodes.forEach(
+          node -> assertThat(node.files.fetch(file, Progress.NONE)).hasBinaryContent(content));
+    }
+    assertThat(nodes.getLast().files.fetch(keep(nodes.getFirst(), new byte[0]), Progress.NONE))
+        .isEmptyFile();
+  }
+
+  @Test
+  void keep_withAnotherMachine_putsTheCopyThere() throws IOException {
+    Node first = fleet.start("a");
+    Stream.of("b", "c", "d").forEach(fleet::start);
+    Node far = fleet.start("e", "other", MIB);
+    for (int i = 0; i < 5; i++) {
+      assertThat(fleet.holders(keep(first, bytes(9)))).containsExactlyInAnyOrder(first, far);
+    }
+  }
+
+  @Test
+  void keep_whenTheOtherNodeIsFull_isRefusedUntilOneHasRoom() throws IOException {
+    Node first = fleet.start("a");
+    fleet.start("b", "host", MIB);
+    byte[] content = bytes(LARGE);
+
+    assertFails(() -> keep(first, content), Reason.NO_ROOM, "b: no room for a file of " + LARGE);
+    assertThat(first.keeper.lastCopies(first.id)).isEqualTo(1);
+
+    Node roomy = fleet.start("c");
+    assertThat(fleet.holders(keep(first, content))).containsExactlyInAnyOrder(first, roomy);
+    assertThat(roomy.keeper.lastCopies(first.id)).isZero();
+  }
+
+  @Test
+  void round_afterALoss_replacesTheCopy() throws IOException {
+    Node first = fleet.start("a");
+    fleet.start("b");
+    List<StoredFile> files = List.of(keep(first, bytes(9)), keep(first, bytes(LARGE)));
+    fleet.start("c");
+    fleet.after(Duration.ZERO);
+
+    first.stop();
+    fleet.after(Duration.ZERO);
+
+    assertThat(files).allSatisfy(file -> assertThat(fleet.holders(file)).hasSize(2));
+  }
+
+  @Test
+  void fetch_ofAMissingFile_saysWhetherAStoppedNodeMayHaveIt() throws IOException {
+    Node first = fleet.start("a");
+    StoredFile file = keep(first, bytes(9));
+    Node second = fleet.start("b");
+    assertFails(
+        () -> second.files.keep(List.of(nameOf(bytes(9)))), Reason.ABSENT, "upload it again");
+
+    first.stop();
+    fleet.needed = Optional.of(Set.of(file.digest()));
+
+    assertFails(() -> second.files.fetch(file, Progress.NONE), Reason.UNAVAILABLE, "start a,");
+    assertThat(second.keeper.lastCopies(first.id)).isEqualTo(1);
+  }
+
+  @Test
+  void damagedCopy_isNeverHandedOut_andIsReplaced() throws IOException {
+    Node first = fleet.start("a");
+    fleet.start("b");
+    for (byte[] content : List.of(bytes(9), bytes(LARGE))) {
+      StoredFile file = keep(first, content);
+      damage(first, file);
+      assertThat(first.files.fetch(file, Progress.NONE)).hasBinaryContent(content);
+      damage(first, file);
+      assertThat(read(first, file, 0, content.length)).isEqualTo(content);
+      damage(first, file);
+      first.keeper.scrub(Long.MAX_VALUE);
+      assertThat(first.folder.verify(file.digest())).isTrue();
+    }
+  }
+
+  @Test
+  void file_staysWhileARetentionOrAnOpenTaskNeedsIt() throws IOException {
+    Node first = fleet.start("a");
+    Node second = fleet.start("b");
+    StoredFile unused = keep(first, bytes(9));
+    StoredFile input = keep(first, bytes(9));
+    StoredFile again = keep(first, bytes(9));
+    fleet.after(FileFleet.RETENTION.minusHours(1));
+    second.files.keep(List.of(again));
+    second.files.fetch(unused, Progress.NONE);
+
+    fleet.needed = Optional.empty();
+    fleet.after(Duration.ofHours(2));
+    assertThat(fleet.holders(unused)).as("while open tasks are unknown").hasSize(2);
+
+    fleet.needed = Optional.of(Set.of(input.digest()));
+    fleet.after(Duration.ofHours(1));
+    assertThat(Stream.of(unused, input, again).map(file -> fleet.holders(file).size()))
+        .containsExactly(0, 2, 2);
+
+    fleet.needed = Optional.of(Set.of());
+    fleet.after(FileFleet.RETENTION);
+    assertThat(Stream.of(input, again).flatMap(file -> fleet.holders(file).stream())).isEmpty();
+  }
+
+  @Test
+  void add_toFullNodes_evictsOnlyCopiesBeyondTwo() throws IOException {
+    List<Node> nodes =
+        Stream.of("a", "b", "c").map(name -> fleet.start(name, "host", 4096)).toList();
+    StoredFile file = keep(nodes.getFirst(), bytes(9));
+    nodes.forEach(node -> node.files.fetch(file, Progress.NONE));
+    fleet.after(FileFolder.IN_USE.multipliedBy(2));
+    Path next = Files.write(temp.resolve("next"), bytes(9));
+
+    List<String> refusals = new ArrayList<>();
+    for (Node node : nodes) {
+      try {
+        node.files.add(next);
+      } catch (FileStoreException e) {
+        refusals.add(String.valueOf(e.getMessage()));
+      }
+    }
+
+    assertThat(fleet.holders(file)).hasSize(2);
+    assertThat(refusals)
+        .hasSize(2)
+        .allMatch(message -> message.contains("raise mycelium.files.max-bytes"));
+  }
+
+  @Test
+  void add_ofALinkOrToAFullDisk_isRefused() throws IOException {
+    Node node = fleet.start("a");
+    Path file = Files.write(temp.resolve("file"), bytes(9));
+    Path link = Files.createSymbolicLink(temp.resolve("link"), file);
+    assertFails(() -> node.files.add(link), Reason.INVALID, "link is not a regular file");
+    fleet.freeBytes = 8;
+    assertFails(() -> node.files.add(file), Reason.NO_ROOM, "has 8 bytes free");
+  }
+
+  @Test
+  void upload_continuesAfterARestart_andIgnoresPartsOutOfPlace() {
+    byte[] content = bytes(LARGE);
+    StoredFile file = nameOf(content);
+    byte[] head = Arrays.copyOf(content, MIB + 5);
+    byte[] rest = Arrays.copyOfRange(content, head.length, LARGE);
+    Node before = fleet.start("a");
+    assertThat(before.uploads.write(file, 0, head)).isEqualTo(head.length);
+    before.stop();
+
+    Node node = fleet.start("a");
+    assertThat(node.uploads.write(file, 0, head)).isEqualTo(head.length);
+    assertThat(node.uploads.write(file, head.length, rest)).isEqualTo(LARGE);
+
+    assertThat(fleet.start("b").files.fetch(file, Progress.NONE)).hasBinaryContent(content);
+    assertThat(node.directory.resolve("uploads")).isEmptyDirectory();
+  }
+
+  @Test
+  void upload_wrongOrAbandoned_leavesNothingAndFreesItsRoom() {
+    Node node = fleet.start("a", "host", 4096);
+    byte[] content = bytes(9);
+    StoredFile file = nameOf(content);
+
+    assertFails(() -> node.uploads.write(file, 1, content), Reason.INVALID, "ends behind");
+    assertFails(() -> node.uploads.write(file, 0, bytes(9)), Reason.INVALID, "send it again");
+    assertThat(node.directory.resolve("uploads")).isEmptyDirectory();
+
+    assertThat(node.uploads.write(nameOf(bytes(9)), 0, bytes(4))).isEqualTo(4);
+    assertFails(() -> node.uploads.write(file, 0, content), Reason.NO_ROOM, "4096 of 4096");
+    fleet.after(FileUploads.KEPT);
+    assertThat(node.directory.resolve("uploads")).isEmptyDirectory();
+    assertThat(node.uploads.write(file, 0, content)).isEqualTo(9);
+  }
+
+  @Test
+  void messages_keepTheirForm() {
+    ActorRef<Reply> replyTo = ACTORS.<Reply>createTestProbe().getRef();
+    FileCopy copy = new FileCopy(nameOf(bytes(9)), 1);
+    RoundTrips.verify(
+        ACTORS.system(),
+        Command.class,
+        List.of(
+            new Command.AskCopies(List.of(copy.file().digest()), true, replyTo),
+            new Command.AskChunks(copy.file(), replyTo),
+            new Command.Take(copy, List.of(new NodeId("ab".repeat(32))), replyTo),
+            new Command.AskLast(replyTo)));
+    RoundTrips.verify(
+        ACTORS.system(),
+        Reply.class,
+        List.of(
+            new Reply.Copies(List.of(copy)),
+            new Reply.Chunks(bytes(32)),
+            new Reply.Last(1),
+            new Reply.Failed(true, "full")));
+  }
+}

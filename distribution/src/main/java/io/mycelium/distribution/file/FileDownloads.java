@@ -1,0 +1,165 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.cache.CacheException;
+import io.mycelium.distribution.cache.CacheLimits;
+import io.mycelium.distribution.cache.ComponentDiskCache;
+import io.mycelium.distribution.cache.SharedContent;
+import io.mycelium.distribution.download.ComponentDistributionClient;
+import io.mycelium.distribution.download.PeerFinder;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.download.TransferException;
+import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.distribution.swarm.TransferLimits;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Downloads files from peers into a folder. A large file goes through the swarm and a cache of its
+ * own, where other nodes can already get its chunks. Thread-safe.
+ */
+public final class FileDownloads implements AutoCloseable {
+  private final FileFolder folder;
+  private final RandomGenerator random;
+  private final LongSupplier nanos;
+  private volatile @Nullable Incoming incoming;
+
+  private record Incoming(ComponentDiskCache cache, ComponentDistributionClient client) {}
+
+  /** Downloads into this folder; {@code random} spreads requests, and {@code nanos} times them. */
+  public FileDownloads(FileFolder folder, RandomGenerator random, LongSupplier nanos) {
+    this.folder = folder;
+    this.random = random;
+    this.nanos = nanos;
+  }
+
+  /** Opens the cache at its first use, among the drafts, which each start deletes. */
+  private synchronized Incoming incoming() {
+    Incoming open = incoming;
+    if (open == null) {
+      CacheLimits usual = CacheLimits.defaults();
+      // The folder's quota decides what fits.
+      ComponentDiskCache cache =
+          new ComponentDiskCache(
+              folder.newDraft(),
+              new CacheLimits(
+                  Long.MAX_VALUE / 2,
+                  0,
+                  usual.maxBundles(),
+                  usual.syncEveryBytes(),
+                  usual.maxBacklogBytes(),
+                  usual.syncEvery()));
+      open =
+          new Incoming(
+              cache,
+              new ComponentDistributionClient(cache, TransferLimits.defaults(), random, nanos));
+      incoming = open;
+    }
+    return open;
+  }
+
+  private Optional<ComponentDiskCache> cache() {
+    return Optional.ofNullable(incoming).map(Incoming::cache);
+  }
+
+  /** Stores the bytes of a small file. */
+  public void store(FileCopy copy, byte[] bytes) {
+    try (FileDraft draft = new FileDraft(folder, folder.newDraft(), copy.file().sizeBytes())) {
+      draft.append(bytes, bytes.length);
+      var _ = draft.commit(copy.file(), copy.keptAtMs());
+    } catch (IOException e) {
+      throw FileStoreException.io("store file " + copy.file().digest(), e);
+    }
+  }
+
+  /**
+   * Downloads a large file; one caller at a time for each file. The layout is a peer's word, so the
+   * whole file is hashed at the end.
+   */
+  public void download(FileCopy copy, ContentLayout layout, PeerFinder peers, Progress progress) {
+    StoredFile file = copy.file();
+    try (FileQuota.Room room = folder.reserve(file.sizeBytes(), 0)) {
+      var _ =
+          incoming()
+              .client()
+              .download(
+                  layout,
+                  new byte[0],
+                  peers,
+                  List.of(),
+                  (verified, all) -> {
+                    room.written(verified);
+                    progress.verified(verified, all);
+                  });
+      commit(
+          copy,
+          layout,
+          incoming().cache().open(layout.root()).orElseThrow().contentFiles().getFirst());
+    } catch (TransferException e) {
+      throw new FileStoreException(
+          e.reason() == TransferException.Reason.CACHE ? Reason.IO : Reason.UNAVAILABLE,
+          String.valueOf(e.getMessage()),
+          e);
+    } catch (IOException | CacheException e) {
+      throw FileStoreException.io("store file " + file.digest(), e);
+    } finally {
+      var _ = cache().map(cache -> cache.remove(layout.root()));
+    }
+  }
+
+  private void commit(FileCopy copy, ContentLayout layout, Path content) throws IOException {
+    FileHash hash = new FileHash(layout.contentBytes(), false);
+    FileHash.read(content, hash::update);
+    if (!hash.finish().equals(copy.file())) {
+      throw new FileStoreException(
+          Reason.UNAVAILABLE,
+          "a node sent other bytes than those of file %s; try again"
+              .formatted(copy.file().digest()));
+    }
+    ByteArrayOutputStream chunks = new ByteArrayOutputStream();
+    layout.spans().forEach(span -> chunks.writeBytes(span.digest().bytes()));
+    Path draft = folder.newDraft();
+    try {
+      // Peers may be reading the cache's file.
+      Files.createLink(draft, content);
+    } catch (UnsupportedOperationException | IOException e) {
+      AtomicFile.rename(content, draft);
+    }
+    try {
+      folder.commit(draft, copy, chunks.toByteArray());
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
+
+  /** Whether the file with this root is being downloaded; does not wait for anything. */
+  public boolean isOnItsWay(Digest root) {
+    return cache().filter(cache -> cache.isOnItsWay(root)).isPresent();
+  }
+
+  /** Whether the folder has the file with this root. */
+  public boolean isComplete(Digest root) {
+    return folder.find(FileChunks.root(root)).isPresent();
+  }
+
+  /** What can be given to peers of the file with this root, be it complete or on its way. */
+  public Optional<SharedContent> share(Digest root) {
+    return folder
+        .share(FileChunks.root(root))
+        .or(() -> cache().flatMap(cache -> cache.share(root)));
+  }
+
+  @Override
+  public void close() {
+    cache().ifPresent(ComponentDiskCache::close);
+  }
+}

@@ -1,0 +1,111 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.file.FileStoreException.Reason;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** A file that is written in order and hashed meanwhile. For one thread at a time. */
+final class FileDraft implements AutoCloseable {
+  private static final long FORCE_EVERY_BYTES = 32 << 20;
+
+  private final FileFolder folder;
+  private final Path path;
+  private final long sizeBytes;
+  private final FileHash hash;
+  private final FileQuota.Room room;
+  private CompletableFuture<Void> forcing = CompletableFuture.completedFuture(null);
+  private long forcedBytes;
+
+  /** Reserves room for the whole file, and continues what {@code path} holds already. */
+  FileDraft(FileFolder folder, Path path, long sizeBytes) throws IOException {
+    this.folder = folder;
+    this.path = path;
+    this.sizeBytes = sizeBytes;
+    this.hash = new FileHash(sizeBytes, true);
+    boolean resumed = Files.exists(path);
+    this.room = folder.reserve(sizeBytes, resumed ? Files.size(path) : 0);
+    try {
+      if (resumed) {
+        FileHash.read(path, hash::update);
+      } else {
+        Files.createFile(path);
+      }
+    } catch (IOException e) {
+      room.close();
+      throw e;
+    }
+  }
+
+  long writtenBytes() {
+    return hash.hashedBytes();
+  }
+
+  void append(byte[] bytes, int length) throws IOException {
+    if (writtenBytes() + length > sizeBytes) {
+      throw new FileStoreException(
+          Reason.INVALID,
+          "the file has grown beyond its %d bytes; store it when nothing writes to it"
+              .formatted(sizeBytes));
+    }
+    try (OutputStream out = Files.newOutputStream(path, StandardOpenOption.APPEND)) {
+      out.write(bytes, 0, length);
+    }
+    hash.update(bytes, length);
+    room.written(writtenBytes());
+    if (writtenBytes() - forcedBytes >= FORCE_EVERY_BYTES && forcing.isDone()) {
+      awaitForce();
+      forcedBytes = writtenBytes();
+      forcing = CompletableFuture.runAsync(this::force, Thread::startVirtualThread);
+    }
+  }
+
+  private void force() {
+    try {
+      DurableFile.force(path);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A disk that has once failed to force may call the next attempt a success. */
+  private void awaitForce() throws IOException {
+    try {
+      forcing.join();
+    } catch (CompletionException e) {
+      throw new IOException("the disk has not kept what was written: " + e.getCause(), e);
+    }
+  }
+
+  /** Moves the file into the folder, unless it differs from the one that is expected. */
+  StoredFile commit(@Nullable StoredFile expected, long keptAtMs) throws IOException {
+    StoredFile file = hash.finish();
+    if (file.sizeBytes() != sizeBytes || (expected != null && !expected.equals(file))) {
+      throw new FileStoreException(
+          Reason.INVALID,
+          "expected %d bytes%s, but got %d with the digest %s; the file may have changed meanwhile, so send it again"
+              .formatted(
+                  sizeBytes,
+                  expected == null ? "" : " with the digest " + expected.digest(),
+                  file.sizeBytes(),
+                  file.digest()));
+    }
+    awaitForce();
+    folder.commit(path, new FileCopy(file, keptAtMs), hash.chunks());
+    return file;
+  }
+
+  /** Deletes what was not committed, and gives the room back. */
+  @Override
+  public void close() throws IOException {
+    room.close();
+    Files.deleteIfExists(path);
+  }
+}

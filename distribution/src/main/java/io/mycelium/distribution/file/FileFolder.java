@@ -1,0 +1,342 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.DurableFile;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.cache.FreeSpace;
+import io.mycelium.distribution.cache.FreshlyVerified;
+import io.mycelium.distribution.cache.SharedContent;
+import io.mycelium.distribution.file.FileStoreException.Reason;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The complete files on the disk of one node. Thread-safe.
+ *
+ * <p>The file system is the only index, so memory does not grow with the files. A file is {@code
+ * XX/DIGEST}; its modification time is the start of its retention, and its access time its last
+ * use. The digests of a large file's chunks are in {@code DIGEST.chunks}, which can be rebuilt.
+ */
+public final class FileFolder {
+  /** How many groups of files there are: one for each first byte of a digest. */
+  public static final int GROUPS = 256;
+
+  /** How long a file stays after a use, whatever else holds. */
+  public static final Duration IN_USE = Duration.ofMinutes(1);
+
+  /** Every node has the empty file, and none stores it. */
+  public static final StoredFile EMPTY = new StoredFile(Digest.of(new byte[0]), 0);
+
+  private static final Logger LOG = LoggerFactory.getLogger(FileFolder.class);
+  private static final Pattern NAME = Pattern.compile("[0-9a-f]{64}");
+
+  private final Path root;
+  private final InstantSource clock;
+  private final FileQuota quota;
+  private final FreshlyVerified fresh;
+  private volatile Consumer<BooleanSupplier> makeRoom = _ -> {};
+
+  /** Opens the folder, and deletes the drafts that a crash has left. */
+  public FileFolder(Path root, FileLimits limits, FreeSpace freeSpace, InstantSource clock) {
+    this.root = root;
+    this.clock = clock;
+    this.quota = new FileQuota(root, limits, freeSpace);
+    this.fresh = new FreshlyVerified(() -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
+    try {
+      FileTree.delete(root.resolve("drafts"));
+      Files.createDirectories(root.resolve("drafts"));
+      Files.write(root.resolve("drafts/empty"), new byte[0]);
+      DurableFile.force(root.toAbsolutePath().resolveSibling(""));
+    } catch (IOException e) {
+      throw FileStoreException.io("open " + root, e);
+    }
+    for (int group = 0; group < GROUPS; group++) {
+      list(group).forEach(copy -> quota.added(copy.file().sizeBytes()));
+    }
+  }
+
+  /** Names who deletes what is not needed, until the condition that it is given holds. */
+  public void whenFull(Consumer<BooleanSupplier> delete) {
+    makeRoom = delete;
+  }
+
+  /** The time by this folder's clock, in milliseconds since the epoch. */
+  public long nowMs() {
+    return clock.millis();
+  }
+
+  Path root() {
+    return root;
+  }
+
+  Path newDraft() {
+    return root.resolve("drafts").resolve(UUID.randomUUID().toString());
+  }
+
+  private Path path(Digest digest) {
+    return digest.equals(EMPTY.digest())
+        ? root.resolve("drafts/empty")
+        : root.resolve(digest.hex().substring(0, 2)).resolve(digest.hex());
+  }
+
+  private Path chunksPath(Digest digest) {
+    return Path.of(path(digest) + ".chunks");
+  }
+
+  FileQuota.Room reserve(long sizeBytes, long writtenBytes) {
+    BooleanSupplier fits = () -> quota.refusal(sizeBytes, writtenBytes).isEmpty();
+    if (!fits.getAsBoolean()) {
+      makeRoom.accept(fits);
+    }
+    return quota.reserve(sizeBytes, writtenBytes);
+  }
+
+  /** See {@link FileStore#add}. */
+  public StoredFile add(Path file) {
+    try {
+      BasicFileAttributes found =
+          Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      if (!found.isRegularFile() || found.size() > StoredFile.MAX_BYTES) {
+        throw new FileStoreException(
+            Reason.INVALID,
+            found.isRegularFile()
+                ? "%s has %d bytes; the limit is %d (10 GiB), so split or compress it"
+                    .formatted(file.getFileName(), found.size(), StoredFile.MAX_BYTES)
+                : "%s is not a regular file; write a copy instead of a link"
+                    .formatted(file.getFileName()));
+      }
+      try (FileDraft draft = new FileDraft(this, newDraft(), found.size())) {
+        FileHash.read(file, draft::append);
+        return draft.commit(null, nowMs());
+      }
+    } catch (IOException e) {
+      throw FileStoreException.io("store " + file.getFileName(), e);
+    }
+  }
+
+  /** Takes over a verified file. It replaces an equal one, which may be damaged. */
+  void commit(Path draft, FileCopy copy, byte[] chunks) throws IOException {
+    StoredFile file = copy.file();
+    if (file.equals(EMPTY)) {
+      return;
+    }
+    Path path = path(file.digest());
+    Path group = path.resolveSibling("");
+    setTimes(draft, Math.min(copy.keptAtMs(), nowMs()));
+    var _ = draft.toFile().setReadOnly();
+    DurableFile.force(draft);
+    synchronized (this) {
+      if (Files.notExists(group)) {
+        Files.createDirectory(group);
+        DurableFile.force(root);
+      }
+      Optional<FileCopy> before = find(file.digest());
+      AtomicFile.rename(draft, path);
+      quota.added(file.sizeBytes());
+      before.ifPresent(
+          old -> {
+            quota.removed(old.file().sizeBytes());
+            var _ = renew(file.digest(), old.keptAtMs());
+          });
+      noteVerified(file, chunks);
+    }
+    DurableFile.force(group);
+  }
+
+  private void noteVerified(StoredFile file, byte[] chunks) throws IOException {
+    if (!FileChunks.isSmall(file)) {
+      Path list = chunksPath(file.digest());
+      if (Files.notExists(list) || !Arrays.equals(Files.readAllBytes(list), chunks)) {
+        Path draft = newDraft();
+        DurableFile.write(draft, chunks);
+        AtomicFile.rename(draft, list);
+      }
+      fresh.note(file.digest(), List.of(path(file.digest())));
+    }
+  }
+
+  private void setTimes(Path file, long keptAtMs) throws IOException {
+    Files.getFileAttributeView(file, BasicFileAttributeView.class)
+        .setTimes(FileTime.fromMillis(keptAtMs), FileTime.fromMillis(nowMs()), null);
+  }
+
+  /** This node's copy of a file, unverified. */
+  public Optional<FileCopy> find(Digest digest) {
+    return digest.equals(EMPTY.digest())
+        ? Optional.of(new FileCopy(EMPTY, nowMs()))
+        : attributes(digest)
+            .map(
+                found ->
+                    new FileCopy(
+                        new StoredFile(digest, Math.min(found.size(), StoredFile.MAX_BYTES)),
+                        found.lastModifiedTime().toMillis()));
+  }
+
+  private Optional<BasicFileAttributes> attributes(Digest digest) {
+    try {
+      return Optional.of(Files.readAttributes(path(digest), BasicFileAttributes.class));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw FileStoreException.io("inspect file " + digest, e);
+    }
+  }
+
+  /** The files of one of the {@link #GROUPS}. */
+  public List<FileCopy> list(int group) {
+    Path folder = root.resolve(HexFormat.of().toHexDigits((byte) group));
+    if (Files.notExists(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(NAME.asMatchPredicate())
+          .flatMap(name -> find(new Digest(name)).stream())
+          .toList();
+    } catch (IOException | UncheckedIOException e) {
+      throw FileStoreException.io("list " + folder, e);
+    }
+  }
+
+  /** Notes a use of a file, and lets its retention begin at this time unless it began later. */
+  public synchronized Optional<FileCopy> renew(Digest digest, long keptAtMs) {
+    Optional<FileCopy> copy = find(digest);
+    if (copy.isEmpty()) {
+      return copy;
+    }
+    long later = Math.max(copy.get().keptAtMs(), Math.min(keptAtMs, nowMs()));
+    List<Path> path = List.of(path(digest));
+    try {
+      boolean verified = fresh.holds(digest, path);
+      setTimes(path.getFirst(), later);
+      if (verified) {
+        fresh.restamp(digest, path);
+      }
+    } catch (IOException e) {
+      throw FileStoreException.io("renew file " + digest, e);
+    }
+    return Optional.of(new FileCopy(copy.get().file(), later));
+  }
+
+  /** The path of a file that is hashed now, or was just now. A damaged copy is deleted. */
+  public Optional<Path> open(Digest digest) {
+    try {
+      Path path = path(digest);
+      return renew(digest, 0).isPresent() && (fresh.holds(digest, List.of(path)) || verify(digest))
+          ? Optional.of(path)
+          : Optional.empty();
+    } catch (IOException e) {
+      throw FileStoreException.io("open file " + digest, e);
+    }
+  }
+
+  /** Hashes a file; false if it is missing, or damaged and therefore deleted. */
+  public boolean verify(Digest digest) {
+    Optional<BasicFileAttributes> before = attributes(digest);
+    if (before.isEmpty()) {
+      return false;
+    }
+    try {
+      FileHash hash = new FileHash(before.get().size(), true);
+      FileHash.read(path(digest), hash::update);
+      return verified(digest, before.get(), hash);
+    } catch (NoSuchFileException e) {
+      return false;
+    } catch (IOException e) {
+      throw FileStoreException.io("verify file " + digest, e);
+    }
+  }
+
+  private synchronized boolean verified(Digest digest, BasicFileAttributes read, FileHash hash)
+      throws IOException {
+    Optional<BasicFileAttributes> now = attributes(digest);
+    if (now.isEmpty() || !Objects.equals(now.get().fileKey(), read.fileKey())) {
+      // Whatever has replaced it was verified.
+      return now.isPresent();
+    }
+    if (read.size() <= StoredFile.MAX_BYTES) {
+      StoredFile file = hash.finish();
+      if (file.digest().equals(digest)) {
+        noteVerified(file, hash.chunks());
+        return true;
+      }
+    }
+    LOG.warn("this node's copy of file {} is damaged, and is deleted", digest);
+    delete(digest, read.size());
+    return false;
+  }
+
+  /** The digests of a file's chunks, one after the other; none if the node lacks the file. */
+  public byte[] chunks(StoredFile file) {
+    if (FileChunks.isSmall(file)) {
+      return file.digest().bytes();
+    }
+    try {
+      Path list = chunksPath(file.digest());
+      return Files.exists(list) || (verify(file.digest()) && Files.exists(list))
+          ? Files.readAllBytes(list)
+          : new byte[0];
+    } catch (IOException e) {
+      throw FileStoreException.io("read the chunks of file " + file.digest(), e);
+    }
+  }
+
+  /** Opens a file for reading by chunks, unverified. */
+  public Optional<SharedContent> share(Digest digest) {
+    Optional<ContentLayout> layout =
+        find(digest).flatMap(copy -> FileChunks.layout(copy.file(), chunks(copy.file())));
+    try {
+      return layout.isEmpty()
+          ? Optional.empty()
+          : Optional.of(SharedContent.ofBundleFile(path(digest), layout.get()));
+    } catch (IOException e) {
+      throw FileStoreException.io("open file " + digest, e);
+    }
+  }
+
+  /** Deletes a copy, unless it is in use or was renewed since it was listed. */
+  public synchronized void remove(FileCopy listed) {
+    Digest digest = listed.file().digest();
+    Optional<BasicFileAttributes> now = attributes(digest);
+    if (now.isPresent()
+        && now.get().lastModifiedTime().toMillis() == listed.keptAtMs()
+        && Math.abs(nowMs() - now.get().lastAccessTime().toMillis()) >= IN_USE.toMillis()) {
+      try {
+        delete(digest, now.get().size());
+      } catch (IOException e) {
+        throw FileStoreException.io("delete file " + digest, e);
+      }
+    }
+  }
+
+  private void delete(Digest digest, long sizeBytes) throws IOException {
+    Files.deleteIfExists(chunksPath(digest));
+    Files.delete(path(digest));
+    quota.removed(sizeBytes);
+  }
+}

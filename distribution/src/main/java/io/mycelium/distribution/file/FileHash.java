@@ -1,0 +1,90 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.distribution.Digest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.concurrent.CompletableFuture;
+
+/** Computes the digest of a file and those of its chunks in one pass. For one thread at a time. */
+final class FileHash {
+  private static final int BUFFER_BYTES = 1 << 20;
+
+  private final long sizeBytes;
+  private final int chunkBytes;
+  private final MessageDigest whole = Digest.sha256();
+  private final MessageDigest chunk = Digest.sha256();
+  private final ByteArrayOutputStream chunks = new ByteArrayOutputStream();
+  private final boolean ofChunks;
+  private long hashedBytes;
+
+  /** Takes the bytes of a file in order. */
+  @FunctionalInterface
+  interface Sink {
+    void accept(byte[] bytes, int length) throws IOException;
+  }
+
+  /** With {@code ofChunks} false, it computes only the digest of the whole. */
+  FileHash(long sizeBytes, boolean ofChunks) {
+    this.sizeBytes = sizeBytes;
+    this.chunkBytes = FileChunks.chunkBytes(sizeBytes);
+    this.ofChunks = ofChunks && sizeBytes > chunkBytes;
+  }
+
+  /** Reads a file in constant memory, and follows no symbolic link. */
+  static void read(Path file, Sink sink) throws IOException {
+    byte[] buffer = new byte[Math.clamp(Files.size(file), 1, BUFFER_BYTES)];
+    try (InputStream in =
+        Channels.newInputStream(FileChannel.open(file, LinkOption.NOFOLLOW_LINKS))) {
+      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        sink.accept(buffer, read);
+        // A virtual thread would keep its carrier until the end of the file.
+        Thread.yield();
+      }
+    }
+  }
+
+  void update(byte[] bytes, int length) {
+    if (ofChunks) {
+      CompletableFuture<Void> beside =
+          CompletableFuture.runAsync(() -> updateChunks(bytes, length));
+      whole.update(bytes, 0, length);
+      beside.join();
+    } else {
+      whole.update(bytes, 0, length);
+    }
+    hashedBytes += length;
+  }
+
+  private void updateChunks(byte[] bytes, int length) {
+    int at = 0;
+    while (at < length) {
+      int part = (int) Math.min(length - at, chunkBytes - (hashedBytes + at) % chunkBytes);
+      chunk.update(bytes, at, part);
+      at += part;
+      if ((hashedBytes + at) % chunkBytes == 0 || hashedBytes + at == sizeBytes) {
+        chunks.writeBytes(chunk.digest());
+      }
+    }
+  }
+
+  long hashedBytes() {
+    return hashedBytes;
+  }
+
+  /** Ends the pass, and names what was hashed. */
+  StoredFile finish() {
+    return new StoredFile(Digest.ofRaw(whole.digest()), hashedBytes);
+  }
+
+  /** The digests of the chunks, one after the other; none for a small file. */
+  byte[] chunks() {
+    return chunks.toByteArray();
+  }
+}

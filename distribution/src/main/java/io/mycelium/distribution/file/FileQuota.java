@@ -1,0 +1,97 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.distribution.cache.FreeSpace;
+import io.mycelium.distribution.file.FileStoreException.Reason;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Counts the room that the files of a node take, and refuses what does not fit. Thread-safe. */
+final class FileQuota {
+  /** A file counts in whole blocks, so the quota also bounds the number of files. */
+  private static final int BLOCK_BYTES = 4096;
+
+  private final Path folder;
+  private final FileLimits limits;
+  private final FreeSpace freeSpace;
+  private final Set<Room> reserved = new HashSet<>();
+  private long storedBytes;
+
+  FileQuota(Path folder, FileLimits limits, FreeSpace freeSpace) {
+    this.folder = folder;
+    this.limits = limits;
+    this.freeSpace = freeSpace;
+  }
+
+  /** The room for a file that is arriving. */
+  final class Room implements AutoCloseable {
+    private final long bytes;
+    private volatile long writtenBytes;
+
+    private Room(long bytes) {
+      this.bytes = bytes;
+    }
+
+    /** So much of the file is on the disk now. */
+    void written(long total) {
+      writtenBytes = total;
+    }
+
+    @Override
+    public void close() {
+      synchronized (FileQuota.this) {
+        reserved.remove(this);
+      }
+    }
+  }
+
+  private static long blocks(long sizeBytes) {
+    return Math.ceilDiv(sizeBytes, BLOCK_BYTES) * BLOCK_BYTES;
+  }
+
+  synchronized void added(long sizeBytes) {
+    storedBytes += blocks(sizeBytes);
+  }
+
+  synchronized void removed(long sizeBytes) {
+    storedBytes -= blocks(sizeBytes);
+  }
+
+  /** Why a file of this size does not fit, of which so much is written; empty if it does. */
+  synchronized Optional<String> refusal(long sizeBytes, long writtenBytes) {
+    long used = storedBytes + reserved.stream().mapToLong(room -> blocks(room.bytes)).sum();
+    if (used + blocks(sizeBytes) > limits.maxBytes()) {
+      return Optional.of(
+          "no room for a file of %d bytes: the node's files take %d of %d bytes; raise mycelium.files.max-bytes or shorten mycelium.files.retention"
+              .formatted(sizeBytes, used, limits.maxBytes()));
+    }
+    long free =
+        usableBytes() - reserved.stream().mapToLong(room -> room.bytes - room.writtenBytes).sum();
+    return sizeBytes - writtenBytes <= free - limits.keepFreeBytes()
+        ? Optional.empty()
+        : Optional.of(
+            "no room for a file of %d bytes: the node's disk has %d bytes free, and mycelium.files.keep-free is %d; free space on it"
+                .formatted(sizeBytes, Math.max(0, free), limits.keepFreeBytes()));
+  }
+
+  private long usableBytes() {
+    try {
+      return freeSpace.usableBytes(folder);
+    } catch (IOException e) {
+      throw FileStoreException.io("measure the free space", e);
+    }
+  }
+
+  synchronized Room reserve(long sizeBytes, long writtenBytes) {
+    Optional<String> refusal = refusal(sizeBytes, writtenBytes);
+    if (refusal.isPresent()) {
+      throw new FileStoreException(Reason.NO_ROOM, refusal.get());
+    }
+    Room room = new Room(sizeBytes);
+    room.written(writtenBytes);
+    reserved.add(room);
+    return room;
+  }
+}

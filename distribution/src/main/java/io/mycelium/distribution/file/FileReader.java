@@ -1,0 +1,133 @@
+package io.mycelium.distribution.file;
+
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.bundle.ContentLayout;
+import io.mycelium.distribution.cache.SharedContent;
+import io.mycelium.distribution.source.Source;
+import io.mycelium.distribution.source.SourceException;
+import io.mycelium.distribution.source.SourceSession;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Reads a range of a file in order, from this node or from a peer, and verifies each chunk. */
+public final class FileReader {
+  /** How long a peer may take for a chunk, or to connect. */
+  private static final Duration CHUNK_LIMIT = Duration.ofSeconds(20);
+
+  private final ContentLayout layout;
+  private final long end;
+  private final OutputStream out;
+  private final ByteBuffer buffer;
+  private long position;
+
+  /** A reader of the bytes from {@code start} up to, but without, {@code end}. */
+  public FileReader(ContentLayout layout, long start, long end, OutputStream out) {
+    this.layout = layout;
+    this.position = start;
+    this.end = end;
+    this.out = out;
+    this.buffer = ByteBuffer.allocate(layout.longestChunkBytes());
+  }
+
+  /** Where the next byte is that has not been written. */
+  public long position() {
+    return position;
+  }
+
+  /** Whether the whole range was written. */
+  public boolean isDone() {
+    return position >= end;
+  }
+
+  private int chunkAt(long offset) {
+    return (int) (offset / buffer.capacity());
+  }
+
+  private ByteBuffer emptyFor(int chunk) {
+    return buffer.clear().limit(layout.span(chunk).lengthBytes());
+  }
+
+  /** Continues from a local copy, up to a chunk that is damaged; throws if the output does. */
+  public void from(SharedContent content) throws IOException {
+    while (!isDone() && read(content, chunkAt(position)) && write(chunkAt(position))) {
+      Thread.yield();
+    }
+  }
+
+  private boolean read(SharedContent content, int chunk) {
+    try {
+      content.read(emptyFor(chunk), layout.span(chunk).offset());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Continues from a peer.
+   *
+   * @throws SourceException if the peer fails, or sends a wrong chunk
+   */
+  public void from(Source peer) throws IOException {
+    try (SourceSession session = peer.session(layout)) {
+      inTime(
+          session,
+          () -> {
+            if (!session.available().isComplete()) {
+              throw new SourceException("it has only a part of " + layout.name());
+            }
+          });
+      session.request(chunkAt(position));
+      while (!isDone()) {
+        int chunk = chunkAt(position);
+        if (chunk < chunkAt(end - 1)) {
+          session.request(chunk + 1);
+        }
+        inTime(session, () -> receive(session, chunk));
+        if (!write(chunk)) {
+          throw new SourceException(
+              "it sent a damaged chunk %d of %s".formatted(chunk, layout.name()));
+        }
+      }
+    }
+  }
+
+  private void receive(SourceSession session, int chunk) {
+    if (!session.next().equals(new SourceSession.Word.Coming(chunk))) {
+      throw new SourceException("it did not send chunk %d of %s".formatted(chunk, layout.name()));
+    }
+    session.fetch(chunk, emptyFor(chunk));
+  }
+
+  private static void inTime(SourceSession session, Runnable step) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    var _ =
+        ended
+            .orTimeout(CHUNK_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+            .exceptionally(
+                _ -> {
+                  session.close();
+                  return null;
+                });
+    try {
+      step.run();
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  private boolean write(int chunk) throws IOException {
+    ContentLayout.Span span = layout.span(chunk);
+    if (!Digest.of(ByteBuffer.wrap(buffer.array(), 0, span.lengthBytes())).equals(span.digest())) {
+      return false;
+    }
+    long until = Math.min(end, span.offset() + span.lengthBytes());
+    out.write(buffer.array(), (int) (position - span.offset()), (int) (until - position));
+    position = until;
+    return true;
+  }
+}

@@ -1,0 +1,280 @@
+package io.mycelium.fleet.client;
+
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.Protocol;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.UndecidedException;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.FilesApi;
+import io.mycelium.fleet.routes.FilesApi.FileUploadFacts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Uploads and downloads files by their SHA-256, in constant memory. A transfer continues where a
+ * broken one has stopped, within the call or in a later one. Failures are {@link
+ * RefusedException}s.
+ */
+public final class FileTransfers {
+  /** The largest file, 10 GiB. */
+  public static final long MAX_BYTES = 10L << 30;
+
+  /** How often a transfer is tried in a row without getting further. */
+  private static final int MAX_TRIES = 4;
+
+  private static final Duration RETRY_AFTER = Duration.ofMillis(500);
+
+  private final ApiClient fleet;
+
+  /** A file in the fleet: its SHA-256 in hexadecimal digits, and its length. */
+  public record Stored(String digest, long sizeBytes) {}
+
+  /** What a transfer is doing. */
+  public enum Step {
+    /** It reads a local file to compute its digest. */
+    HASHING,
+    /** It sends the bytes that the fleet lacks. */
+    UPLOADING,
+    /** It waits for the copy on a second node. */
+    COPYING,
+    /** It receives bytes. */
+    DOWNLOADING
+  }
+
+  /** Hears how far a transfer is; must be quick. */
+  @FunctionalInterface
+  public interface Listener {
+    /** Hears nothing. */
+    Listener NONE = (_, _, _) -> {};
+
+    /** So many bytes of the file have passed this step. */
+    void progress(Step step, long doneBytes, long sizeBytes);
+  }
+
+  /** Transfers through this client. */
+  public FileTransfers(ApiClient fleet) {
+    this.fleet = fleet;
+  }
+
+  /** The digest and size of a local file. */
+  public static Stored identify(Path file, Listener listener) {
+    try {
+      BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+      if (!found.isRegularFile()) {
+        throw new RefusedException(
+            "%s is not a regular file; write its content to one, or pack a folder with tar"
+                .formatted(file));
+      }
+      if (found.size() > MAX_BYTES) {
+        throw new RefusedException(
+            "%s has %d bytes; the limit is %d (10 GiB), so split or compress it"
+                .formatted(file, found.size(), MAX_BYTES));
+      }
+      MessageDigest digest = sha256();
+      long size = hash(file, digest, listener);
+      return new Stored(HexFormat.of().formatHex(digest.digest()), size);
+    } catch (IOException e) {
+      throw unusable(file, "read", e);
+    }
+  }
+
+  private static long hash(Path file, MessageDigest digest, Listener listener) throws IOException {
+    long size = Files.size(file);
+    byte[] buffer = new byte[64 << 10];
+    long done = 0;
+    try (InputStream in = Files.newInputStream(file)) {
+      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        digest.update(buffer, 0, read);
+        done += read;
+        listener.progress(Step.HASHING, done, size);
+      }
+    }
+    return done;
+  }
+
+  /** Returns when the file is on two nodes, where there are two. Sends only what they lack. */
+  public Stored upload(Path file, Listener listener) {
+    Stored stored = identify(file, listener);
+    AtomicLong reached = new AtomicLong();
+    try (FileChannel in = FileChannel.open(file)) {
+      repeat(reached, () -> send(in, stored, reached, listener));
+      return stored;
+    } catch (IOException e) {
+      throw unusable(file, "read", e);
+    }
+  }
+
+  /** A client that moves to another node is told by that one where to continue. */
+  private void send(FileChannel in, Stored file, AtomicLong reached, Listener listener)
+      throws IOException {
+    long size = file.sizeBytes();
+    Call<?, Resource> store = FilesApi.STORE_FILE.at(file.digest(), size);
+    FileUploadFacts state = fleet.send(store).as(FileUploadFacts.class);
+    while (!state.done()) {
+      long offset = state.receivedBytes();
+      reached.accumulateAndGet(offset, Math::max);
+      listener.progress(offset < size ? Step.UPLOADING : Step.COPYING, offset, size);
+      Call<?, Resource> next =
+          offset < size
+              ? FilesApi.UPLOAD_FILE_PART
+                  .at(file.digest(), size, offset)
+                  .body(part(in, offset, size))
+              : store;
+      state = fleet.send(next).as(FileUploadFacts.class);
+    }
+  }
+
+  private static byte[] part(FileChannel in, long offset, long size) throws IOException {
+    ByteBuffer part = ByteBuffer.allocate((int) Math.min(Protocol.MAX_PART_BYTES, size - offset));
+    while (part.hasRemaining()) {
+      if (in.read(part, offset + part.position()) < 0) {
+        throw new IOException(
+            "it became shorter during the upload; upload it when nothing writes to it");
+      }
+    }
+    return part.array();
+  }
+
+  /** The file with this digest, if the fleet has it. */
+  public Optional<Stored> find(String digest) {
+    try {
+      return Optional.of(describe(digest));
+    } catch (RefusedException e) {
+      if (ApiError.NOT_FOUND.caused(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private Stored describe(String digest) {
+    return new Stored(
+        digest, fleet.send(FilesApi.GET_FILE.at(digest)).as(FilesApi.FileFacts.class).sizeBytes());
+  }
+
+  /**
+   * Replaces {@code target} with the file once all of it is verified. Until then the bytes are in a
+   * hidden file beside it, which a later call continues.
+   */
+  public Stored download(String digest, Path target, Listener listener) {
+    if (!digest.matches("[0-9a-f]{64}")) {
+      throw new RefusedException(
+          "'%s' is not a digest; give 64 lower-case hexadecimal digits".formatted(digest));
+    }
+    Path draft = target.resolveSibling("." + digest + ".part");
+    try {
+      if (Files.isRegularFile(target)
+          && Files.size(target) <= MAX_BYTES
+          && identify(target, listener).digest().equals(digest)) {
+        return new Stored(digest, Files.size(target));
+      }
+      Stored file = describe(digest);
+      boolean resumed = Files.exists(draft);
+      if (!receive(file, draft, listener) && !(resumed && receive(file, draft, listener))) {
+        throw new RefusedException(
+            "the bytes that arrived do not have the digest %s; try again, or another node"
+                .formatted(digest));
+      }
+      // Within one folder this is a rename.
+      Files.move(draft, target, StandardCopyOption.REPLACE_EXISTING);
+      return file;
+    } catch (IOException e) {
+      throw unusable(target, "written", e);
+    }
+  }
+
+  /** Completes the draft; false, and deletes it, if it then has another digest. */
+  private boolean receive(Stored file, Path draft, Listener listener) throws IOException {
+    MessageDigest digest = sha256();
+    try (OutputStream out =
+        Files.newOutputStream(
+            draft,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.APPEND,
+            LinkOption.NOFOLLOW_LINKS)) {
+      AtomicLong reached = new AtomicLong(hash(draft, digest, listener));
+      OutputStream counted =
+          new DigestOutputStream(out, digest) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+              if (reached.get() + length > file.sizeBytes()) {
+                throw new IOException(
+                    "the node sent more than the file's %d bytes".formatted(file.sizeBytes()));
+              }
+              super.write(bytes, offset, length);
+              listener.progress(Step.DOWNLOADING, reached.addAndGet(length), file.sizeBytes());
+            }
+          };
+      repeat(
+          reached,
+          () -> {
+            if (reached.get() < file.sizeBytes()) {
+              fleet.download(
+                  FilesApi.GET_FILE_CONTENT
+                      .at(file.digest())
+                      .query("offset", reached.get())
+                      .target(),
+                  counted);
+            }
+          });
+    }
+    boolean right = HexFormat.of().formatHex(digest.digest()).equals(file.digest());
+    if (!right) {
+      Files.delete(draft);
+    }
+    return right;
+  }
+
+  private interface Transfer {
+    void run() throws IOException;
+  }
+
+  /** Runs a transfer again after a fault of a node or the network, as long as it gets further. */
+  private static void repeat(AtomicLong reached, Transfer transfer) throws IOException {
+    int tries = 0;
+    while (true) {
+      long before = reached.get();
+      try {
+        transfer.run();
+        return;
+      } catch (RefusedException e) {
+        tries = reached.get() > before ? 1 : tries + 1;
+        boolean passing = e instanceof UndecidedException || ApiError.OVERLOADED.caused(e);
+        if (!passing || tries == MAX_TRIES) {
+          throw e;
+        }
+        Polling.pause(RETRY_AFTER.multipliedBy(tries));
+      }
+    }
+  }
+
+  private static RefusedException unusable(Path file, String verb, IOException cause) {
+    return new RefusedException(
+        "%s can't be %s: %s".formatted(file, verb, RefusedException.reason(cause)), cause);
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this Java runtime lacks SHA-256", e);
+    }
+  }
+}

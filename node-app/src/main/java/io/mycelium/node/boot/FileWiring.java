@@ -1,0 +1,141 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.fetch.Peers;
+import io.mycelium.actors.agent.file.FileEndpoint;
+import io.mycelium.actors.agent.file.FileFetcher;
+import io.mycelium.actors.agent.file.FileKeeper;
+import io.mycelium.actors.agent.file.FileNodes;
+import io.mycelium.actors.agent.file.FilePeers;
+import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.agent.peer.PeerEndpoints;
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.agent.view.SporeFleetViews;
+import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.cache.CacheScrubber;
+import io.mycelium.distribution.cache.FreeSpace;
+import io.mycelium.distribution.file.FileDownloads;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileLimits;
+import io.mycelium.distribution.file.FileStore;
+import io.mycelium.distribution.file.FileUploads;
+import io.mycelium.machine.settings.FileSettings;
+import io.mycelium.node.api.http.FileRoutes;
+import io.mycelium.node.api.http.Route;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Wires the files of tasks to this node's disk, the other nodes and the API. */
+final class FileWiring implements AutoCloseable {
+  private static final Duration ROUND_EVERY = Duration.ofSeconds(1);
+
+  private final NodeContext context;
+  private final ClusterReach reach;
+  private final FileLimits limits;
+  private final FileDownloads downloads;
+  private final FileUploads uploads;
+  private final FleetFiles files;
+  private final FileKeeper keeper;
+
+  /** Opens the folder; {@code sources} connects to holders, and is not called before the start. */
+  FileWiring(NodeContext context, NodeSetup setup, Function<List<NodeId>, Peers> sources) {
+    this.context = context;
+    this.reach = context.reach();
+    this.limits = FileSettings.from(context.system().settings().config());
+    FileFolder folder =
+        new FileFolder(
+            context.folders().files(), limits, FreeSpace.ofFileSystem(), InstantSource.system());
+    PeerEndpoints endpoints = new PeerEndpoints(context.system(), reach::home);
+    FilePeers peers =
+        new FilePeers(
+            folder,
+            this::nodes,
+            () -> names(setup),
+            (node, request, limit) ->
+                endpoints.ask(FileEndpoint.keyOf(node), node, request, limit));
+    this.downloads = new FileDownloads(folder, new SecureRandom(), System::nanoTime);
+    this.uploads = new FileUploads(folder);
+    this.files = new FleetFiles(peers, new FileFetcher(peers, downloads, sources));
+    this.keeper = new FileKeeper(files, uploads, limits, Optional::empty);
+    folder.whenFull(keeper::makeRoom);
+  }
+
+  private FileNodes nodes() {
+    SporeFleetViews.Reach now = reach.get();
+    Map<NodeId, NodeCard> cards = context.spores().current().cards();
+    Set<NodeId> members = new HashSet<>(now.members());
+    members.removeIf(this::isTooOld);
+    members.add(context.node());
+    Map<NodeId, FileNodes.Node> reachable = new HashMap<>();
+    for (NodeId node : members) {
+      if (node.equals(context.node()) || now.reachable().contains(node)) {
+        NodeCard card = cards.get(node);
+        reachable.put(
+            node,
+            card == null
+                ? new FileNodes.Node(context.settings().zone(), "", false, 0)
+                : new FileNodes.Node(
+                    card.facts().zone(),
+                    card.facts().host(),
+                    card.facts().drained(),
+                    card.incarnation()));
+      }
+    }
+    return new FileNodes(context.node(), reachable, members.size());
+  }
+
+  /** Version 0.1 has no files, and would drop the requests for them. */
+  private boolean isTooOld(NodeId node) {
+    return reach.version(node).filter(version -> version.startsWith("0.1.")).isPresent();
+  }
+
+  private static Map<NodeId, String> names(NodeSetup setup) {
+    Map<NodeId, String> names = new HashMap<>();
+    setup.names().get().nameOfId().forEach((id, name) -> names.put(new NodeId(id), name));
+    names.keySet().removeIf(setup.expulsion().revoked()::has);
+    return names;
+  }
+
+  /** The fleet's files, for tasks and their logs. */
+  FileStore store() {
+    return files;
+  }
+
+  /** The files that the data plane offers. */
+  FileDownloads shared() {
+    return downloads;
+  }
+
+  /** How many files the fleet would lose with a node. Blocks. */
+  long lastCopies(NodeId node) {
+    return isTooOld(node) ? 0 : keeper.lastCopies(node);
+  }
+
+  /** Starts to answer other nodes, and to look after the files of this one. */
+  void start() {
+    context.spawn(
+        "files", FileEndpoint.create(context.node(), files.fetcher(), keeper, context.blocking()));
+    context.repeatBlocking("keeping files", ROUND_EVERY, keeper::round);
+    CacheScrubber.Pace scrub = context.settings().cache().scrub();
+    context.repeatBlocking(
+        "verifying files", scrub.every(), () -> keeper.scrub(scrub.bytesPerSecond()));
+  }
+
+  /** The routes for files. */
+  List<Route> routes() {
+    return FileRoutes.over(files, uploads, limits.retention());
+  }
+
+  @Override
+  public void close() {
+    downloads.close();
+  }
+}
