@@ -32,12 +32,15 @@ public record FleetView(
   /** Why a node has no bundle of a release, or has not said yet which it needs; else empty. */
   public Optional<String> noBundle(NodeId node, ReleaseFacts release) {
     Set<String> platforms = releases.bundles(release).keySet();
-    if (!platforms.isEmpty() && capabilities.of(node).isEmpty()) {
+    if (platforms.isEmpty()) {
+      return Optional.empty();
+    }
+    if (capabilities.of(node).isEmpty()) {
       return Optional.of("has not reported its platform yet");
     }
     return capabilities
         .platformOf(node)
-        .filter(own -> !platforms.isEmpty() && !platforms.contains(own))
+        .filter(own -> !platforms.contains(own))
         .map(
             own ->
                 Platform.mismatch(release.component() + " " + release.version(), platforms, own));

@@ -347,7 +347,7 @@ final class CauseChain {
     versions.forEach(
         (component, used) ->
             used.stream()
-                .flatMap(version -> releases.log().release(component, version).stream())
+                .flatMap(version -> releases.log().bundle(component, version).stream())
                 .forEach(
                     release -> {
                       release.bundles().forEach(each -> addStatement(each.index(), each));

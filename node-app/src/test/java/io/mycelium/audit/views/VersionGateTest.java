@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.api.Component;
 import io.mycelium.api.Version;
+import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.distribution.bundle.BundleReader;
 import io.mycelium.distribution.bundle.ComponentSignatureVerifier;
 import io.mycelium.distribution.bundle.PreparedBundle;
@@ -89,6 +90,19 @@ final class VersionGateTest {
   }
 
   @Test
+  void program_needsTheVersionThatReadsIt(@TempDir Path temp) throws IOException {
+    has("b", "up", Map.of("version", "0.1.0"));
+    Files.writeString(
+        temp.resolve("component.yaml"), "{component: a, operations: {a: {command: [sh]}}}");
+
+    assertThat(
+            gate.refusal(publication(temp, ProgramFolder.read(temp, null).bundle()))
+                .orElseThrow()
+                .message())
+        .contains("needs version 0.2.0", "node-2");
+  }
+
+  @Test
   void startName_recordsTheVersion_andThatOfAnOlderNodeNone() {
     UUID process = new UUID(1, 2);
 
@@ -111,9 +125,13 @@ final class VersionGateTest {
     Files.writeString(
         declaration,
         Files.readString(declaration).replaceFirst("\"api\": \"[^\"]+", "\"api\": \"" + api));
+    return publication(temp, PreparedBundle.read(prepared));
+  }
+
+  private static byte[] publication(Path temp, PreparedBundle prepared) throws IOException {
     SigningKey key = SigningKey.generate(new SecureRandom());
     Path file = temp.resolve("a.bundle");
-    var _ = PreparedBundle.read(prepared).sign(key, file);
+    var _ = prepared.sign(key, file);
     try (BundleReader bundle = BundleReader.open(file)) {
       var manifest = ComponentSignatureVerifier.verify(bundle.envelope(), key.publicKeys());
       return SignedStatement.sign(ReleaseStatement.Publish.of(manifest), key.id(), key).cose();

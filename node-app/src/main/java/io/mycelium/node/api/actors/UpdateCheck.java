@@ -49,7 +49,7 @@ final class UpdateCheck {
     for (ComponentDescription instance : instances) {
       List<InUse> works = loaded(instance);
       loaded.addAll(works);
-      installed.addAll(works.isEmpty() ? onDisk(instance) : works);
+      installed.addAll(works.isEmpty() ? onDisk(instance, versions) : works);
     }
     Map<ComponentId, ReleaseState> states =
         states(installed.stream().map(InUse::component).distinct().toList());
@@ -89,11 +89,13 @@ final class UpdateCheck {
         && !installed.contains(new InUse(update.node(), update.component(), update.toVersion()));
   }
 
-  /** The newest first. */
-  private static List<InUse> onDisk(ComponentDescription instance) {
+  /** The newest first, without the copies of other platforms' bundles. */
+  private static List<InUse> onDisk(
+      ComponentDescription instance, ComponentVersionRegistry versions) {
     return instance.state().bundles().stream()
         .filter(bundle -> bundle.phase() == Bundle.Phase.CACHED)
         .map(Bundle::version)
+        .filter(version -> versions.exactly(instance.component(), version).isPresent())
         .sorted(Comparator.reverseOrder())
         .map(version -> new InUse(instance.node(), instance.component(), version))
         .toList();
