@@ -109,6 +109,17 @@ final class Using {
     }
   }
 
+  /** Publishes the script that {@code init} writes, and runs it. */
+  Map<String, Object> script() {
+    String folder = places.work().resolve("hello").toString();
+    shell.run("init", folder);
+    shell.run("publish", folder).lines().forEach(shell::say);
+    String result = shell.run("run", "hello", "main", "name=fleet").strip();
+    shell.say(result);
+    StepFailedException.require(result.equals("Hello, fleet!"), "the script said " + result);
+    return Map.of("result", result);
+  }
+
   Map<String, Object> searchTwice() {
     String node = MainJob.nodeId(shell, "node-3");
     String input = Json.write(Map.of("query", "journal AND warden", "limit", 3));

@@ -1,0 +1,136 @@
+package io.mycelium.testbed;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Folders become components, as their authors publish and run them. */
+@Tag("programs")
+final class PublishEndToEnd {
+  @RegisterExtension
+  static final FleetExtension FLEET = FleetExtension.of(FleetPlan.aFleet().withNodes(2));
+
+  private final Fleet fleet = FLEET.fleet();
+  private final Verbs verbs = fleet.verbs();
+
+  private Path program(String name, String command) throws IOException {
+    Path folder = Files.createDirectories(fleet.work().resolve(name));
+    Files.writeString(
+        folder.resolve("component.yaml"),
+        "component: %s\noperations:\n  main:\n    command: %s\n".formatted(name, command));
+    return folder;
+  }
+
+  @Test
+  void readme_runsAScriptInFiveCommands() throws Exception {
+    Path readme = fleet.projectHome().resolve("README.md");
+    List<Tutorial.Block> blocks =
+        Tutorial.read(readme).blocks().stream()
+            .dropWhile(block -> !block.text().contains("mycelium up"))
+            .toList();
+    Path author = Files.createDirectories(fleet.work().resolve("author"));
+
+    Shell.program(
+        author.resolve("mycelium"),
+        "MYCELIUM_DATA=%s MYCELIUM_SKIP_BUILD=1 exec %s \"$@\""
+            .formatted(author.resolve("fleet"), verbs.launcher()));
+    Shell shell = new Shell(author, author, author);
+
+    try {
+      Shell.Ended ended = shell.run(blocks.getFirst().text());
+
+      assertThat(blocks.getFirst().text().lines()).hasSizeLessThanOrEqualTo(5);
+      assertThat(ended.code()).as(ended.output()).isZero();
+      assertThat(Tutorial.missing(blocks.get(1).text(), ended.output()))
+          .as(ended.output())
+          .isEmpty();
+      assertThat(ended.output())
+          .contains("README.md has %d lines".formatted(Files.readAllLines(readme).size()));
+    } finally {
+      shell.run("./mycelium down");
+    }
+  }
+
+  @Test
+  void script_getsANewVersionOnlyWhenItChanges() throws IOException {
+    Path folder = program("python", "[python3, main.py]");
+    Files.writeString(folder.resolve("main.py"), "print(6 * 7)");
+    assertThat(verbs.done("publish", folder.toString())).contains("python 0.1.0 is published,");
+    assertThat(verbs.done("publish", folder.toString())).contains("0.1.0 is published already");
+    assertThat(verbs.done("run", "python", "main")).contains("42");
+
+    Files.writeString(folder.resolve("main.py"), "print(7 * 7)");
+    assertThat(verbs.done("publish", folder.toString())).contains("python 0.1.1 is published,");
+    assertThat(verbs.done("run", "python", "main")).contains("49");
+
+    Files.writeString(folder.resolve("component.yaml"), "version: 0.1.1", APPEND);
+    assertThat(verbs.refused("publish", folder.toString())).contains("raise the version");
+  }
+
+  @Test
+  void staticBinary_runsThroughALink_fromTheBundleOfTheNodesPlatform() throws IOException {
+    Path folder = program("binary", "[bin/echo, from busybox]");
+    Path binary = Files.writeString(folder.resolve("busybox"), "for another processor");
+    assertThat(binary.toFile().setExecutable(true)).isTrue();
+    Files.createSymbolicLink(
+        Files.createDirectory(folder.resolve("bin")).resolve("echo"), Path.of("../busybox"));
+    verbs.done("publish", folder.toString(), "--platform", "aix-ppc64");
+    assertThat(verbs.refused("run", "binary", "main")).contains("binary 0.1.0 is for aix-ppc64");
+
+    Files.write(binary, Files.readAllBytes(Shell.onPath("busybox")));
+    assertThat(
+            verbs.done(
+                "publish",
+                folder.toString(),
+                "--platform",
+                "linux-" + System.getProperty("os.arch")))
+        .contains("binary 0.1.0 for linux-");
+    assertThat(verbs.done("run", "binary", "main")).contains("from busybox");
+
+    Path export = fleet.work().resolve("export");
+    verbs.done("release", "export", export.toString(), "binary");
+    try (Stream<Path> files = Files.list(export)) {
+      assertThat(files.filter(file -> file.toString().endsWith(".bundle"))).hasSize(2);
+    }
+    verbs.done(
+        "release",
+        "revoke",
+        "binary",
+        "0.1.0",
+        "--reason",
+        "a test",
+        "--key",
+        fleet.directory().resolve("publishing.key").toString());
+    assertThat(verbs.refused("run", "binary", "main")).contains("revoked");
+  }
+
+  @Test
+  void componentOfAnotherKey_isNotTakenOverByAccident() throws IOException {
+    String folder = program("signed", "[echo, signed]").toString();
+    String key = fleet.work().resolve("author-key").toString();
+    verbs.done("keys", "generate", key);
+    verbs.done("release", "delegate", "signed", key + ".pub");
+    verbs.done("publish", folder, "--key", key + ".key");
+
+    Files.writeString(Path.of(folder, "more"), "");
+
+    assertThat(verbs.refused("publish", folder)).contains("--key", "--replace");
+  }
+
+  @Test
+  void dev_publishesAProgram_andPublishFollowsIt() throws IOException {
+    String folder = program("edited", "[echo, edited]").toString();
+
+    assertThat(verbs.done("dev", folder, "--once")).contains("published edited 0.1.0");
+    assertThat(verbs.done("run", "edited", "main")).contains("edited");
+    assertThat(verbs.done("publish", folder)).contains("edited 0.1.1 is published,");
+  }
+}
