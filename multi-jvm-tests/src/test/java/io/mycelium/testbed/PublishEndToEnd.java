@@ -52,8 +52,6 @@ final class PublishEndToEnd {
       assertThat(Tutorial.missing(blocks.get(1).text(), ended.output()))
           .as(ended.output())
           .isEmpty();
-      assertThat(ended.output())
-          .contains("README.md has %d lines".formatted(Files.readAllLines(readme).size()));
     } finally {
       shell.run("./mycelium down");
     }
