@@ -54,6 +54,10 @@ public final class NodeApi {
     this.token = token;
   }
 
+  URI base() {
+    return base;
+  }
+
   static HttpClient.Builder clientBuilder() {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)

@@ -102,6 +102,8 @@ public final class BackupCommand implements Callable<Integer> {
           "the keys and the components' files of other machines: run 'mycelium backup' on each");
     }
     leftOut.add(
+        "the inputs, outputs and logs of tasks: copy the folder nodes/NODE/files of each node");
+    leftOut.add(
         "the data of volumes: save a snapshot of each with 'mycelium volume export SNAPSHOT FILE'");
     JsonNode made =
         Json.MAPPER.valueToTree(

@@ -65,7 +65,11 @@ public final class FleetRestore {
         String restored = new FleetRestore(staging, progress).fill(zip, contents);
         // Moving replaces an empty directory and no other.
         AtomicFile.rename(staging, root);
-        return restored + " in " + root + BackupContents.components(contents.entries());
+        return restored
+            + " in "
+            + root
+            + BackupContents.components(contents.entries())
+            + "; without the inputs, outputs and logs of tasks, unless you copy nodes/NODE/files there";
       } finally {
         FileTree.delete(staging);
       }

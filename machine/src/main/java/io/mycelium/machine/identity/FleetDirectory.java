@@ -50,7 +50,7 @@ public final class FleetDirectory {
   private static final String GROUPS = "groups";
 
   /** What a new node takes over from the one in whose place it stands: nothing that is signed. */
-  private static final List<String> KEPT = List.of(GROUPS, "node.log", "node.log.1");
+  private static final List<String> KEPT = List.of("files", GROUPS, "node.log", "node.log.1");
 
   /** The file in a node's directory that holds the fleet keys for secrets. */
   public static final String SECRET_KEYS = "secrets.keys";
@@ -386,8 +386,8 @@ public final class FleetDirectory {
 
   /**
    * Puts a new node into the place of one that does not run. It has another key, so it is another
-   * node to all others; its bundles are gone, its log and group keys stay, and the data of its
-   * components moves to {@link #retired}.
+   * node to all others; its bundles are gone, its log, group keys and the files of tasks stay, and
+   * the data of its components moves to {@link #retired}.
    */
   public void replace(String name, InstantSource clock, SecureRandom random) {
     Path old = root.resolve("replaced-" + name);
@@ -426,6 +426,11 @@ public final class FleetDirectory {
         number++;
       }
       AtomicFile.rename(old.resolve("data"), folder.resolve(Integer.toString(number)));
+    }
+    if (Files.exists(old.resolve("files"))) {
+      // Only after a crash in the middle of a replacement.
+      Path folder = Files.createDirectories(retired(root, name));
+      AtomicFile.rename(old.resolve("files"), Files.createTempDirectory(folder, "files"));
     }
     FileTree.delete(old);
   }
