@@ -124,10 +124,14 @@ final class PublishEndToEnd {
   }
 
   @Test
-  void dev_publishesAProgram_andPublishFollowsIt() throws IOException {
+  void dev_publishesAProgram_andPublishFollowsIt() throws Exception {
     String folder = program("edited", "[echo, edited]").toString();
 
-    assertThat(verbs.done("dev", folder, "--once")).contains("published edited 0.1.0");
+    Path output = fleet.work().resolve("dev.log");
+    assertThat(verbs.start(output, "dev", folder, "--once").waitFor())
+        .as(Files.readString(output))
+        .isZero();
+    assertThat(output).content().contains("published edited 0.1.0");
     assertThat(verbs.done("run", "edited", "main")).contains("edited");
     assertThat(verbs.done("publish", folder)).contains("edited 0.1.1 is published,");
   }
