@@ -64,7 +64,6 @@ public final class ProcessConsole {
     }
     String name = parsed.commandSpec().name();
     return name.equals("dev")
-        || (name.equals("logs") && parsed.hasMatchedOption("--wait"))
         || parsed.matchedOptions().stream()
             .anyMatch(
                 option -> option.type() == boolean.class && ENDLESS.contains(option.longestName()));

@@ -41,6 +41,7 @@ import io.mycelium.cli.resident.ResidentVerbsCommand;
 import io.mycelium.cli.secret.SecretCommand;
 import io.mycelium.cli.security.CertificateCommand;
 import io.mycelium.cli.security.PolicyCommand;
+import io.mycelium.cli.task.LogsCommand;
 import io.mycelium.cli.task.RunCommand;
 import io.mycelium.cli.task.TaskCommand;
 import io.mycelium.cli.vm.VmConsoleCommand;
@@ -88,6 +89,7 @@ public final class RootCommand implements Callable<Integer> {
           DescribeCommand.class,
           WaitCommand.class,
           EventsCommand.class,
+          LogsCommand.class,
           AuditCommand.class,
           JournalCommand.class,
           InitCommand.class,

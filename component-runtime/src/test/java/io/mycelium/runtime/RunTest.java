@@ -241,11 +241,11 @@ class RunTest {
   }
 
   @Test
-  void logs_inAFlood_areBoundedAndTheRestIsCounted() throws Exception {
+  void logs_inAFlood_areBoundedForTheComponentAndWholeForTheTask() throws Exception {
     var _ = fixture.run(component, "flood");
 
     assertThat(fixture.log).contains("INFO flood 0").hasSizeLessThan(5_000);
-    assertThat(fixture.reports).contains("flood 0").hasSizeLessThan(5_000);
+    assertThat(fixture.reports).filteredOn(line -> line.startsWith("flood")).hasSize(5_000);
 
     await()
         .untilAsserted(
@@ -253,8 +253,6 @@ class RunTest {
               var _ = fixture.run(component, "flood");
               assertThat(fixture.log)
                   .anyMatch(line -> line.matches("WARN \\d+ lines were dropped.*"));
-              assertThat(fixture.reports)
-                  .anyMatch(line -> line.matches("\\d+ lines were dropped.*"));
             });
   }
 }

@@ -1,19 +1,26 @@
 package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -31,25 +38,52 @@ final class TaskLogsCommand implements Callable<Integer> {
   @Parameters(paramLabel = "TASK")
   private String task = "";
 
-  @Option(names = "--wait", description = "Keeps printing new lines until the task ends.")
-  private boolean wait;
+  @Option(
+      names = {"-f", "--wait", "--follow"},
+      description = "Keeps printing new lines until the task ends.")
+  private boolean follow;
+
+  @Option(
+      names = "--attempt",
+      paramLabel = "NUMBER",
+      description = "Shows this attempt (default: the latest).")
+  private @Nullable Long attempt;
+
+  @Option(names = "--tail", paramLabel = "LINES", description = "Shows only the last lines.")
+  private @Nullable Long tail;
+
+  @Mixin private final LogOptions lines = new LogOptions();
+
+  /** Whether the output ends with the notice that the log can't be read. */
+  private boolean isUnreachable;
 
   @Override
   public Integer call() {
-    ApiClient client = fleet.client();
-    PrintWriter out = spec.commandLine().getOut();
-    var log = TasksApi.GET_TASK_LOG.at(Names.whole(client, ResourceKind.TASKS, task));
-    if (wait) {
-      client.follow(log, line -> print(out, line));
-    } else {
-      client.json(log).path("items").forEach(line -> print(out, line));
+    if ((attempt != null && attempt < 1) || (tail != null && tail < 0)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          tail != null && tail < 0
+              ? "--tail is %d; give 0 or more lines".formatted(tail)
+              : "--attempt is %d; attempts are counted from 1".formatted(attempt));
     }
-    return ExitCodes.DONE;
+    LogQuery query = new LogQuery(attempt == null ? 0 : attempt, 0, tail, lines.since(spec));
+    ApiClient client = fleet.client();
+    String name = Names.whole(client, ResourceKind.TASKS, task);
+    if (follow) {
+      client.follow(TasksApi.logOf(name, query), this::print);
+    } else {
+      var _ =
+          new FleetClient(client)
+              .logItems(LogOptions.checked(spec, () -> new TaskId(name)), query)
+              .allMatch(line -> print(Json.MAPPER.valueToTree(line)));
+    }
+    return isUnreachable ? ExitCodes.FAILED : ExitCodes.DONE;
   }
 
-  private boolean print(PrintWriter out, JsonNode line) {
-    out.println(output.each(line, one -> Names.fact(one, "line")));
-    out.flush();
+  private boolean print(JsonNode line) {
+    isUnreachable = Names.fact(line, "notice").equals(LogLineFacts.UNREACHABLE);
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(output.each(line, one -> lines.time(one) + Names.fact(one, "line")));
     return !out.checkError();
   }
 }

@@ -1,7 +1,6 @@
 package io.mycelium.runtime.layer;
 
 import io.mycelium.api.Version;
-import io.mycelium.runtime.LineBudget;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
@@ -36,7 +35,6 @@ public final class LoadedComponent implements LoadedSlot {
   private final CompletableFuture<UnloadOutcome.Unloaded> collected = new CompletableFuture<>();
   private final CompletableFuture<Void> swept = new CompletableFuture<>();
   private final LeasedSlot uses;
-  private final LineBudget lines;
   private final AtomicReference<@Nullable Slot> slot;
 
   LoadedComponent(String name, Slot slot, Ports ports) {
@@ -44,7 +42,6 @@ public final class LoadedComponent implements LoadedSlot {
     this.slot = new AtomicReference<>(slot);
     this.uses = new LeasedSlot(slot.maxTasks());
     this.ports = ports;
-    this.lines = new LineBudget(ports.nanos());
   }
 
   /** Makes and starts the component; the caller unloads it when that throws. */
@@ -93,7 +90,7 @@ public final class LoadedComponent implements LoadedSlot {
               ? "slot " + name + " unloads"
               : "slot %s runs %d tasks, limit %d".formatted(name, uses.taken(), uses.limit()));
     }
-    TaskRun run = new TaskRun(invocation, ports.thinner(invocation.listener()), lines);
+    TaskRun run = new TaskRun(invocation, ports.thinner(invocation.listener()));
     boolean started = false;
     try {
       begin(run);

@@ -4,7 +4,6 @@ import io.mycelium.api.Component;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.FailureText;
-import io.mycelium.runtime.LineBudget;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.StatusText;
 import io.mycelium.runtime.TaskInvocation;
@@ -27,19 +26,14 @@ final class TaskRun implements TaskContext, RunningTask {
 
   private final TaskInvocation invocation;
   private final ProgressThinner progress;
-  private final LineBudget lines;
   private final CountDownLatch cancelled = new CountDownLatch(1);
   private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
   private @Nullable Thread thread;
   private boolean ended;
 
-  /**
-   * @param lines how often the tasks of its slot may log
-   */
-  TaskRun(TaskInvocation invocation, ProgressThinner progress, LineBudget lines) {
+  TaskRun(TaskInvocation invocation, ProgressThinner progress) {
     this.invocation = invocation;
     this.progress = progress;
-    this.lines = lines;
   }
 
   String name() {
@@ -144,13 +138,7 @@ final class TaskRun implements TaskContext, RunningTask {
 
   @Override
   public void log(String line) {
-    if (lines.take()) {
-      String dropped = lines.told();
-      if (!dropped.isEmpty()) {
-        invocation.listener().log(dropped);
-      }
-      invocation.listener().log(FailureText.cut(line, MAX_LOG_LINE_LENGTH));
-    }
+    invocation.listener().log(FailureText.cut(line, MAX_LOG_LINE_LENGTH));
   }
 
   @Override

@@ -3,7 +3,9 @@ package io.mycelium.fleet.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.FeedPage;
 import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Resource;
@@ -20,6 +22,7 @@ import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Submits tasks to a fleet, waits for them, and reads its lists, logs and events. It changes to
@@ -142,12 +146,49 @@ public final class FleetClient {
 
   /** Passes on each line of a task's log, and returns when the task has ended. */
   public void followLog(TaskId task, Consumer<String> lines) {
+    followLog(task, LogQuery.ALL, line -> lines.accept(line.line()));
+  }
+
+  /** The same for the lines that a query selects, with their attempts and times. */
+  public void followLog(TaskId task, LogQuery query, Consumer<LogLineFacts> lines) {
     api.follow(
-        TasksApi.GET_TASK_LOG.at(task),
+        TasksApi.logOf(task, query),
         line -> {
-          lines.accept(Records.read(line.path("facts"), LogLineFacts.class).line());
+          lines.accept(Records.read(line.path("facts"), LogLineFacts.class));
           return true;
         });
+  }
+
+  /** The lines that a task has logged so far. Pages are fetched as the stream is read. */
+  public Stream<LogLineFacts> log(TaskId task, LogQuery query) {
+    return logItems(task, query).map(line -> line.as(LogLineFacts.class));
+  }
+
+  /** The same as resources, whose names are the indexes of the lines. */
+  public Stream<Resource> logItems(TaskId task, LogQuery query) {
+    return Stream.iterate(
+            Optional.of(api.send(TasksApi.logOf(task, query))),
+            Optional::isPresent,
+            page ->
+                page.filter(FeedPage::more)
+                    .map(
+                        before ->
+                            api.send(TasksApi.logOf(task, query.continuedAfter(before.next())))))
+        .flatMap(page -> page.orElseThrow().items().stream());
+  }
+
+  /**
+   * The lines of all listed tasks that contain a text, with the facts of {@link LogLineFacts}.
+   *
+   * @param component empty for all components
+   */
+  public Stream<Resource> searchLogs(String component, String text, @Nullable Instant since) {
+    return pages(
+        TasksApi.SEARCH_LOGS
+            .at()
+            .query("component", component)
+            .query("grep", text)
+            .query("since", since));
   }
 
   /**
@@ -169,7 +210,10 @@ public final class FleetClient {
   public Stream<Resource> list(ResourceKind kind, Map<String, String> filters) {
     Map<String, String> query = new TreeMap<>(filters);
     query.putIfAbsent("limit", Integer.toString(PAGE));
-    Call<Void, ListPage> first = ResourcesApi.all(kind).query(query);
+    return pages(ResourcesApi.all(kind).query(query));
+  }
+
+  private Stream<Resource> pages(Call<Void, ListPage> first) {
     return Stream.iterate(
             Optional.of(api.send(first)),
             Optional::isPresent,

@@ -16,10 +16,14 @@ import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.FeedPage;
 import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.api.Times;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +39,12 @@ public final class TasksApi {
   static final String WAIT =
       "Answers with the task's details when it has ended, or after this time, such as 30s; at most 5min. A busy node may answer earlier";
   private static final Group API = new Group("tasks");
+
+  private static final Detail SINCE =
+      query(
+          "since",
+          Times.class,
+          "Only lines of this time or later: RFC 3339, or a duration such as -2h");
 
   public static final Operation<TaskBody, Resource> SUBMIT_TASK =
       API.order(
@@ -75,11 +85,33 @@ public final class TasksApi {
               "/v1/tasks/{task}/log",
               "getTaskLog",
               json(FeedPage.class, LogLineFacts.class),
-              "The log of a task; a stream of server-sent events when text/event-stream is accepted")
+              "A page of a task's log; a stream of server-sent events when text/event-stream is accepted")
           .with(
-              query("after", long.class, "Only lines after this index"),
+              query(
+                  "after",
+                  long.class,
+                  "Only lines after this index, such as next of the page before"),
+              query(
+                  "attempt",
+                  long.class,
+                  "Only this attempt; by default the latest and those that follow"),
+              query("tail", long.class, "Only this many of the last lines; ignored with after"),
+              SINCE,
               new Detail.Stream("The events line, each a LogLine, then end"))
           .fails(INVALID, NOT_FOUND);
+
+  public static final Operation<Void, ListPage> SEARCH_LOGS =
+      API.get(
+              "/v1/logs",
+              "searchLogs",
+              json(ListPage.class, LogLineFacts.class),
+              "Searches the logs of the listed tasks, oldest task first; a page may be empty and still have a next")
+          .with(
+              query("component", String.class, "Only tasks of this component"),
+              query("grep", String.class, "Only lines that contain this text"),
+              SINCE,
+              query("cursor", String.class, "next of the page before"))
+          .fails(INVALID);
 
   public static final Operation<ResidentBody, Resource> ADD_RESIDENT =
       API.order(
@@ -98,7 +130,34 @@ public final class TasksApi {
           "Cancels a resident's tasks, and removes it when they have ended");
 
   /** A line of a task's log. */
-  public record LogLineFacts(long attempt, String line) implements ApiRecord {}
+  public record LogLineFacts(
+      long attempt,
+      String line,
+      String task,
+      String node,
+      @Field("Absent for some notices, and for attempts on nodes of version 0.1.0")
+          @Nullable Instant time,
+      @Field(
+              value = "Present if the line is not the task's, but says which lines are not shown",
+              oneOf = "missing unreachable")
+          @Nullable String notice)
+      implements ApiRecord {
+    /** Lines were not kept, or have expired. */
+    public static final String MISSING = "missing";
+
+    /** The attempt's node did not answer, and no copy of its log was found. */
+    public static final String UNREACHABLE = "unreachable";
+  }
+
+  /** The request for lines of a task's log. */
+  public static Call<Void, FeedPage> logOf(Object task, LogQuery query) {
+    return GET_TASK_LOG
+        .at(task)
+        .query("attempt", query.attempt() == 0 ? null : query.attempt())
+        .query("tail", query.tail())
+        .query("since", query.since())
+        .query("after", query.after() == 0 ? null : query.after());
+  }
 
   /** A task as a request has it. */
   @Field(schema = "Task")

@@ -56,6 +56,11 @@ public record NodeFolders(Path root) {
     return root.resolve("tasks.cache");
   }
 
+  /** The logs of the attempts that ran on the node. */
+  public Path attemptLogs() {
+    return root.resolve("attempt-logs");
+  }
+
   /** What the node thinks of its peers. */
   public Path reputation() {
     return root.resolve("reputation");

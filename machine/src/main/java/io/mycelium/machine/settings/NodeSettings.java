@@ -68,6 +68,7 @@ public record NodeSettings(
     var _ = ReleaseLogLimit.from(config);
     var _ = PromotionSettings.from(config);
     var _ = ViewSettings.from(config);
+    var _ = LogSettings.from(config);
     var _ = StorageQuotas.from(config);
     var _ = FileSettings.from(config);
     var _ = EndpointSettings.from(config);

@@ -95,7 +95,8 @@ final class LiveNode implements AutoCloseable {
     routes.addAll(features.files().routes());
     routes.addAll(
         NamedNodeRoutes.over(
-            remote.start(StartGate.over(Routes.over(api), this::started)),
+            remote.start(
+                StartGate.over(Routes.over(api), this::started), features.logs().sources()),
             setup.names(),
             new JournalCreationTimes(journal)));
     routes.add(security.loadingEngine(features.ports().componentRoute()));

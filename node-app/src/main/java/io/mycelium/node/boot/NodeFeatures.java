@@ -17,6 +17,7 @@ import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.MemoryOrders;
 import io.mycelium.node.api.actors.TaskBoard;
+import io.mycelium.node.log.LoggedSlots;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.node.metrics.Exposition;
 import io.mycelium.node.metrics.JournalProbe;
@@ -51,6 +52,7 @@ final class NodeFeatures implements AutoCloseable {
   private final DownloadWiring downloads;
   private final ContextWiring ports;
   private final SecurityWiring security;
+  private final LogWiring logs;
   private final ComponentMetrics componentMetrics = new ComponentMetrics();
   private final TaskMetrics taskMetrics = new TaskMetrics(System::nanoTime);
   private final Latencies latencies = new Latencies();
@@ -61,6 +63,7 @@ final class NodeFeatures implements AutoCloseable {
     LeaseWiring.start(context);
     this.releases = new FollowedReleases(context, setup.expulsion());
     this.files = new FileWiring(context, setup, this::sourcesOfFiles);
+    this.logs = new LogWiring(context);
     this.runtime = new RuntimeWiring(context);
     this.agent = new AgentWiring(context, signer, runtime, releases);
     PeerEndpoints endpoints = new PeerEndpoints(context.system(), context.reach()::home);
@@ -90,13 +93,16 @@ final class NodeFeatures implements AutoCloseable {
             bundles,
             security.policed(
                 new TimedSlots(
-                    runtime.slots(cache.cache(), facilities), latencies, System::nanoTime)),
+                    new LoggedSlots(runtime.slots(cache.cache(), facilities), logs.folder()),
+                    latencies,
+                    System::nanoTime)),
             observations);
     peers.start(facts.host(), bundles, files.shared());
     files.start();
     cache.start(bundles);
     HealingWiring.start(context, bundles, dataPlane);
     runtime.start();
+    logs.start();
     security.start(runtime::memory);
     return started;
   }
@@ -131,6 +137,7 @@ final class NodeFeatures implements AutoCloseable {
         new MemoryOrders(context.node(), runtime::memory, runtime::measureHeap),
         security.policy(),
         security.facts(),
+        logs.sources(),
         System::nanoTime);
   }
 
@@ -184,6 +191,11 @@ final class NodeFeatures implements AutoCloseable {
   /** The wiring of the component facilities that the HTTP API also uses. */
   ContextWiring ports() {
     return ports;
+  }
+
+  /** The logs of attempts. */
+  LogWiring logs() {
+    return logs;
   }
 
   /** The security policy and the record of refused logins. */

@@ -23,6 +23,7 @@ import io.mycelium.node.api.http.RemoteRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.http.Tokens;
+import io.mycelium.node.log.RelayedLogs;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -104,9 +105,16 @@ final class RemoteWiring {
   }
 
   /** Starts the relay and the refreshing of tokens; returns all routes. */
-  List<Route> start(List<Route> routes) {
+  List<Route> start(List<Route> routes, RelayedLogs logs) {
     RelayRoutes relay = new RelayRoutes(routes);
-    context.spawn("api-relay", RelayEndpoint.create(relay::serve, context.blocking()));
+    context.spawn(
+        "api-relay",
+        RelayEndpoint.create(
+            request ->
+                request.route().equals(RelayedLogs.ROUTE)
+                    ? logs.serve(request)
+                    : relay.serve(request),
+            context.blocking()));
     context.repeat(Duration.ZERO, TOKENS_EVERY, () -> Thread.startVirtualThread(tokens::refresh));
     return RemoteRoutes.before(api, relay.through(this::call));
   }

@@ -18,6 +18,7 @@ import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
+import java.io.OutputStream;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -35,7 +36,7 @@ public final class DashboardProxy implements DashboardServer {
   /** The first parts that the pages use. The user's token may allow much more. */
   private static final List<String> FORWARDED =
       List.of(
-          "audit components each-node extensions instances memory nodes releases task-counts tasks volumes whoami"
+          "audit components each-node extensions files instances memory nodes releases task-counts tasks volumes whoami"
               .split(" "));
 
   private final HttpApi http;
@@ -107,10 +108,22 @@ public final class DashboardProxy implements DashboardServer {
       if (path.startsWith("/v1/audit/verify?") || path.startsWith("/v1/audit/why/")) {
         return awaited(fleet, path + query);
       }
+      if (method.equals("GET") && path.startsWith("/v1/files/") && path.endsWith("/content?")) {
+        return new ApiResponse.Download(
+            "application/octet-stream", out -> download(fleet, path, out));
+      }
       return ApiResponse.ok(
           method.equals("GET")
               ? fleet.get(path + query)
               : fleet.post(path + query, "application/json", request.body()));
+    } catch (RefusedException e) {
+      throw error(e);
+    }
+  }
+
+  private static void download(ApiClient fleet, String path, OutputStream out) {
+    try {
+      fleet.download(path, out);
     } catch (RefusedException e) {
       throw error(e);
     }

@@ -20,11 +20,14 @@ export let endedBecause;
 
 export const isLoggedIn = () => localStorage.getItem(KEY) !== null;
 
-async function send(path, { signal, ...options }, limitMs = 30_000) {
+async function send(path, { signal, binary, ...options }, limitMs = 30_000) {
   const signals = [signal, AbortSignal.timeout(limitMs)].filter(Boolean);
   let response, text;
   try {
     response = await fetch(path, { ...options, signal: AbortSignal.any(signals) });
+    if (binary && response.ok) {
+      return await response.blob();
+    }
     text = await response.text();
   } catch {
     throw new ApiError(0, `${location.host} does not answer`);
@@ -41,10 +44,10 @@ async function send(path, { signal, ...options }, limitMs = 30_000) {
   return body;
 }
 
-export async function request(path, { method = 'GET', body, limitMs, signal } = {}) {
+export async function request(path, { method = 'GET', body, limitMs, signal, binary } = {}) {
   const key = localStorage.getItem(KEY) ?? '';
   try {
-    return await send(path, { method, body, signal, headers: { 'Mycelium-Key': key } }, limitMs);
+    return await send(path, { method, body, signal, binary, headers: { 'Mycelium-Key': key } }, limitMs);
   } catch (error) {
     // Another tab may have logged in since.
     if (error.status === 401 && localStorage.getItem(KEY) === key) {

@@ -27,14 +27,14 @@ export function redraw() {
 
 /**
  * The latest `data` and `error` of a path. Paths that share a `slot` replace each other: the old
- * data stays, marked `outdated`, and one request at a time is under way. `merge` combines an answer
- * with the data before it, and `every` may be a function of the data.
+ * data stays, marked `outdated`, and one request at a time is under way. `every` may be a function of
+ * the data.
  */
-export function watch(path, { every = 2000, slot = path, limitMs = 300_000, merge } = {}) {
+export function watch(path, { every = 2000, slot = path, limitMs = 300_000 } = {}) {
   if (!entries.has(slot)) {
     entries.set(slot, {});
   }
-  const entry = Object.assign(entries.get(slot), { path, every, limitMs, merge, frame });
+  const entry = Object.assign(entries.get(slot), { path, every, limitMs, frame });
   entry.shownAt = Date.now();
   entry.outdated = entry.loaded !== path;
   poll(entry);
@@ -87,8 +87,7 @@ async function poll(entry) {
   const stop = new AbortController();
   entry.busy = { path, begun, stop };
   try {
-    const answer = await request(path, { limitMs: entry.limitMs, signal: stop.signal });
-    entry.data = entry.merge ? entry.merge(entry.data, answer) : answer;
+    entry.data = await request(path, { limitMs: entry.limitMs, signal: stop.signal });
     entry.error = undefined;
   } catch (error) {
     if (stop.signal.aborted) {

@@ -1,12 +1,13 @@
-// One task: why it waits, its attempts, its log and its result.
+// One task: why it waits, its attempts, its logs, its files and its result.
 import { action } from './actions.js';
 import { path } from './api.js';
-import { byText, capital, duration, localTime, named, nodeName, plural } from './format.js';
+import { fileTable } from './files.js';
+import { byText, capital, duration, localTime, named, nodeName } from './format.js';
+import { logs } from './logs.js';
 import { factsOf, need, watch } from './store.js';
-import { badge, commas, componentLink, el, empty, facts, header, meter, nodeLink, notice, section, table, tone, whyLink } from './ui.js';
+import { badge, commas, componentLink, el, facts, header, meter, nodeLink, notice, section, table, tone, whyLink } from './ui.js';
 
 const ENDED = ['succeeded', 'failed', 'cancelled'];
-const MAX_LINES = 2000;
 
 function taskActions({ task, state }) {
   if (!ENDED.includes(state)) {
@@ -43,28 +44,6 @@ function timeline(attempts) {
     el('span', `+${duration(span)}`)));
 }
 
-/** The node keeps only the last lines; those that this page has seen stay. */
-function mergeLines(before = [], answer) {
-  const lines = answer.items.map((item) => ({ ...item.facts, number: Number(item.name), key: `${item.facts.attempt}/${item.name}` }));
-  const known = new Set(lines.map((line) => line.key));
-  return [...before.filter((line) => !known.has(line.key)), ...lines].slice(-MAX_LINES);
-}
-
-function log(task) {
-  const ended = ENDED.includes(task.state);
-  const lines = watch(path`/v1/tasks/${task.task}/log`, { every: ended ? 10_000 : 1000, merge: mergeLines }).data;
-  if (!lines?.length) {
-    return empty('No log lines', ended && 'The fleet keeps them in memory only.');
-  }
-  // The reversed column keeps the view at the end until the reader scrolls.
-  return el('.card.log', { tabIndex: 0, role: 'log', 'aria-label': 'Log' }, el('', lines.map((line, index) => {
-    const before = lines[index - 1];
-    const missing = line.number - 1 - (before?.attempt === line.attempt ? before.number : 0);
-    return [before && before.attempt !== line.attempt && el('.muted', `Attempt ${line.attempt}`),
-      missing > 0 && el('.muted', `… ${plural(missing, 'line')} no longer kept`), el('', line.line)];
-  })));
-}
-
 const whyNot = (reasons) => table(Object.entries(reasons ?? {}).sort(byText(([node]) => nodeName(node))), ([node]) => node, [
   ['Node', ([node]) => nodeLink(node), 'nowrap'], ['Why not there', ([, reason]) => named(reason)]]);
 
@@ -93,8 +72,10 @@ export function taskView(id) {
     task.status && section('Status', facts(...Object.entries(task.status).map(([key, value]) => [key, named([value].flat().join(', '))]))),
     ENDED.includes(task.state) && task.reason && section('Reason', el('pre.card', named(task.reason, String))),
     'result' in task && section('Result', el('pre.card.result', result(task) || '(empty)')),
+    task.outputs?.length > 0 && section('Output files', fileTable(task.outputs)),
     attempts.length > 0 && section('Attempts', timeline(attempts)),
-    section('Log', log(task)),
+    section('Log', logs(id, attempts)),
+    task.inputs?.length > 0 && section('Input files', fileTable(task.inputs)),
     task.input && section('Input', el('pre.card', task.input)),
   ];
 }

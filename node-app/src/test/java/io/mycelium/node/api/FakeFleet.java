@@ -6,6 +6,9 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.EventQuery;
 import io.mycelium.fleet.api.FeedPage;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.PinOrder;
 import io.mycelium.fleet.api.PolicyOrder;
@@ -338,7 +341,12 @@ public final class FakeFleet
   }
 
   @Override
-  public Optional<FeedPage> log(TaskId task, long after, Duration wait) {
+  public ListPage searchLogs(String text, ListQuery filter) {
+    return ListPage.of(List.of());
+  }
+
+  @Override
+  public Optional<FeedPage> log(TaskId task, LogQuery query, Duration wait) {
     return tasks.containsKey(task)
         ? Optional.of(new FeedPage(List.of(new Resource("1", Map.of("line", "hello"))), 1, true))
         : Optional.empty();

@@ -233,7 +233,7 @@ final class ChildSlot {
 
     @Override
     public void log(String line) {
-      tell(new ToNode.Line(run, line));
+      node.putAndWait(ToNodeCodec.encode(new ToNode.Line(run, line)));
     }
   }
 

@@ -75,7 +75,7 @@ final class ProcessSlot implements LoadedSlot {
   private final ServiceHost services;
   private final PageBuffer pages = new PageBuffer();
   private final LineBudget progress;
-  private final LineBudget lines;
+  private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final Map<Long, ChildRun> runs = new ConcurrentHashMap<>();
   private final Map<Long, CompletableFuture<Duration>> questions = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
@@ -100,8 +100,16 @@ final class ProcessSlot implements LoadedSlot {
     this.offers = new RemoteOffers(parts.request(), settings.services(), link);
     this.services = new ServiceHost(parts.request(), settings.services(), settings.calls(), link);
     this.progress = new LineBudget(parts.settings().nanos());
-    this.lines = new LineBudget(parts.settings().nanos());
-    var _ = parts.process().ended().thenAccept(this::ended);
+    // The last lines of a child that has died may still be in the socket.
+    var _ =
+        parts
+            .process()
+            .ended()
+            .thenCompose(
+                left ->
+                    drained
+                        .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                        .thenRun(() -> ended(left)));
   }
 
   /** Waits for the child and hears it until it ends, on a thread of its own. */
@@ -130,6 +138,7 @@ final class ProcessSlot implements LoadedSlot {
     } finally {
       offers.withdraw();
       parts.process().killAfter(SILENT);
+      drained.complete(null);
     }
   }
 
@@ -185,11 +194,7 @@ final class ProcessSlot implements LoadedSlot {
 
   private void line(long run, String text) {
     ChildRun known = runs.get(run);
-    if (known != null && lines.take()) {
-      String dropped = lines.told();
-      if (!dropped.isEmpty()) {
-        known.invocation.listener().log(dropped);
-      }
+    if (known != null) {
       known.invocation.listener().log(text);
     }
   }

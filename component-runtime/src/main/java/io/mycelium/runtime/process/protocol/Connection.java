@@ -84,6 +84,22 @@ public final class Connection implements AutoCloseable {
   }
 
   /**
+   * The same, and waits until the socket has taken the frame, which then survives this process. The
+   * thread that reads must not call this.
+   */
+  public void putAndWait(ByteBuffer frame) {
+    lock.lock();
+    try {
+      put(frame);
+      while (!closed && frame.hasRemaining()) {
+        room.awaitUninterruptibly();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
    * Sends the frames of a value, one behind the other, once there is room for all of them. A value
    * is on its way as a whole or not at all.
    *

@@ -174,7 +174,7 @@ class ProcessMisconductTest {
     assertThat(fixture.run(slot, "flood")).isEqualTo("flooded");
 
     assertThat(fixture.log.size()).isLessThan(5_000);
-    assertThat(fixture.reports.size()).isLessThan(5_000);
+    assertThat(fixture.reports).filteredOn(line -> line.startsWith("flood")).hasSize(50_000);
     assertThat(fixture.log).contains("INFO flood 0");
     assertThat(fixture.run(slot, "echo")).isEqualTo("in");
   }

@@ -22,6 +22,7 @@ import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.api.SecretControl;
+import io.mycelium.node.log.LogSources;
 import io.mycelium.persistence.JournalReader;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.InstantSource;
@@ -61,6 +62,7 @@ public final class LiveFleet {
    * @param memory what components hold in its memory
    * @param policy the security policy
    * @param facts describes tasks for it
+   * @param logs where the logs of attempts are read
    * @param nanos a monotonic clock
    */
   public record Parts(
@@ -83,6 +85,7 @@ public final class LiveFleet {
       MemoryControl memory,
       PolicyGate policy,
       PolicyFacts facts,
+      LogSources logs,
       LongSupplier nanos) {}
 
   /** The ports; {@code agent} is where the hands of this node are told of news. */
@@ -124,7 +127,7 @@ public final class LiveFleet {
             residents,
             new TaskAdmission(parts.policy(), parts.facts(), asking),
             new MoveOrders(asking, parts.registry(), readings)),
-        new JournalEventFeed(parts.journal(), asking, parts.nanos()),
+        new JournalEventFeed(parts.journal(), new TaskLogs(parts, asking), parts.nanos()),
         parts.cache(),
         parts.memory(),
         new RoleOrders(asking),

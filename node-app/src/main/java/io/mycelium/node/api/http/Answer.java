@@ -108,6 +108,7 @@ final class Answer {
   /** A failure aborts the response, so that the caller can't take a part for the whole. */
   private void download(int status, ApiResponse.Download file) {
     begin(status, file.contentType());
+    response.getHeaders().put("Content-Disposition", "attachment");
     if (endsWithTheHead()) {
       return;
     }

@@ -1,15 +1,21 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.EventQuery;
 import io.mycelium.fleet.api.FeedPage;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.node.api.EventFeed;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Events and task logs: as one page of JSON, or followed as server-sent events. */
 final class FeedRoutes {
@@ -33,31 +39,51 @@ final class FeedRoutes {
     if (!request.streaming()) {
       return ApiResponse.ok(NodeEventFilter.apply(node, story.events(first, Duration.ZERO)));
     }
-    return new ApiResponse.Stream(
-        sink ->
-            follow(
-                sink,
-                "event",
-                first.after(),
-                after ->
-                    NodeEventFilter.apply(
-                        node,
-                        story.events(new EventQuery(after, prefix, first.limit()), HEARTBEAT))));
+    Pages pages =
+        after ->
+            NodeEventFilter.apply(
+                node, story.events(new EventQuery(after, prefix, first.limit()), HEARTBEAT));
+    return new ApiResponse.Stream(sink -> follow(sink, "event", pages.after(first.after()), pages));
   }
 
   ApiResponse log(ApiRequest request) {
     TaskId task = request.task();
-    long after = request.number("after", 0);
-    FeedPage first = page(task, after, Duration.ZERO);
+    LogQuery query =
+        new LogQuery(
+            request.number("attempt", 0),
+            request.number("after", 0),
+            request.query().containsKey("tail") ? Long.valueOf(request.number("tail", 0)) : null,
+            since(request));
+    FeedPage first = page(task, query, Duration.ZERO);
     if (!request.streaming()) {
       return ApiResponse.ok(first);
     }
     return new ApiResponse.Stream(
-        sink -> follow(sink, "line", after, next -> page(task, next, HEARTBEAT)));
+        sink ->
+            follow(sink, "line", first, next -> page(task, query.continuedAfter(next), HEARTBEAT)));
   }
 
-  private FeedPage page(TaskId task, long after, Duration wait) {
-    Optional<FeedPage> page = story.log(task, after, wait);
+  ListPage searchLogs(ApiRequest request) {
+    String component = request.query("component", "");
+    return story.searchLogs(
+        request.query("grep", ""),
+        new ListQuery(
+            "",
+            component.isEmpty() ? "" : new ComponentId(component).value(),
+            "",
+            since(request),
+            null,
+            false,
+            0,
+            request.query("cursor", "")));
+  }
+
+  private static @Nullable Instant since(ApiRequest request) {
+    return request.query().containsKey("since") ? AuditRoutes.time(request, "since") : null;
+  }
+
+  private FeedPage page(TaskId task, LogQuery query, Duration wait) {
+    Optional<FeedPage> page = story.log(task, query, wait);
     return page.orElseThrow(
         () -> new ApiException(ApiError.NOT_FOUND, "there is no task '%s'".formatted(task)));
   }
@@ -66,9 +92,9 @@ final class FeedRoutes {
     FeedPage after(long index);
   }
 
-  private static void follow(ApiResponse.EventSink sink, String name, long after, Pages pages)
+  private static void follow(ApiResponse.EventSink sink, String name, FeedPage first, Pages pages)
       throws IOException {
-    FeedPage page = pages.after(after);
+    FeedPage page = first;
     while (true) {
       for (Resource item : page.items()) {
         sink.event(item.name(), name, item);

@@ -128,6 +128,7 @@ public final class Routes {
         Route.responding(NodesApi.GET_METRICS, _ -> metrics(fleet)),
         Route.responding(AuditApi.LIST_EVENTS, feed::events),
         Route.responding(TasksApi.GET_TASK_LOG, feed::log),
+        Route.of(TasksApi.SEARCH_LOGS, feed::searchLogs),
         Route.responding(TasksApi.SUBMIT_TASK, request -> submit(fleet, request)),
         Route.of(SecurityApi.GET_PRINCIPAL, request -> request.who()),
         Route.of(ReleasesApi.LIST_WITNESSES, _ -> queries.witnesses()),

@@ -1,0 +1,90 @@
+package io.mycelium.cli.task;
+
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Searches the logs of all listed tasks. */
+@Command(
+    name = "logs",
+    description = "Searches the logs of tasks on all nodes.",
+    mixinStandardHelpOptions = true)
+public final class LogsCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+  @Mixin private final LogOptions lines = new LogOptions();
+
+  @Option(
+      names = "--component",
+      paramLabel = "NAME",
+      description = "Searches only the tasks of this component.")
+  private String component = "";
+
+  @Option(
+      names = "--grep",
+      paramLabel = "TEXT",
+      description = "Shows only lines that contain this text, in the same case.")
+  private String text = "";
+
+  /** For each node that did not answer, the number of its attempts whose logs were not read. */
+  private final Map<String, Integer> unread = new TreeMap<>();
+
+  private boolean found;
+
+  @Override
+  public Integer call() {
+    Instant since = lines.since(spec);
+    var _ =
+        new FleetClient(fleet.client()).searchLogs(component, text, since).allMatch(this::print);
+    PrintWriter err = spec.commandLine().getErr();
+    unread.forEach(
+        (node, attempts) ->
+            err.println(
+                TerminalText.line(
+                    "mycelium: %s did not answer, and no other node has the logs of %d of its attempts; see 'mycelium get nodes'"
+                        .formatted(output.display().named(node), attempts))));
+    if (!found && unread.isEmpty()) {
+      err.println("No log lines found.");
+    }
+    return unread.isEmpty() ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+
+  private boolean print(Resource line) {
+    if (line.text("notice").equals(LogLineFacts.UNREACHABLE)) {
+      unread.merge(line.text("node"), 1, Integer::sum);
+      return true;
+    }
+    found = true;
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(
+        output.each(
+            Json.MAPPER.valueToTree(line),
+            json ->
+                "%s%s/%s: %s"
+                    .formatted(
+                        lines.time(json),
+                        line.text("task"),
+                        line.text("attempt"),
+                        line.text("line"))));
+    return !out.checkError();
+  }
+}

@@ -1,0 +1,63 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.api.NodeId;
+import io.mycelium.machine.settings.LogSettings;
+import io.mycelium.node.log.LogFolder;
+import io.mycelium.node.log.RelayedLogs;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Wires the logs of attempts: their folder, its upkeep, and the reading across nodes. */
+final class LogWiring {
+  private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(5);
+
+  private final NodeContext context;
+  private final LogFolder folder;
+  private final RelayedLogs sources;
+
+  LogWiring(NodeContext context) {
+    this.context = context;
+    this.folder =
+        new LogFolder(
+            context.folders().attemptLogs(),
+            LogSettings.from(context.system().settings().config()),
+            InstantSource.system());
+    this.sources =
+        new RelayedLogs(
+            folder, new Relay(context.system(), context.reach()), InstantSource.system());
+  }
+
+  /** Starts the timers. */
+  void start() {
+    context.repeatBlocking("deleting old logs", UPKEEP_INTERVAL, folder::expire);
+    context.repeatBlocking("finishing logs", UPKEEP_INTERVAL, () -> folder.recover((_, _) -> true));
+  }
+
+  /** The port through which attempts write. */
+  LogFolder folder() {
+    return folder;
+  }
+
+  /** The logs of all nodes. */
+  RelayedLogs sources() {
+    return sources;
+  }
+
+  private record Relay(ActorSystem<?> system, ClusterReach reach) implements RelayedLogs.Relay {
+    @Override
+    public Set<NodeId> reachable() {
+      return reach.get().reachable();
+    }
+
+    @Override
+    public Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request) {
+      return RelayEndpoint.call(
+          system, endpoint -> reach.home(endpoint).equals(Optional.of(node)), request);
+    }
+  }
+}

@@ -1,0 +1,256 @@
+package io.mycelium.node.log;
+
+import io.mycelium.actors.agent.runner.AttemptLogs;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.machine.settings.LogSettings;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The logs of the attempts that ran on this node. All methods but {@link #open} block. */
+public final class LogFolder implements AttemptLogs {
+  private static final Logger LOG = LoggerFactory.getLogger(LogFolder.class);
+  private static final Pattern NAME =
+      Pattern.compile("([A-Za-z0-9][\\w.-]{0,127})@([1-9]\\d{0,17})");
+  private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);
+
+  /** The limit of the folder spares newer logs, which may not be among the fleet's files yet. */
+  private static final Duration MIN_AGE = Duration.ofMinutes(2);
+
+  /** A file takes at least one block of the disk. */
+  private static final long BLOCK_BYTES = 4_096;
+
+  private final Path running;
+  private final Path ended;
+  private final LogSettings settings;
+  private final InstantSource clock;
+  private final Set<LeaseHolder> writing = ConcurrentHashMap.newKeySet();
+  private final AtomicLong endedBytes = new AtomicLong();
+  private volatile Instant nextExpiry = Instant.EPOCH;
+
+  /** The logs below a folder, which the first line creates. */
+  public LogFolder(Path root, LogSettings settings, InstantSource clock) {
+    this.running = root.resolve("running");
+    this.ended = root.resolve("ended");
+    this.settings = settings;
+    this.clock = clock;
+  }
+
+  @Override
+  public Log open(Lease lease) {
+    return open(lease.holder());
+  }
+
+  /** Begins the log of an attempt. */
+  public Log open(LeaseHolder attempt) {
+    return new LogWriter(this, attempt, settings.attemptBytes(), clock);
+  }
+
+  @Override
+  public Duration retention() {
+    return settings.keep();
+  }
+
+  private static String name(LeaseHolder attempt) {
+    return attempt.task() + "@" + attempt.attempt();
+  }
+
+  /** The folder for an attempt's segments. After a restore, a task's id may be used again. */
+  Path begin(LeaseHolder attempt) throws IOException {
+    writing.add(attempt);
+    Files.deleteIfExists(ended.resolve(name(attempt)));
+    deleteSegments(attempt);
+    return Files.createDirectories(running.resolve(name(attempt)));
+  }
+
+  /** Joins the segments of an attempt, and deletes them. */
+  Optional<Path> end(LeaseHolder attempt) {
+    try {
+      Optional<Path> file = join(attempt);
+      deleteSegments(attempt);
+      return file;
+    } catch (IOException e) {
+      LOG.warn("the log of {} stays in segments for now: {}", attempt, e.toString());
+      return Optional.empty();
+    } finally {
+      writing.remove(attempt);
+    }
+  }
+
+  private Optional<Path> join(LeaseHolder attempt) throws IOException {
+    List<Path> segments = list(running.resolve(name(attempt)));
+    Path file = Files.createDirectories(ended).resolve(name(attempt));
+    if (!segments.isEmpty() && !Files.exists(file)) {
+      AtomicFile.replaceShared(file, draft -> concatenate(segments, draft));
+      endedBytes.addAndGet(Math.max(BLOCK_BYTES, Files.size(file)));
+    }
+    return Optional.of(file).filter(Files::exists);
+  }
+
+  private static void concatenate(List<Path> segments, Path file) throws IOException {
+    try (OutputStream out = new FileOutputStream(file.toFile())) {
+      for (Path segment : segments) {
+        try (InputStream in = new FileInputStream(segment.toFile())) {
+          copy(in, out);
+        }
+      }
+    }
+  }
+
+  /** Unlike {@code transferTo}, this uses no channel, and so works on an interrupted thread. */
+  private static void copy(InputStream in, OutputStream out) throws IOException {
+    byte[] buffer = new byte[64 << 10];
+    for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+      out.write(buffer, 0, read);
+    }
+  }
+
+  private void deleteSegments(LeaseHolder attempt) throws IOException {
+    Path folder = running.resolve(name(attempt));
+    for (Path segment : list(folder)) {
+      Files.deleteIfExists(segment);
+    }
+    Files.deleteIfExists(folder);
+  }
+
+  private static List<Path> list(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.sorted().toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    }
+  }
+
+  /**
+   * A page of an attempt's log; empty if this node has none.
+   *
+   * @param sizeBytes the size that the finished log must have, or negative if that is not known
+   */
+  public Optional<LogReader.Page> read(
+      LeaseHolder attempt, long sizeBytes, LogReader.Filter filter) {
+    Path file = ended.resolve(name(attempt));
+    try {
+      if (!Files.exists(file)) {
+        List<Path> segments = list(running.resolve(name(attempt)));
+        LogReader.Page page = LogReader.read(segments, filter);
+        // The attempt may have ended while its segments were read.
+        if (!Files.exists(file)) {
+          return segments.isEmpty() || sizeBytes >= 0 ? Optional.empty() : Optional.of(page);
+        }
+      }
+      return sizeBytes < 0 || Files.size(file) == sizeBytes
+          ? Optional.of(LogReader.read(List.of(file), filter))
+          : Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Finishes the logs that a restart or a full disk has left in segments.
+   *
+   * @param keep takes each finished file, and answers false to get it again from the next call
+   */
+  public void recover(BiPredicate<LeaseHolder, Path> keep) {
+    try {
+      finishLeftovers(keep);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void finishLeftovers(BiPredicate<LeaseHolder, Path> keep) throws IOException {
+    for (Path folder : list(running)) {
+      Matcher name = NAME.matcher(String.valueOf(folder.getFileName()));
+      if (name.matches()) {
+        LeaseHolder attempt =
+            new LeaseHolder(new TaskId(name.group(1)), Long.parseLong(name.group(2)));
+        if (!writing.contains(attempt)
+            && Files.exists(folder)
+            && join(attempt).map(file -> keep.test(attempt, file)).orElse(true)) {
+          deleteSegments(attempt);
+        }
+      }
+    }
+  }
+
+  /** Deletes expired logs once an hour, and the oldest ones when the folder exceeds its limit. */
+  public void expire() {
+    Instant now = clock.instant();
+    if (!Files.isDirectory(ended)
+        || (now.isBefore(nextExpiry) && endedBytes.get() <= settings.totalBytes())) {
+      return;
+    }
+    nextExpiry = now.plus(EXPIRY_INTERVAL);
+    long counted = endedBytes.get();
+    NavigableMap<Instant, Long> bytesOfMinute = new TreeMap<>();
+    forEachEnded(
+        (file, time) ->
+            bytesOfMinute.merge(
+                time.truncatedTo(ChronoUnit.MINUTES),
+                Math.max(BLOCK_BYTES, file.length()),
+                Long::sum));
+    Instant oldest = now.minus(settings.keep());
+    long bytes = 0;
+    for (Map.Entry<Instant, Long> minute : bytesOfMinute.descendingMap().entrySet()) {
+      Instant end = minute.getKey().plusSeconds(60);
+      if (end.isBefore(oldest)) {
+        break;
+      }
+      // A tenth stays free, so that the next log does not cause another pass.
+      if (bytes + minute.getValue() > settings.totalBytes() / 10 * 9
+          && end.isBefore(now.minus(MIN_AGE))) {
+        oldest = end;
+        break;
+      }
+      bytes += minute.getValue();
+    }
+    endedBytes.addAndGet(bytes - counted);
+    Instant limit = oldest;
+    forEachEnded(
+        (file, time) -> {
+          if (time.isBefore(limit) && !file.delete()) {
+            LOG.warn("{} can't be deleted", file);
+          }
+        });
+  }
+
+  private void forEachEnded(BiConsumer<File, Instant> action) {
+    try (Stream<Path> files = Files.list(ended)) {
+      files
+          .map(Path::toFile)
+          .forEach(file -> action.accept(file, Instant.ofEpochMilli(file.lastModified())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

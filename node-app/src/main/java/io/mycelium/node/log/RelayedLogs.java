@@ -1,0 +1,104 @@
+package io.mycelium.node.log;
+
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.relay.RelayEndpoint;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Records;
+import io.mycelium.fleet.api.Role;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the logs of other nodes through the relay of API requests, and serves this node's. */
+public record RelayedLogs(LogFolder folder, Relay relay, InstantSource clock)
+    implements LogSources {
+  /** The relayed route; it is no part of the HTTP API. */
+  public static final String ROUTE = "GET attempt-log";
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+  private static final Logger LOG = LoggerFactory.getLogger(RelayedLogs.class);
+  private static final int FOUND = 200;
+  private static final int ABSENT = 204;
+  private static final int FAILED = 500;
+
+  /** The way to other nodes. */
+  public interface Relay {
+    /** The nodes that can be asked. */
+    Set<NodeId> reachable();
+
+    /** A node's answer; empty if none came. Blocks. */
+    Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request);
+  }
+
+  @Override
+  public Answer ask(NodeId node, LeaseHolder attempt, long sizeBytes, LogReader.Filter filter) {
+    if (!reachable().contains(node)) {
+      return new Answer.Silent();
+    }
+    RelayEndpoint.Request request =
+        new RelayEndpoint.Request(
+            ROUTE,
+            Map.of("task", attempt.task().value(), "attempt", Long.toString(attempt.attempt())),
+            Map.of("size", Long.toString(sizeBytes), "filter", Json.write(filter)),
+            "",
+            Role.VIEWER.name());
+    return CompletableFuture.supplyAsync(
+            () -> relay.call(node, request), Thread::startVirtualThread)
+        .completeOnTimeout(Optional.empty(), ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .join()
+        .<Answer>map(
+            answer ->
+                switch (answer.status()) {
+                  case FOUND -> new Answer.Found(parse(answer.json(), LogReader.Page.class));
+                  case ABSENT -> new Answer.Absent();
+                  default -> new Answer.Silent();
+                })
+        .orElseGet(Answer.Silent::new);
+  }
+
+  /** Answers a request of {@link #ask}. Blocks. */
+  public RelayEndpoint.Answer serve(RelayEndpoint.Request request) {
+    try {
+      LeaseHolder attempt =
+          new LeaseHolder(
+              new TaskId(request.path().getOrDefault("task", "")),
+              Long.parseLong(request.path().getOrDefault("attempt", "")));
+      return folder
+          .read(
+              attempt,
+              Long.parseLong(request.query().getOrDefault("size", "")),
+              parse(request.query().getOrDefault("filter", ""), LogReader.Filter.class))
+          .map(page -> new RelayEndpoint.Answer(FOUND, Json.write(page)))
+          .orElseGet(() -> new RelayEndpoint.Answer(ABSENT, "{}"));
+    } catch (IllegalArgumentException | UncheckedIOException e) {
+      LOG.warn("a log could not be read: {}", e.toString());
+      return new RelayEndpoint.Answer(FAILED, "{}");
+    }
+  }
+
+  private static <T> T parse(String json, Class<T> type) {
+    return Records.read(
+        Json.readObject(json.getBytes(StandardCharsets.UTF_8), "a relayed message"), type);
+  }
+
+  @Override
+  public Set<NodeId> reachable() {
+    return relay.reachable();
+  }
+
+  @Override
+  public boolean isExpired(Instant ended) {
+    return ended.plus(folder.retention()).isBefore(clock.instant());
+  }
+}
