@@ -14,7 +14,12 @@ import io.mycelium.api.TaskId;
  * @param folders its input and output files
  */
 public record TaskInvocation(
-    TaskId task, long attempt, String operation, byte[] input, Listener listener, AttemptFolders folders) {
+    TaskId task,
+    long attempt,
+    String operation,
+    byte[] input,
+    Listener listener,
+    AttemptFolders folders) {
   /** Is told how a task goes, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** How far it is; thinned out. */
@@ -39,7 +44,9 @@ public record TaskInvocation(
     }
   }
 
-/** An attempt that uses no files. */
-public TaskInvocation(TaskId task, long attempt, String operation, byte[] input, Listener listener) {
-this(task, attempt, operation, input, listener, AttemptFolders.NONE); }
+  /** An attempt that uses no files. */
+  public TaskInvocation(
+      TaskId task, long attempt, String operation, byte[] input, Listener listener) {
+    this(task, attempt, operation, input, listener, AttemptFolders.NONE);
+  }
 }

@@ -2,9 +2,11 @@ package io.mycelium.actors.event;
 
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
@@ -29,9 +31,12 @@ final class EventCbor {
                           .maxDocumentLength(2L * Payload.MAX_STATE_BYTES)
                           .build())
                   .build())
+          .annotationIntrospector(
+              AnnotationIntrospector.pair(new AddedFields(), new JacksonAnnotationIntrospector()))
           .addModule(new JavaTimeModule())
           .addModule(new Jdk8Module())
           .addModule(new IdModule())
+          .injectableValues(AddedFields.MISSING)
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(

@@ -27,6 +27,7 @@ public final class EventCodec<E> {
       Class<? extends E> record,
       String name,
       int version,
+      int baseVersion,
       Openness openness,
       ObjectWriter writer,
       ObjectReader reader) {
@@ -35,6 +36,7 @@ public final class EventCodec<E> {
           record,
           type.name(),
           type.version(),
+          type.baseVersion() == 0 ? type.version() : type.baseVersion(),
           type.openness(),
           EventCbor.mapper().writerFor(record),
           EventCbor.mapper().readerFor(record));
@@ -89,8 +91,10 @@ public final class EventCodec<E> {
           "%s is none of the stored records of %s"
               .formatted(event.getClass().getName(), root.getName()));
     }
+    boolean isBase = event instanceof Extensible fields && !fields.usesAddedFields();
+    int version = isBase ? form.baseVersion() : form.version();
     try {
-      return new Payload(form.name(), form.version(), form.writer().writeValueAsBytes(event));
+      return new Payload(form.name(), version, form.writer().writeValueAsBytes(event));
     } catch (IOException e) {
       throw new EventFormatException("cannot encode '%s'".formatted(form.name()), e);
     }
@@ -111,9 +115,9 @@ public final class EventCodec<E> {
               .formatted(payload.type(), payload.version(), current));
     }
     try {
-      return payload.version() == current
+      return payload.version() >= form.baseVersion()
           ? form.record().cast(form.reader().<Object>readValue(payload.bytes()))
-          : EventCbor.mapper().treeToValue(lift(payload, current), form.record());
+          : EventCbor.mapper().treeToValue(lift(payload, form.baseVersion()), form.record());
     } catch (IOException | IllegalArgumentException e) {
       throw new EventFormatException("stored %s is not readable".formatted(payload), e);
     }

@@ -20,6 +20,9 @@ public @interface EventType {
   /** From 1; raised when the fields change. */
   int version() default 1;
 
+  /** The version of an {@link Extensible} event without its added fields; 0 for other events. */
+  int baseVersion() default 0;
+
   /** Whether its entity has something to do from then on. */
   Openness openness() default Openness.UNCHANGED;
 }

@@ -3,6 +3,7 @@ package io.mycelium.actors.instance;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
 import java.util.List;
+import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** What the holder of a lease asks of the runner of its slot. */
@@ -18,6 +19,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param operation the operation's name
    * @param input its input, at most 64 KiB; not copied, so nobody writes to it
    * @param continueMs how long the attempt continues when its node is cut off
+   * @param files its input files
    */
   record Start(
       Lease lease,
@@ -25,11 +27,13 @@ public sealed interface RunnerCommand extends WireMessage {
       String operation,
       byte[] input,
       ActorRef<RunnerReport> replyTo,
-      long continueMs)
+      long continueMs,
+      List<TaskFile> files)
       implements RunnerCommand {
-    /** Copies the list. */
+    /** Copies the lists, and supplies the files that a node of an earlier build omits. */
     public Start {
       beside = List.copyOf(beside);
+      files = List.copyOf(Objects.requireNonNullElse(files, List.of()));
     }
 
     /** An attempt that stops when its node is cut off. */
@@ -39,7 +43,7 @@ public sealed interface RunnerCommand extends WireMessage {
         String operation,
         byte[] input,
         ActorRef<RunnerReport> replyTo) {
-      this(lease, beside, operation, input, replyTo, 0);
+      this(lease, beside, operation, input, replyTo, 0, List.of());
     }
   }
 

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** What a runner says of an attempt: core types and bytes only, errors as rendered text. */
 public sealed interface RunnerReport extends WireMessage {
@@ -12,6 +13,11 @@ public sealed interface RunnerReport extends WireMessage {
 
   /** The attempt; reports of another than the current one are ignored. */
   long attempt();
+
+  /** The files that an ended attempt has left; null for none. */
+  default @Nullable AttemptFiles files() {
+    return null;
+  }
 
   /**
    * The attempt has come this far.
@@ -45,13 +51,31 @@ public sealed interface RunnerReport extends WireMessage {
    *
    * @param result at most 64 KiB; not copied, so nobody writes to it
    */
-  record Succeeded(TaskId task, long attempt, byte[] result) implements RunnerReport {}
+  record Succeeded(TaskId task, long attempt, byte[] result, @Nullable AttemptFiles files)
+      implements RunnerReport {
+    /** A success without files. */
+    public Succeeded(TaskId task, long attempt, byte[] result) {
+      this(task, attempt, result, null);
+    }
+  }
 
   /** The operation ended with an error; it is not tried again. */
-  record Failed(TaskId task, long attempt, String reason) implements RunnerReport {}
+  record Failed(TaskId task, long attempt, String reason, @Nullable AttemptFiles files)
+      implements RunnerReport {
+    /** A failure without files. */
+    public Failed(TaskId task, long attempt, String reason) {
+      this(task, attempt, reason, null);
+    }
+  }
 
   /** The operation ended because it was told to. */
-  record Cancelled(TaskId task, long attempt) implements RunnerReport {}
+  record Cancelled(TaskId task, long attempt, @Nullable AttemptFiles files)
+      implements RunnerReport {
+    /** A cancellation without files. */
+    public Cancelled(TaskId task, long attempt) {
+      this(task, attempt, null);
+    }
+  }
 
   /** The runner knows nothing of the attempt: it was never started here, or is forgotten. */
   record NotRunning(TaskId task, long attempt) implements RunnerReport {}

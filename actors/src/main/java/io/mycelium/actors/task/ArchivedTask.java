@@ -6,6 +6,7 @@ import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -74,7 +75,9 @@ public record ArchivedTask(
         outcome,
         "archived in %s; 'mycelium audit at now tasks %s' shows it whole".formatted(file, task),
         null,
-        "");
+        "",
+        List.of(),
+        null);
   }
 
   /** The answer to a retry, which would need the input. */

@@ -39,6 +39,11 @@ final class BodyDigest {
     // Left out when empty, so that bodies stored without these lists keep their digest.
     wanted.notOn().forEach(node -> digest.text("not-on " + node.value()));
     wanted.capabilities().forEach(name -> digest.text("requires " + name));
+    work.files()
+        .forEach(
+            file ->
+                digest.text(
+                    "file %s %s %s".formatted(file.digest(), file.sizeBytes(), file.name())));
     return Digest.of(digest.form.toByteArray());
   }
 

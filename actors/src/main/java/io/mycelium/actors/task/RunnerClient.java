@@ -41,7 +41,8 @@ final class RunnerClient {
             work.operation(),
             work.input(),
             reports,
-            CutOffDecisions.continuation(running.order().body()).toMillis()));
+            CutOffDecisions.continuation(running.order().body()).toMillis(),
+            work.files()));
   }
 
   /** Says what the attempt has leased beside from now on. */

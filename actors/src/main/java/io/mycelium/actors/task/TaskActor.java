@@ -13,6 +13,7 @@ import io.mycelium.actors.task.TaskReply.Refused;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -356,9 +357,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     }
     if (report.attempt() != memory.attempt()) {
       List<TaskEvent> stale = TaskDecisions.stale(state, report);
-      return stale.isEmpty() || !refused.add(report.attempt())
-          ? Decision.none()
-          : Decision.persistAll(stale);
+      List<TaskEvent> events = new ArrayList<>(TaskDecisions.logKept(state, report));
+      if (!stale.isEmpty() && refused.add(report.attempt())) {
+        events.addAll(stale);
+      }
+      return events.isEmpty() ? Decision.none() : Decision.persistAll(events);
     }
     switch (report) {
       case RunnerReport.Progress progress -> memory.progress(progress);
@@ -366,7 +369,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case RunnerReport.Succeeded _, RunnerReport.Failed _ -> {}
       case RunnerReport.Cancelled _, RunnerReport.NotRunning _ -> {}
     }
-    return carry(state, TaskDecisions.report(state, report, queue.view()));
+    List<TaskEvent> events = TaskDecisions.report(state, report, queue.view());
+    // A log alone changes nothing that has to be driven.
+    return events.size() == 1 && events.getFirst() instanceof TaskEvent.LogKept
+        ? Decision.persistAll(events)
+        : carry(state, events);
   }
 
   private Decision<TaskEvent, TaskState> tryPlace(TaskState state) {

@@ -1,8 +1,10 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import java.time.Duration;
@@ -262,23 +264,39 @@ final class TaskDecisions {
     };
   }
 
-  /** Handles a runner's report; reports of any attempt but the running one are ignored. */
+  /** Records the log of an attempt that has ended without an outcome of the task, once. */
+  static List<TaskEvent> logKept(TaskState state, RunnerReport report) {
+    AttemptFiles files = report.files();
+    TaskFile log = files == null ? null : files.log();
+    return log != null
+            && state instanceof TaskState.Open open
+            && open.order().logs().stream().noneMatch(kept -> kept.attempt() == report.attempt())
+        ? List.of(new TaskEvent.LogKept(report.attempt(), log))
+        : List.of();
+  }
+
+  /** Handles a runner's report; reports of any attempt but the running one add only a log. */
   static List<TaskEvent> report(TaskState state, RunnerReport report, FleetView view) {
     if (!(state instanceof TaskState.Running running) || running.attempt() != report.attempt()) {
-      return List.of();
+      return logKept(state, report);
     }
     long attempt = running.attempt();
+    AttemptFiles files = report.files();
     return switch (report) {
       case RunnerReport.Succeeded succeeded ->
-          List.of(new TaskEvent.Succeeded(attempt, succeeded.result()));
+          List.of(new TaskEvent.Succeeded(attempt, succeeded.result(), files));
       case RunnerReport.Failed failed when running.cancelling() ->
-          List.of(new TaskEvent.Cancelled(attempt, cut("while stopping: " + failed.reason())));
+          List.of(
+              new TaskEvent.Cancelled(attempt, cut("while stopping: " + failed.reason()), files));
       case RunnerReport.Failed failed ->
-          List.of(new TaskEvent.Failed(attempt, cut(failed.reason())));
+          List.of(new TaskEvent.Failed(attempt, cut(failed.reason()), files));
       case RunnerReport.Cancelled ignored when running.cancelling() ->
-          List.of(new TaskEvent.Cancelled(attempt, "stopped on request"));
+          List.of(new TaskEvent.Cancelled(attempt, "stopped on request", files));
       case RunnerReport.Cancelled ignored ->
-          lostAndPlaced(state, attempt, "stopped by its node", view);
+          Stream.concat(
+                  logKept(state, report).stream(),
+                  lostAndPlaced(state, attempt, "stopped by its node", view).stream())
+              .toList();
       case RunnerReport.NotRunning ignored ->
           lostAndPlaced(state, attempt, "unknown to the runner of its slot", view);
       case RunnerReport.Progress ignored -> List.of();

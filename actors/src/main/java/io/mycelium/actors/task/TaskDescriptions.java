@@ -15,34 +15,35 @@ final class TaskDescriptions {
   static TaskReply describe(TaskId task, TaskState state, AttemptProgress memory, FleetView view) {
     return switch (state) {
       case TaskState.Absent ignored -> new TaskReply.Unknown(task);
-      case TaskState.Waiting waiting -> waiting(waiting, view);
+      case TaskState.Waiting waiting -> waiting(waiting, view).with(waiting, "");
       case TaskState.Attempting current ->
           new Description(
-              task,
-              current.order().body(),
-              phase(state, memory),
-              current.attempt(),
-              current.node(),
-              memory.detail(),
-              memory.fraction(),
-              List.of(),
-              memory.log(),
-              memory.linesBefore(),
-              null,
-              memory.status());
+                  task,
+                  current.order().body(),
+                  phase(state, memory),
+                  current.attempt(),
+                  current.node(),
+                  memory.detail(),
+                  memory.fraction(),
+                  List.of(),
+                  memory.log(),
+                  memory.linesBefore(),
+                  null)
+              .with(current, memory.status());
       case TaskState.Ended ended ->
           new Description(
-              task,
-              ended.order().body(),
-              phase(state, memory),
-              ended.attempt(),
-              null,
-              ended.reason(),
-              ended.outcome() == TaskState.Outcome.SUCCEEDED ? 1 : memory.fraction(),
-              List.of(),
-              memory.log(),
-              memory.linesBefore(),
-              ended.result());
+                  task,
+                  ended.order().body(),
+                  phase(state, memory),
+                  ended.attempt(),
+                  null,
+                  ended.reason(),
+                  ended.outcome() == TaskState.Outcome.SUCCEEDED ? 1 : memory.fraction(),
+                  List.of(),
+                  memory.log(),
+                  memory.linesBefore(),
+                  ended.result())
+              .with(ended, "");
     };
   }
 

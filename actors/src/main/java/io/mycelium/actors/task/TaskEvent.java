@@ -1,13 +1,18 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The events of {@link TaskActor}. */
 public sealed interface TaskEvent {
@@ -18,9 +23,14 @@ public sealed interface TaskEvent {
    * @param bodyDigest the digest of the canonical body; tells a repetition from another task
    * @param cause the cause of the events that follow
    */
-  @EventType(name = "task.submitted", version = 2, openness = Openness.OPENED)
+  @EventType(name = "task.submitted", version = 3, baseVersion = 2, openness = Openness.OPENED)
   record Submitted(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause)
-      implements TaskEvent {}
+      implements TaskEvent, Extensible {
+    @Override
+    public boolean usesAddedFields() {
+      return !body.work().files().isEmpty();
+    }
+  }
 
   /**
    * An attempt is placed on a node, under the node's last known incarnation.
@@ -103,17 +113,53 @@ public sealed interface TaskEvent {
   @EventType(name = "task.cancel-requested", version = 1)
   record CancelRequested(long attempt, String principal) implements TaskEvent {}
 
+  /** An attempt that ended without an outcome of the task has left its log. */
+  @EventType(name = "task.log-kept", version = 1)
+  record LogKept(long attempt, TaskFile log) implements TaskEvent {}
+
+  /** The task has ended. */
+  sealed interface Outcome extends TaskEvent, Extensible {
+    /** The last attempt; 0 if there was none. */
+    long attempt();
+
+    /** The files that the attempt has left; null for none. */
+    @Nullable AttemptFiles files();
+
+    @Override
+    default boolean usesAddedFields() {
+      return files() != null;
+    }
+  }
+
   /** The task has succeeded; {@code result} must not be modified. */
-  @EventType(name = "task.succeeded", version = 1, openness = Openness.CLOSED)
-  record Succeeded(long attempt, byte[] result) implements TaskEvent {}
+  @EventType(name = "task.succeeded", version = 2, baseVersion = 1, openness = Openness.CLOSED)
+  record Succeeded(long attempt, byte[] result, @Added @Nullable AttemptFiles files)
+      implements Outcome {
+    /** The same without files. */
+    public Succeeded(long attempt, byte[] result) {
+      this(attempt, result, null);
+    }
+  }
 
   /** The task has failed, and is not retried unless an operator asks for that. */
-  @EventType(name = "task.failed", version = 1, openness = Openness.CLOSED)
-  record Failed(long attempt, String reason) implements TaskEvent {}
+  @EventType(name = "task.failed", version = 2, baseVersion = 1, openness = Openness.CLOSED)
+  record Failed(long attempt, String reason, @Added @Nullable AttemptFiles files)
+      implements Outcome {
+    /** The same without files. */
+    public Failed(long attempt, String reason) {
+      this(attempt, reason, null);
+    }
+  }
 
   /** The task was stopped on request. */
-  @EventType(name = "task.cancelled", version = 1, openness = Openness.CLOSED)
-  record Cancelled(long attempt, String reason) implements TaskEvent {}
+  @EventType(name = "task.cancelled", version = 2, baseVersion = 1, openness = Openness.CLOSED)
+  record Cancelled(long attempt, String reason, @Added @Nullable AttemptFiles files)
+      implements Outcome {
+    /** The same without files. */
+    public Cancelled(long attempt, String reason) {
+      this(attempt, reason, null);
+    }
+  }
 
   /**
    * An older attempt has reported an outcome, which changes nothing.

@@ -1,8 +1,10 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ public sealed interface TaskReply extends WireMessage {
    * @param linesBefore how many lines of the attempt came before these
    * @param result the result of a success, null otherwise; must not be modified
    * @param status the running attempt's structured status as JSON text, or empty
+   * @param outputs the output files of an ended task
+   * @param logs the stored logs of ended attempts
+   * @param version the release that an ended task ran last; null if it did not run
    */
   record Description(
       TaskId task,
@@ -44,16 +49,21 @@ public sealed interface TaskReply extends WireMessage {
       List<String> log,
       long linesBefore,
       byte @Nullable [] result,
-      String status)
+      String status,
+      List<TaskFile> outputs,
+      List<TaskEvent.LogKept> logs,
+      @Nullable Version version)
       implements TaskReply {
-    /** Copies the lists, and supplies the status that a node of an earlier build omits. */
+    /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Description {
       nodes = List.copyOf(nodes);
       log = List.copyOf(log);
       status = Objects.requireNonNullElse(status, "");
+      outputs = List.copyOf(Objects.requireNonNullElse(outputs, List.of()));
+      logs = List.copyOf(Objects.requireNonNullElse(logs, List.of()));
     }
 
-    /** A description without a status. */
+    /** A description without a status and files. */
     public Description(
         TaskId task,
         NetworkTask body,
@@ -66,7 +76,43 @@ public sealed interface TaskReply extends WireMessage {
         List<String> log,
         long linesBefore,
         byte @Nullable [] result) {
-      this(task, body, phase, attempt, node, detail, fraction, nodes, log, linesBefore, result, "");
+      this(
+          task,
+          body,
+          phase,
+          attempt,
+          node,
+          detail,
+          fraction,
+          nodes,
+          log,
+          linesBefore,
+          result,
+          "",
+          List.of(),
+          List.of(),
+          null);
+    }
+
+    /** The same with a status, and with the files and the release that the state has. */
+    public Description with(TaskState.Known state, String status) {
+      TaskState.Ended ended = state instanceof TaskState.Ended end ? end : null;
+      return new Description(
+          task,
+          body,
+          phase,
+          attempt,
+          node,
+          detail,
+          fraction,
+          nodes,
+          log,
+          linesBefore,
+          result,
+          status,
+          ended == null ? List.of() : ended.outputs(),
+          state.order().logs(),
+          ended == null ? null : ended.version());
     }
   }
 

@@ -2,10 +2,13 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Folding;
+import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import java.util.HashSet;
 import java.util.List;
@@ -23,21 +26,38 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    * The submitted work, with the cause of its latest submission or retry.
    *
    * @param preferred the nodes that an attempt has named for its successors; each is tried once
+   * @param logs the stored logs of the latest {@value #MAX_LOGS} attempts that have one
    */
   record Order(
-      TaskId task, NetworkTask body, Digest bodyDigest, Cause cause, List<NodeId> preferred) {
-    /** Copies the list. */
+      TaskId task,
+      NetworkTask body,
+      Digest bodyDigest,
+      Cause cause,
+      List<NodeId> preferred,
+      List<TaskEvent.LogKept> logs) {
+    /** The most logs that the state lists; the events list all. */
+    public static final int MAX_LOGS = 100;
+
+    /** Copies the lists. */
     public Order {
       preferred = List.copyOf(preferred);
+      logs = List.copyOf(logs);
     }
 
     /** An order that prefers no node. */
     public Order(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause) {
-      this(task, body, bodyDigest, cause, List.of());
+      this(task, body, bodyDigest, cause, List.of(), List.of());
     }
 
     private Order preferring(List<NodeId> nodes) {
-      return new Order(task, body, bodyDigest, cause, nodes);
+      return new Order(task, body, bodyDigest, cause, nodes, logs);
+    }
+
+    private Order with(TaskEvent.LogKept log) {
+      List<TaskEvent.LogKept> more =
+          Stream.concat(logs.stream().skip(logs.size() < MAX_LOGS ? 0 : 1), Stream.of(log))
+              .toList();
+      return new Order(task, body, bodyDigest, cause, preferred, more);
     }
 
     private Order tried(NodeId node) {
@@ -163,10 +183,9 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
             new Waiting(order, attempt, losses.suspecting(evidence));
         case TaskEvent.Held(long number) when number == attempt ->
             new Waiting(order, attempt, losses.holding());
-        case TaskEvent.Failed(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.FAILED, reason, null, losses.suspicion());
-        case TaskEvent.Cancelled(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.CANCELLED, reason, null, losses.suspicion());
+        case TaskEvent.LogKept log -> new Waiting(order.with(log), attempt, losses);
+        case TaskEvent.Failed end when end.attempt() == attempt -> Ended.of(this, end);
+        case TaskEvent.Cancelled end when end.attempt() == attempt -> Ended.of(this, end);
         case TaskEvent.StaleRefused ignored -> this;
         default -> refuse(event);
       };
@@ -192,11 +211,12 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       return switch (event) {
         case TaskEvent.Running(long number, List<Lease> leases) when number == attempt ->
             new Running(order, attempt, node, incarnation, besides, leases, false, losses);
+        case TaskEvent.LogKept log ->
+            new Placed(order.with(log), attempt, node, incarnation, besides, losses);
         case TaskEvent.AttemptLost(long number, String reason, boolean orderly)
             when number == attempt ->
             new Waiting(order, attempt, losses.and(this, orderly));
-        case TaskEvent.Cancelled(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.CANCELLED, reason, null, losses.suspicion());
+        case TaskEvent.Cancelled end when end.attempt() == attempt -> Ended.of(this, end);
         case TaskEvent.StaleRefused ignored -> this;
         default -> refuse(event);
       };
@@ -244,12 +264,12 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
                 losses);
         case TaskEvent.CancelRequested(long number, String principal) when number == attempt ->
             new Running(order, attempt, node, incarnation, besides, leases, true, losses);
-        case TaskEvent.Succeeded(long number, byte[] result) when number == attempt ->
-            new Ended(order, attempt, Outcome.SUCCEEDED, "", result, losses.suspicion());
-        case TaskEvent.Failed(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.FAILED, reason, null, losses.suspicion());
-        case TaskEvent.Cancelled(long number, String reason) when number == attempt ->
-            new Ended(order, attempt, Outcome.CANCELLED, reason, null, losses.suspicion());
+        case TaskEvent.LogKept log ->
+            new Running(
+                order.with(log), attempt, node, incarnation, besides, leases, cancelling, losses);
+        case TaskEvent.Succeeded end when end.attempt() == attempt -> Ended.of(this, end);
+        case TaskEvent.Failed end when end.attempt() == attempt -> Ended.of(this, end);
+        case TaskEvent.Cancelled end when end.attempt() == attempt -> Ended.of(this, end);
         case TaskEvent.StaleRefused ignored -> this;
         default -> refuse(event);
       };
@@ -260,6 +280,8 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    * The task has ended.
    *
    * @param suspicion as in {@link Losses}; a retry does not clear it
+   * @param outputs the output files of the last attempt
+   * @param version the release that the last attempt ran; null if it did not run
    */
   record Ended(
       Order order,
@@ -267,15 +289,45 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       Outcome outcome,
       String reason,
       byte @Nullable [] result,
-      String suspicion)
+      String suspicion,
+      List<TaskFile> outputs,
+      @Nullable Version version)
       implements Known {
+    /** Copies the list. */
+    public Ended {
+      outputs = List.copyOf(outputs);
+    }
+
+    private static Ended of(Open last, TaskEvent.Outcome end) {
+      AttemptFiles files = end.files();
+      TaskFile log = files == null ? null : files.log();
+      return new Ended(
+          log == null ? last.order() : last.order().with(new TaskEvent.LogKept(end.attempt(), log)),
+          end.attempt(),
+          switch (end) {
+            case TaskEvent.Succeeded _ -> Outcome.SUCCEEDED;
+            case TaskEvent.Failed _ -> Outcome.FAILED;
+            case TaskEvent.Cancelled _ -> Outcome.CANCELLED;
+          },
+          switch (end) {
+            case TaskEvent.Succeeded _ -> "";
+            case TaskEvent.Failed failed -> failed.reason();
+            case TaskEvent.Cancelled cancelled -> cancelled.reason();
+          },
+          end instanceof TaskEvent.Succeeded succeeded ? succeeded.result() : null,
+          last.losses().suspicion(),
+          files == null ? List.of() : files.outputs(),
+          last instanceof Running running ? running.leases().getFirst().version() : null);
+    }
+
     @Override
     public TaskState after(TaskEvent event) {
       return event instanceof TaskEvent.Retried(long number, Cause cause)
               && number == attempt
               && outcome != Outcome.SUCCEEDED
           ? new Waiting(
-              new Order(order.task(), order.body(), order.bodyDigest(), cause),
+              new Order(
+                  order.task(), order.body(), order.bodyDigest(), cause, List.of(), order.logs()),
               attempt,
               Losses.NONE.suspecting(suspicion))
           : refuse(event);

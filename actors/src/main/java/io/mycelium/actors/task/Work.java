@@ -2,11 +2,15 @@ package io.mycelium.actors.task;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.actors.capability.Capability;
+import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.api.FileNames;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -19,13 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param input at most {@link TaskContext#MAX_INPUT_BYTES} bytes; not copied, so nobody writes to
  *     it
  * @param timeLimit how long an attempt may run, measured since it started or its task recovered
+ * @param files the input files, sorted by name
  */
 public record Work(
     String operation,
     byte[] input,
     Requirements requirements,
     OnCutOff onCutOff,
-    Duration timeLimit) {
+    Duration timeLimit,
+    @Added List<TaskFile> files) {
   /** The longest name of an operation, in characters. */
   public static final int MAX_OPERATION_LENGTH = 128;
 
@@ -44,7 +50,7 @@ public record Work(
     }
     if (input.length > TaskContext.MAX_INPUT_BYTES) {
       throw new IllegalArgumentException(
-          "input has %d bytes, the limit is %d: put the data where the component can fetch it"
+          "input has %d bytes, the limit is %d: give the data as an input file"
               .formatted(input.length, TaskContext.MAX_INPUT_BYTES));
     }
     if (!timeLimit.isPositive() || timeLimit.compareTo(MAX_TIME_LIMIT) > 0) {
@@ -52,6 +58,21 @@ public record Work(
           "time limit is %s, allowed is more than 0 and at most %s"
               .formatted(timeLimit, MAX_TIME_LIMIT));
     }
+    files = Objects.<List<TaskFile>>requireNonNullElse(files, List.of());
+    if (!files.isEmpty()) {
+      FileNames.check(files.stream().map(TaskFile::name).toList());
+      files = files.stream().sorted(Comparator.comparing(TaskFile::name)).toList();
+    }
+  }
+
+  /** Work without input files. */
+  public Work(
+      String operation,
+      byte[] input,
+      Requirements requirements,
+      OnCutOff onCutOff,
+      Duration timeLimit) {
+    this(operation, input, requirements, onCutOff, timeLimit, List.of());
   }
 
   /**
@@ -131,7 +152,8 @@ public record Work(
         && Arrays.equals(input, that.input)
         && requirements.equals(that.requirements)
         && onCutOff.equals(that.onCutOff)
-        && timeLimit.equals(that.timeLimit);
+        && timeLimit.equals(that.timeLimit)
+        && files.equals(that.files);
   }
 
   @Override

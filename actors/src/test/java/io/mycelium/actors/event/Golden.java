@@ -31,7 +31,8 @@ public final class Golden {
     byType.values().forEach(sample -> verify(codec, sample));
   }
 
-  private static <E> void verify(EventCodec<E> codec, E sample) {
+  /** Holds one sample to its file. */
+  public static <E> void verify(EventCodec<E> codec, E sample) {
     Payload payload = codec.encode(sample);
     Path file = FOLDER.resolve("%s.v%d.cbor".formatted(payload.type(), payload.version()));
     try {

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.Payload;
+import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.api.VersionRange;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,12 +39,31 @@ class TaskEventsTest {
             new TaskEvent.Retried(2, CAUSE.withTask(TASK)),
             new TaskEvent.IsolationRaised(2, "ran on a node when that ended"),
             new TaskEvent.Held(2),
+            new TaskEvent.LogKept(2, Tasks.LOG),
             new TaskEvent.Preferred(2, List.of(node(3))),
             new TaskEvent.CancelRequested(2, "ada"),
             new TaskEvent.Succeeded(2, new byte[] {4, 5}),
             new TaskEvent.Failed(2, "boom"),
             new TaskEvent.Cancelled(2, "stopped on request"),
             new TaskEvent.StaleRefused(1, 2, "succeeded")));
+  }
+
+  @Test
+  void events_withFiles_haveTheNextVersion() {
+    NetworkTask body = Tasks.reading(Tasks.BOOK);
+    List<TaskEvent> events =
+        List.of(
+            new TaskEvent.Submitted(TASK, body, BodyDigest.of(body), CAUSE.withTask(TASK)),
+            new TaskEvent.Succeeded(2, new byte[] {4, 5}, Tasks.FILES),
+            new TaskEvent.Failed(2, "boom", Tasks.FILES),
+            new TaskEvent.Cancelled(
+                2, "stopped on request", new AttemptFiles(List.of(), Tasks.LOG)));
+
+    events.forEach(event -> Golden.verify(TaskActor.EVENTS, event));
+    assertThat(events)
+        .map(event -> TaskActor.EVENTS.encode(event).version())
+        .containsExactly(3, 2, 2, 2);
+    assertThat(BodyDigest.of(body)).isNotEqualTo(BodyDigest.of(Tasks.reading()));
   }
 
   @Test

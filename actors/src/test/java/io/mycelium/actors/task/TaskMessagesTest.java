@@ -5,13 +5,13 @@ import static io.mycelium.actors.task.Tasks.SEARCH;
 import static io.mycelium.actors.task.Tasks.TASK;
 import static io.mycelium.actors.task.Tasks.lease;
 import static io.mycelium.actors.task.Tasks.node;
-import static io.mycelium.actors.task.Tasks.search;
 
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.RoundTrips;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.api.Version;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -37,7 +37,7 @@ class TaskMessagesTest {
         ACTORS.system(),
         TaskCommand.class,
         List.of(
-            new TaskCommand.Submit(search(), CAUSE, replyTo),
+            new TaskCommand.Submit(Tasks.reading(Tasks.BOOK), CAUSE, replyTo),
             new TaskCommand.Cancel(CAUSE, replyTo),
             new TaskCommand.Describe(replyTo),
             new TaskCommand.AwaitEnd(replyTo),
@@ -77,7 +77,11 @@ class TaskMessagesTest {
                 List.of(new Placement.NotHere(node(2), "drained")),
                 List.of("line"),
                 7,
-                new byte[] {1})));
+                new byte[] {1},
+                "",
+                List.of(Tasks.BOOK),
+                List.of(new TaskEvent.LogKept(1, Tasks.LOG)),
+                Version.parse("1.0.0"))));
   }
 
   @Test
@@ -92,7 +96,9 @@ class TaskMessagesTest {
                 List.of(lease(1, node(1), SEARCH)),
                 "search",
                 new byte[] {1},
-                replyTo),
+                replyTo,
+                0,
+                List.of(Tasks.BOOK)),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));
@@ -102,9 +108,9 @@ class TaskMessagesTest {
         List.of(
             new RunnerReport.Progress(TASK, 1, 0.5, "half"),
             new RunnerReport.LogLines(TASK, 1, List.of("line")),
-            new RunnerReport.Succeeded(TASK, 1, new byte[] {1}),
-            new RunnerReport.Failed(TASK, 1, "boom"),
-            new RunnerReport.Cancelled(TASK, 1),
+            new RunnerReport.Succeeded(TASK, 1, new byte[] {1}, Tasks.FILES),
+            new RunnerReport.Failed(TASK, 1, "boom", Tasks.FILES),
+            new RunnerReport.Cancelled(TASK, 1, Tasks.FILES),
             new RunnerReport.NotRunning(TASK, 1)));
   }
 }

@@ -1,7 +1,9 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.task.FleetView.Besides;
 import io.mycelium.actors.task.FleetView.Capacity;
@@ -146,5 +148,20 @@ final class Tasks {
 
   static Lease lease(long attempt, NodeId node, ComponentId component) {
     return new Lease(TASK, attempt, node, component, ONE, 1, 1, 7);
+  }
+
+  static final TaskFile BOOK = new TaskFile("my book.txt", 1, Digest.of(new byte[] {1}));
+  static final TaskFile LOG = new TaskFile("log", 1, Digest.of(new byte[] {2}));
+  static final AttemptFiles FILES = new AttemptFiles(List.of(BOOK), LOG);
+
+  static NetworkTask reading(TaskFile... files) {
+    return search(
+        new Work(
+            "search",
+            new byte[0],
+            Work.Requirements.NONE,
+            new Work.OnCutOff.Stop(),
+            Duration.ofHours(1),
+            List.of(files)));
   }
 }

@@ -70,6 +70,8 @@ final class Sentences {
           "Attempt %d preferred these nodes for the next one: %s."
               .formatted(e.attempt(), e.nodes().stream().map(each -> node(each)).toList());
       case TaskEvent.CancelRequested e -> "'%s' asked to cancel %s.".formatted(e.principal(), task);
+      case TaskEvent.LogKept e ->
+          "The log of attempt %d was stored as file %s.".formatted(e.attempt(), e.log().digest());
       case TaskEvent.Succeeded e -> "Task %s succeeded in attempt %d.".formatted(id, e.attempt());
       case TaskEvent.Failed e -> "Task %s failed: %s.".formatted(id, e.reason());
       case TaskEvent.Cancelled e -> "Task %s was cancelled: %s.".formatted(id, e.reason());

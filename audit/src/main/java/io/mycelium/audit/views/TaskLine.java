@@ -78,6 +78,7 @@ public record TaskLine(
           TaskEvent.Rebound _,
           TaskEvent.IsolationRaised _,
           TaskEvent.Held _,
+          TaskEvent.LogKept _,
           TaskEvent.Preferred _,
           TaskEvent.StaleRefused _ ->
           this;
