@@ -83,6 +83,7 @@ final class OpenApiEndToEnd {
         .until(() -> call("getTask", "runs").at("/facts/state").asText().equals("running"));
     call("cancelTask", "waits");
     call("retryTask", "waits");
+    call("rerunTask", "done");
     call("moveTask", node, "done");
     for (String task : List.of("done", "waits", "runs")) {
       Stream.of("getTask", "getTaskLog", "listAttempts", "explainTask")
@@ -117,6 +118,12 @@ final class OpenApiEndToEnd {
     call("storeFile", digest, size);
     send("uploadFilePart", "bytes", digest, size, "0");
     call("getFile", digest);
+    List<Object> inputs =
+        List.of(Map.of("name", "a", "size-bytes", content.length, "digest", digest));
+    send("submitTask", work("id", "reads", "operation", "monitor.sample", "files", inputs));
+    fleet.tasks().awaitSuccess("reads");
+    call("getTask", "reads");
+    call("explainFile", digest);
   }
 
   private void reads(String node) {

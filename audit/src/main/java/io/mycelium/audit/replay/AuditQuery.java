@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A question about the past. A name may be cut to a unique prefix. */
@@ -50,6 +51,20 @@ public sealed interface AuditQuery {
 
   /** The causes of a task's state at a time. */
   record WhyTask(TaskId task, Instant time) implements AuditQuery {}
+
+  /** The origin of the file whose SHA-256 begins with these digits, as known at a time. */
+  record WhyFile(String digest, Instant time) implements AuditQuery {
+    /** A digest or its beginning. */
+    public static final Pattern DIGITS = Pattern.compile("[0-9a-f]{8,64}");
+
+    /** Refuses other text. */
+    public WhyFile {
+      if (!DIGITS.matcher(digest).matches()) {
+        throw new IllegalArgumentException(
+            "'%s' is not a digest; give 8 to 64 lower-case hexadecimal digits".formatted(digest));
+      }
+    }
+  }
 
   /** The causes of a node's role at a time. */
   record WhyNode(String node, Instant time) implements AuditQuery {}

@@ -27,6 +27,7 @@ import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
 import io.mycelium.audit.views.DownloadView;
 import io.mycelium.audit.views.RecordedViews;
+import io.mycelium.audit.views.TaskView;
 import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.release.Release;
@@ -93,7 +94,8 @@ final class CauseChain {
             id,
             time,
             recorded -> {
-              add(recorded, Sentences.ofTask(id, recorded));
+              add(recorded, Sentences.ofTask(id, recorded))
+                  .putAll(files(recorded.event()).fields());
               if (recorded.before().after(recorded.event()) instanceof TaskState.Attempting now) {
                 now.needs()
                     .forEach(is -> instances.add(new InstanceId(now.node(), is.component())));
@@ -118,6 +120,17 @@ final class CauseChain {
         task instanceof TaskState.Attempting now ? " on " + Sentences.node(now.node()) : "";
     return "At %s, task %s had the state %s%s, in attempt %d."
         .formatted(time, id, RecordedViews.task(task, "", "").text("state"), where, task.attempt());
+  }
+
+  private static CauseStepFacts.Files files(TaskEvent event) {
+    return new CauseStepFacts.Files(
+        TaskView.named(FileTrail.inputs(event)), TaskView.named(FileTrail.outputs(event)));
+  }
+
+  /** Collects the steps of the task that made a file, or that first had it; returns its origin. */
+  String ofFile(FileTrail trail) {
+    var _ = ofTask(trail.task());
+    return trail.summary(history, releases, time);
   }
 
   /** Collects the last steps of a resident, and returns its state in a sentence. */

@@ -84,6 +84,11 @@ public final class JournalAudit implements FleetAudit {
               CauseChain chain = chain(history, time, notes);
               yield why(resident.value(), time, chain.ofResident(resident), chain, notes);
             }
+            case AuditQuery.WhyFile(String digest, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              FileTrail trail = FileTrail.find(history, digest, time);
+              yield why(trail.digest(), time, chain.ofFile(trail), chain, notes);
+            }
             case AuditQuery.WhatIf whatIf -> {
               history.requireBegun(whatIf.time());
               yield WhatIfReplay.answer(history, whatIf, notes);

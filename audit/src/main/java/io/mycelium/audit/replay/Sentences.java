@@ -5,6 +5,7 @@ import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
@@ -19,6 +20,9 @@ import java.util.stream.Collectors;
 
 /** Events in words. */
 final class Sentences {
+  /** The most files or tasks that a sentence names. */
+  static final int MAX_NAMED = 10;
+
   private Sentences() {}
 
   /** A principal as the subject of a sentence. */
@@ -44,9 +48,13 @@ final class Sentences {
     String task = "task " + id;
     return switch (recorded.event()) {
       case TaskEvent.Submitted e ->
-          "%s submitted %s: operation '%s' of %s."
+          "%s submitted %s: operation '%s' of %s%s."
               .formatted(
-                  who(e.cause()), task, e.body().work().operation(), needs(e.body().loads()));
+                  who(e.cause()),
+                  task,
+                  e.body().work().operation(),
+                  needs(e.body().loads()),
+                  with("input", FileTrail.inputs(e)));
       case TaskEvent.Placed e ->
           "Attempt %d of %s was placed on %s (incarnation %d)%s."
               .formatted(
@@ -72,7 +80,9 @@ final class Sentences {
       case TaskEvent.CancelRequested e -> "'%s' asked to cancel %s.".formatted(e.principal(), task);
       case TaskEvent.LogKept e ->
           "The log of attempt %d was stored as file %s.".formatted(e.attempt(), e.log().digest());
-      case TaskEvent.Succeeded e -> "Task %s succeeded in attempt %d.".formatted(id, e.attempt());
+      case TaskEvent.Succeeded e ->
+          "Task %s succeeded in attempt %d%s."
+              .formatted(id, e.attempt(), with("output", FileTrail.outputs(e)));
       case TaskEvent.Failed e -> "Task %s failed: %s.".formatted(id, e.reason());
       case TaskEvent.Cancelled e -> "Task %s was cancelled: %s.".formatted(id, e.reason());
       case TaskEvent.StaleRefused e ->
@@ -131,6 +141,27 @@ final class Sentences {
           default -> "recorded %s for %s".formatted(recorded.envelope().payload().type(), release);
         };
     return "Node %s %s.".formatted(id.node(), action);
+  }
+
+  /** A clause that names the first of these inputs or outputs; empty for none. */
+  static String with(String role, List<TaskFile> files) {
+    return files.isEmpty()
+        ? ""
+        : ", with the %s%s %s"
+            .formatted(
+                role,
+                files.size() == 1 ? "" : "s",
+                some(
+                    files.stream()
+                        .map(file -> "'%s' (%s)".formatted(file.name(), file.digest()))
+                        .toList(),
+                    files.size()));
+  }
+
+  /** The first items of so many, and how many more there are. */
+  static String some(List<String> items, long count) {
+    return items.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+        + (count > MAX_NAMED ? " and %d more".formatted(count - MAX_NAMED) : "");
   }
 
   private static String lease(Lease lease) {

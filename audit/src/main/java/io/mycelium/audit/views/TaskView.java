@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.time.Instant;
@@ -17,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Tasks as they are shown. */
 public final class TaskView {
@@ -77,13 +80,43 @@ public final class TaskView {
                     requires.isEmpty() ? null : requires,
                     notOn.isEmpty() ? null : notOn,
                     whyNot.isEmpty() ? null : whyNot));
-    shown = withStatus(explained(shown), task.status());
+    shown = withStatus(explained(shown), task.status()).with(files(task));
+    if (task.version() != null) {
+      shown =
+          shown.with(
+              new TaskStatusFacts.Ran(
+                  task.body().loads().getFirst().component() + "@" + task.version()));
+    }
     if (task.result() == null) {
       return shown;
     }
     String text = EventView.ofBytes(task.result());
     boolean exact = Arrays.equals(text.getBytes(UTF_8), task.result());
     return shown.with(new TaskStatusFacts.Result(text, exact ? null : task.result()));
+  }
+
+  private static TaskStatusFacts.Files files(TaskReply.Description task) {
+    List<TaskStatusFacts.LogFile> logs =
+        task.logs().stream()
+            .map(
+                kept ->
+                    new TaskStatusFacts.LogFile(
+                        kept.attempt(),
+                        kept.log().name(),
+                        kept.log().sizeBytes(),
+                        kept.log().digest().hex()))
+            .toList();
+    return new TaskStatusFacts.Files(
+        named(task.body().work().files()), named(task.outputs()), logs.isEmpty() ? null : logs);
+  }
+
+  /** Files as the API shows them; null for none. */
+  public static @Nullable List<NamedFile> named(List<TaskFile> files) {
+    return files.isEmpty()
+        ? null
+        : files.stream()
+            .map(file -> new NamedFile(file.name(), file.sizeBytes(), file.digest().hex()))
+            .toList();
   }
 
   /** Adds the code and the plain message if the task has failed. */

@@ -9,33 +9,48 @@ import io.mycelium.cli.client.Names;
 import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
+import io.mycelium.cli.output.TransferProgress;
+import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.client.FileTransfers;
+import io.mycelium.fleet.operator.Ticker;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-/** Explains the state of an instance, a task, a resident or a node's role. */
+/** Explains the state of an instance, a task, a resident or a node's role, or a file's origin. */
 @Command(
     name = "why",
     description =
-        "Shows the chain of causes behind an instance, a task, a resident or a node's role.",
+        "Shows the chain of causes behind an instance, a task, a file, a resident or a node's role.",
     customSynopsis = {
       "mycelium audit why NODE/COMPONENT [--at TIME] [OPTIONS]",
       "   or: mycelium audit why resident NAME [--at TIME] [OPTIONS]",
       "   or: mycelium audit why task ID [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why file DIGEST|PATH [--at TIME] [OPTIONS]",
       "   or: mycelium audit why node NODE [--at TIME] [OPTIONS]"
     },
     mixinStandardHelpOptions = true)
 final class AuditWhyCommand implements Callable<Integer> {
 
   private static final int TIME_WIDTH = 26;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
 
   @Mixin private final AuditSource source = new AuditSource();
   @Mixin private final OutputOptions output = new OutputOptions();
@@ -44,7 +59,7 @@ final class AuditWhyCommand implements Callable<Integer> {
       arity = "1..2",
       paramLabel = "SUBJECT",
       description =
-          "An instance such as node-1/counter, or 'task', 'resident' or 'node' and a name.")
+          "An instance such as node-1/counter, or 'task', 'file', 'resident' or 'node' and a name.")
   private List<String> subject = new ArrayList<>();
 
   @Option(
@@ -76,7 +91,28 @@ final class AuditWhyCommand implements Callable<Integer> {
     return TerminalText.line(named.replaceAll("\\b[Nn]ode (?=node-)", ""));
   }
 
+  /** A whole digest means itself, also if a local file has that name. */
+  private String digest(String typed) {
+    String digits = typed.toLowerCase(Locale.ROOT).replaceFirst("^sha256:", "");
+    Path file = Path.of(typed);
+    if (AuditQuery.WhyFile.DIGITS.matcher(digits).matches()
+        && (digits.length() == Digest.HEX_LENGTH || !Files.exists(file))) {
+      return digits;
+    }
+    if (!Files.exists(file)) {
+      throw new IllegalArgumentException(
+          "'%s' is neither a local file nor a digest of 8 to 64 hexadecimal digits"
+              .formatted(typed));
+    }
+    return Ticker.during(
+        status -> FileTransfers.identify(file, new TransferProgress(status, typed, 0, 1)).digest(),
+        new ProgressLines(spec.commandLine().getErr(), ""));
+  }
+
   private AuditQuery query() {
+    if (subject.size() == 2 && subject.getFirst().matches("files?")) {
+      return new AuditQuery.WhyFile(digest(subject.getLast()), time);
+    }
     Optional<ResourceKind> kind =
         subject.size() == 1
             ? Optional.of(ResourceKind.INSTANCES)
@@ -95,7 +131,7 @@ final class AuditWhyCommand implements Callable<Integer> {
         List.of(source.names().inResource(ResourceKind.INSTANCES, subject.getLast()).split("/", 2));
     if (!kind.equals(Optional.of(ResourceKind.INSTANCES)) || parts.size() != 2) {
       throw new IllegalArgumentException(
-          "'%s' is neither NODE/COMPONENT nor 'task ID', 'resident NAME' or 'node NODE'"
+          "'%s' is neither NODE/COMPONENT nor 'task ID', 'file DIGEST', 'resident NAME' or 'node NODE'"
               .formatted(String.join(" ", subject)));
     }
     return new AuditQuery.WhyInstance(parts.getFirst(), new ComponentId(parts.getLast()), time);

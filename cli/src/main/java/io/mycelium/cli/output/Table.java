@@ -29,7 +29,8 @@ public final class Table {
   private static final Set<String> MULTILINE = Set.of("reason", "input", "result", "operations");
 
   /** Lists of objects that are shown as a small table. */
-  private static final Set<String> NESTED = Set.of("tasks", "missing-capabilities");
+  private static final Set<String> NESTED =
+      Set.of("tasks", "missing-capabilities", "inputs", "outputs", "logs");
 
   private Table() {}
 

@@ -15,6 +15,7 @@ import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.ResourcesApi;
 import java.time.Duration;
@@ -47,6 +48,7 @@ public final class RunCommand implements Callable<Integer> {
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
   @Mixin private final OutputOptions output = new OutputOptions();
+  @Mixin private final FileOptions files = new FileOptions();
 
   @Parameters(index = "0", paramLabel = "COMPONENT")
   private String component = "";
@@ -77,14 +79,24 @@ public final class RunCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ApiClient client = fleet.client();
-    TaskSubmission task = task(client);
+    TaskSubmission task = files.upload(client, task(client));
     JsonNode ended = new TaskWaiting(limit, spec).run(client, task, spec.commandLine().getErr());
     boolean succeeded = Names.fact(ended, "state").equals("succeeded");
     if (output.isForPrograms()) {
       spec.commandLine().getOut().println(output.one(ended));
     } else if (succeeded) {
       spec.commandLine().getOut().println(TerminalText.block(result(ended), 0));
-    } else {
+    }
+    try {
+      files.fetch(client, fleet, new Task(ended));
+    } catch (RefusedException e) {
+      if (succeeded) {
+        throw e;
+      }
+      // The task's own failure must not be hidden.
+      spec.commandLine().getErr().println(TerminalText.line(String.valueOf(e.getMessage())));
+    }
+    if (!succeeded && !output.isForPrograms()) {
       throw new RefusedException(
           "task %s %s: %s%s"
               .formatted(

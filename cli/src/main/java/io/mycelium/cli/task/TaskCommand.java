@@ -8,13 +8,15 @@ import picocli.CommandLine.Spec;
 /** The verbs of tasks. */
 @Command(
     name = "task",
-    description = "Submits, cancels and retries tasks, and shows their logs.",
+    description = "Submits, cancels and repeats tasks, and gets their logs and outputs.",
     mixinStandardHelpOptions = true,
     subcommands = {
       TaskSubmitCommand.class,
       TaskCancelCommand.class,
       TaskRetryCommand.class,
-      TaskLogsCommand.class
+      TaskRerunCommand.class,
+      TaskLogsCommand.class,
+      TaskOutputCommand.class
     })
 public final class TaskCommand implements Runnable {
   @Spec
@@ -24,6 +26,6 @@ public final class TaskCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "missing command: submit, cancel, retry or logs");
+        spec.commandLine(), "missing command: submit, cancel, retry, rerun, logs or output");
   }
 }

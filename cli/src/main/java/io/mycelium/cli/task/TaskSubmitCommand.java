@@ -8,6 +8,7 @@ import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
   @Mixin private final OutputOptions output = new OutputOptions();
+  @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
 
   @Option(names = "--id", description = "The task's id; a new one by default.")
@@ -99,16 +101,20 @@ final class TaskSubmitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ApiClient client = fleet.client();
-    TaskSubmission task = task();
+    TaskSubmission task = files.upload(client, task());
+    boolean waits = waiting.isWanted() || files.wantsOutputs();
     if (!task.options().containsKey("node") && !output.isForPrograms()) {
       fleet.nodeHint("run the task there").ifPresent(spec.commandLine().getErr()::println);
     }
     JsonNode answer =
-        waiting.isWanted()
+        waits
             ? waiting.run(client, task, spec.commandLine().getErr())
             : client.json(TasksApi.SUBMIT_TASK.at().body(TaskBody.of(task)));
     spec.commandLine().getOut().println(output.one(answer, trace));
-    boolean good = !waiting.isWanted() || Names.fact(answer, "state").equals("succeeded");
+    if (waits) {
+      files.fetch(client, fleet, new Task(answer));
+    }
+    boolean good = !waits || Names.fact(answer, "state").equals("succeeded");
     return good ? ExitCodes.DONE : ExitCodes.FAILED;
   }
 

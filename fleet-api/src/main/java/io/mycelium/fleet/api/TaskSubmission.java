@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param options what else the kind takes: {@code node}, {@code zone}, {@code not-on} and {@code
  *     requires} restrict the placement
  * @param traceparent the W3C trace context for its events; empty for none
+ * @param files its input files, which must have been uploaded
  */
 public record TaskSubmission(
     TaskId id,
@@ -28,7 +29,8 @@ public record TaskSubmission(
     String operation,
     byte[] input,
     Map<String, String> options,
-    String traceparent) {
+    String traceparent,
+    List<NamedFile> files) {
   /** The most options of a task. */
   public static final int MAX_OPTIONS = 32;
 
@@ -44,9 +46,10 @@ public record TaskSubmission(
           "task %s has %d options, the limit is %d".formatted(id, options.size(), MAX_OPTIONS));
     }
     options = Map.copyOf(options);
+    files = List.copyOf(files);
   }
 
-  /** A task outside any trace. */
+  /** A task without files, outside any trace. */
   public TaskSubmission(
       TaskId id,
       String kind,
@@ -55,7 +58,7 @@ public record TaskSubmission(
       String operation,
       byte[] input,
       Map<String, String> options) {
-    this(id, kind, component, versions, operation, input, options, "");
+    this(id, kind, component, versions, operation, input, options, "", List.of());
   }
 
   /** An operation of any version of a component, on any node. */
@@ -65,7 +68,14 @@ public record TaskSubmission(
 
   /** The same task in a trace. */
   public TaskSubmission traced(String context) {
-    return new TaskSubmission(id, kind, component, versions, operation, input, options, context);
+    return new TaskSubmission(
+        id, kind, component, versions, operation, input, options, context, files);
+  }
+
+  /** The same task with these input files. */
+  public TaskSubmission withFiles(List<NamedFile> inputs) {
+    return new TaskSubmission(
+        id, kind, component, versions, operation, input, options, traceparent, inputs);
   }
 
   /** The items of an option whose value is a list separated by commas; none if it is absent. */

@@ -1,6 +1,7 @@
 package io.mycelium.fleet.client;
 
 import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
@@ -13,6 +14,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -44,7 +46,12 @@ public final class FileTransfers {
   private final ApiClient fleet;
 
   /** A file in the fleet: its SHA-256 in hexadecimal digits, and its length. */
-  public record Stored(String digest, long sizeBytes) {}
+  public record Stored(String digest, long sizeBytes) {
+    /** The file as an input of a task. */
+    public NamedFile named(String name) {
+      return new NamedFile(name, sizeBytes, digest);
+    }
+  }
 
   /** What a transfer is doing. */
   public enum Step {
@@ -73,8 +80,8 @@ public final class FileTransfers {
     this.fleet = fleet;
   }
 
-  /** The digest and size of a local file. */
-  public static Stored identify(Path file, Listener listener) {
+  /** Refuses a local file that can't be uploaded, without reading it. */
+  public static void check(Path file) {
     try {
       BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
       if (!found.isRegularFile()) {
@@ -87,6 +94,16 @@ public final class FileTransfers {
             "%s has %d bytes; the limit is %d (10 GiB), so split or compress it"
                 .formatted(file, found.size(), MAX_BYTES));
       }
+      Files.newInputStream(file).close();
+    } catch (IOException e) {
+      throw unusable(file, "read", e);
+    }
+  }
+
+  /** The digest and size of a local file. */
+  public static Stored identify(Path file, Listener listener) {
+    check(file);
+    try {
       MessageDigest digest = sha256();
       long size = hash(file, digest, listener);
       return new Stored(HexFormat.of().formatHex(digest.digest()), size);
@@ -174,6 +191,15 @@ public final class FileTransfers {
    * hidden file beside it, which a later call continues.
    */
   public Stored download(String digest, Path target, Listener listener) {
+    return fetch(digest, target, listener, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** The same, but refused if {@code target} has other content when the download ends. */
+  public Stored downloadNew(String digest, Path target, Listener listener) {
+    return fetch(digest, target, listener);
+  }
+
+  private Stored fetch(String digest, Path target, Listener listener, CopyOption... options) {
     if (!digest.matches("[0-9a-f]{64}")) {
       throw new RefusedException(
           "'%s' is not a digest; give 64 lower-case hexadecimal digits".formatted(digest));
@@ -193,7 +219,7 @@ public final class FileTransfers {
                 .formatted(digest));
       }
       // Within one folder this is a rename.
-      Files.move(draft, target, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(draft, target, options);
       return file;
     } catch (IOException e) {
       throw unusable(target, "written", e);

@@ -81,6 +81,11 @@ public final class FleetClient {
     return api;
   }
 
+  /** Uploads the inputs of tasks, and downloads their outputs. */
+  public FileTransfers files() {
+    return new FileTransfers(api);
+  }
+
   /** Submits a task, and returns its present state. */
   public Task submit(TaskSubmission task) {
     return post(task, Duration.ZERO);

@@ -2,10 +2,12 @@ package io.mycelium.fleet.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TaskStatusFacts;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
@@ -54,6 +56,11 @@ public record Task(JsonNode json) {
     TaskStatusFacts.Result result = facts(TaskStatusFacts.Result.class);
     return Objects.requireNonNullElse(
         result.resultBase64(), result.result().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The output files of a task that has ended, sorted by name. */
+  public List<NamedFile> outputs() {
+    return Objects.requireNonNullElse(facts(TaskStatusFacts.Files.class).outputs(), List.of());
   }
 
   /** One part of its facts. */

@@ -10,6 +10,7 @@ import static io.mycelium.fleet.routes.Detail.query;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.FeedPage;
 import io.mycelium.fleet.api.Field;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.Times;
@@ -103,6 +104,18 @@ public final class AuditApi {
               json(Explanation.class),
               "Why a resident started and stopped its tasks")
           .with(time("at"), PROGRESS)
+          .fails(INVALID);
+
+  public static final Operation<Void, Explanation> EXPLAIN_FILE =
+      API.get(
+              "/v1/audit/why/files/{digest}",
+              "explainFile",
+              json(Explanation.class),
+              "The task, release, publisher, node and inputs that made a file")
+          .with(
+              path("digest", String.class, "Its SHA-256, or a unique prefix of at least 8 digits"),
+              time("at"),
+              PROGRESS)
           .fails(INVALID);
 
   public static final Operation<Void, WhatIf> REPLAY_WHAT_IF =
@@ -242,6 +255,10 @@ public final class AuditApi {
 
     /** The node and the release that it concerns. */
     record Subject(@Nullable String node, @Nullable String release) implements CauseStepFacts {}
+
+    /** The files of a task's submission, or of its outcome. */
+    record Files(@Nullable List<NamedFile> inputs, @Nullable List<NamedFile> outputs)
+        implements CauseStepFacts {}
 
     /** The signers of a release, or the sources of its bundle. */
     record Evidence(

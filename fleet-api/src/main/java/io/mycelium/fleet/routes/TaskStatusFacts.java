@@ -3,6 +3,7 @@ package io.mycelium.fleet.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
+import io.mycelium.fleet.api.NamedFile;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,19 @@ public sealed interface TaskStatusFacts extends ApiRecord {
 
   /** The result as text, and as bytes unless the text is exact. */
   record Result(String result, byte @Nullable [] resultBase64) implements TaskStatusFacts {}
+
+  /** The release that an ended task ran last, as NAME@VERSION. */
+  record Ran(String release) implements TaskStatusFacts {}
+
+  /** Its files; a list without any is left out. */
+  record Files(
+      @Nullable List<NamedFile> inputs,
+      @Field("Of the attempt that ended the task") @Nullable List<NamedFile> outputs,
+      @Field("Of ended attempts") @Nullable List<LogFile> logs)
+      implements TaskStatusFacts {}
+
+  /** The stored log of an attempt. */
+  record LogFile(long attempt, String name, long sizeBytes, String digest) implements ApiRecord {}
 
   /** The structured status of a running attempt that has published one. */
   record Status(@Field(of = Object.class) JsonNode status) implements TaskStatusFacts {}

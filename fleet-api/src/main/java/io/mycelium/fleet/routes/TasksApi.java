@@ -8,6 +8,7 @@ import static io.mycelium.fleet.routes.Detail.query;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ApiError;
@@ -18,6 +19,7 @@ import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.LogQuery;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.TaskSubmission;
@@ -25,6 +27,7 @@ import io.mycelium.fleet.api.Times;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -33,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that change tasks and residents, and the log of a task. */
 public final class TasksApi {
-  /** The size limit of a task: its input in base64 plus the other fields. */
-  public static final int MAX_TASK_BYTES = TaskContext.MAX_INPUT_BYTES * 2;
+  /** The size limit of a task: its input in base64, the names of its files and the other fields. */
+  public static final int MAX_TASK_BYTES = 1 << 20;
 
   static final String WAIT =
       "Answers with the task's details when it has ended, or after this time, such as 30s; at most 5min. A busy node may answer earlier";
@@ -71,6 +74,14 @@ public final class TasksApi {
           "retryTask",
           TaskStatusFacts.class,
           "Runs a failed or cancelled task again");
+
+  public static final Operation<Void, Resource> RERUN_TASK =
+      API.order(
+              "/v1/tasks/{task}/rerun",
+              "rerunTask",
+              TaskStatusFacts.class,
+              "Submits a new task with the release, input, files and options of one that has ended")
+          .with(query("id", String.class, "The id of the new task; a new one by default"));
 
   public static final Operation<Void, Resource> MOVE_TASK =
       API.order(
@@ -175,7 +186,9 @@ public final class TasksApi {
           @Nullable JsonNode inputJson,
       @Field("The only node that may run the task, by name or id") @Nullable String node,
       @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a text or a list of texts")
-          Map<String, JsonNode> options)
+          Map<String, JsonNode> options,
+      @Field(max = FileNames.MAX_FILES, value = "Input files, which must have been uploaded")
+          @Nullable List<NamedFile> files)
       implements ApiRecord {
     /** The request for a task. */
     public static TaskBody of(TaskSubmission task) {
@@ -189,7 +202,9 @@ public final class TasksApi {
           task.input(),
           null,
           null,
-          texts(task.options()));
+          texts(task.options()),
+          // A node of version 0.1.0 refuses the field.
+          task.files().isEmpty() ? null : task.files());
     }
 
     /** Options as a request has them. */
@@ -218,7 +233,8 @@ public final class TasksApi {
             ApiError.INVALID,
             "the field 'node' and the option 'node' name different nodes; give one");
       }
-      return new TaskSubmission(new TaskId(id), kind, component, versions, operation, bytes, texts);
+      return new TaskSubmission(new TaskId(id), kind, component, versions, operation, bytes, texts)
+          .withFiles(Objects.requireNonNullElse(files, List.of()));
     }
 
     /** An option as text; the items of a list are separated by commas. */
@@ -255,7 +271,8 @@ public final class TasksApi {
               input,
               inputJson,
               null,
-              options)
+              options,
+              null)
           .submission();
     }
   }

@@ -26,6 +26,9 @@ public interface FleetCommands {
   /** Runs a failed or cancelled task again. */
   Outcome retry(TaskId task, Principal who);
 
+  /** Submits the work of an ended task under a new id, for the release that it ran. */
+  Outcome rerun(TaskId task, TaskId newId, Principal who);
+
   /** Adds a resident; the same rule again changes nothing. */
   Outcome addResident(ResidentOrder order, Principal who);
 

@@ -138,6 +138,7 @@ final class NodeFeatures implements AutoCloseable {
         security.policy(),
         security.facts(),
         logs.sources(),
+        files.store(),
         System::nanoTime);
   }
 

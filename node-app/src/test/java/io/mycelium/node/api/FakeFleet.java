@@ -238,6 +238,13 @@ public final class FakeFleet
   }
 
   @Override
+  public Outcome rerun(TaskId task, TaskId newId, Principal who) {
+    return tasks.containsKey(task)
+        ? Outcome.done(newId.value(), Map.of("state", "submitted"))
+        : new Outcome.Refused(Outcome.Reason.NOT_FOUND, "there is no task '%s'".formatted(task));
+  }
+
+  @Override
   public Outcome addResident(ResidentOrder order, Principal who) {
     return Outcome.done(
         order.name().value(),

@@ -36,6 +36,7 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Implements the API's commands by sending them to the entities. */
@@ -50,6 +51,7 @@ final class ActorFleetCommands implements FleetCommands {
   private final PreheatOrders preheats;
   private final ResidentOrders residents;
   private final TaskAdmission admission;
+  private final InputFiles inputs;
   private final NeededResidents needed;
   private final NodeDrains drains;
 
@@ -61,6 +63,7 @@ final class ActorFleetCommands implements FleetCommands {
       PreheatOrders preheats,
       ResidentOrders residents,
       TaskAdmission admission,
+      InputFiles inputs,
       MoveOrders moves) {
     this.asking = asking;
     this.registry = registry;
@@ -70,6 +73,7 @@ final class ActorFleetCommands implements FleetCommands {
     this.preheats = preheats;
     this.residents = residents;
     this.admission = admission;
+    this.inputs = inputs;
     this.needed =
         new NeededResidents(
             new NeededResidents.Residents(residents::describe, residents::list, this::addResident),
@@ -110,6 +114,12 @@ final class ActorFleetCommands implements FleetCommands {
         task.traceparent().isEmpty()
             ? cause(who, "submit")
             : new Cause(who.name(), "submit", null, task.traceparent());
+    return accept(task.id(), body, cause, who, reply -> repeated(task, reply, cause));
+  }
+
+  /** Admits and submits a task; {@code finish} may replace the reply of its entity. */
+  private Outcome accept(
+      TaskId task, NetworkTask body, Cause cause, Principal who, UnaryOperator<TaskReply> finish) {
     CountDownLatch never = new CountDownLatch(1);
     try {
       NodeId node = body.work().requirements().node();
@@ -118,23 +128,23 @@ final class ActorFleetCommands implements FleetCommands {
             Outcome.Reason.INVALID,
             "there is no node '%s'; 'mycelium get nodes' lists them".formatted(node.shortForm()));
       }
-      Optional<Outcome> denied = admit(task.id(), body, who);
+      Optional<Outcome> denied = admit(task, body, who);
       if (denied.isPresent()) {
         return denied.get();
       }
-      TaskReply reply = submit(task.id(), body, cause);
+      TaskReply reply = submit(task, body, cause);
       long tries = KnownLog.LIMIT.toMillis() / ASK_AGAIN_MS;
       // The task's entity may be on a node whose release log does not have this release yet.
       while (isUnreleased(reply) && isReleasedHere(body) && tries-- > 0) {
         if (never.await(ASK_AGAIN_MS, TimeUnit.MILLISECONDS)) {
           break;
         }
-        reply = submit(task.id(), body, cause);
+        reply = submit(task, body, cause);
       }
       if (isBehind(reply, body)) {
-        return behind(task.id());
+        return behind(task);
       }
-      return outcome(task.id(), repeated(task, reply, cause));
+      return outcome(task, finish.apply(reply));
     } catch (UnavailableException e) {
       return unavailable(e);
     } catch (InterruptedException e) {
@@ -144,7 +154,18 @@ final class ActorFleetCommands implements FleetCommands {
   }
 
   private Optional<Outcome> admit(TaskId task, NetworkTask body, Principal who) {
-    return admission.refusal(task, body, who).or(() -> addResidents(body, who));
+    return admission
+        .refusal(task, body, who)
+        // A repeated submission is answered by its task, also after its files have expired.
+        .or(() -> inputs.refusal(body.work().files()).filter(_ -> describe(task).isEmpty()))
+        .or(() -> addResidents(body, who));
+  }
+
+  private Optional<TaskReply.Description> describe(TaskId task) {
+    return asking.untilAnswered(TaskActor.KEY, task.value(), TaskCommand.Describe::new)
+            instanceof TaskReply.Description known
+        ? Optional.of(known)
+        : Optional.empty();
   }
 
   /** Adds the residents that a task needs; returns the refusal if that is not possible. */
@@ -158,13 +179,14 @@ final class ActorFleetCommands implements FleetCommands {
         .flatMap(extension -> needed.ensure(extension, body.work().operation(), who));
   }
 
-  private Optional<Outcome> addResidentsForRetry(TaskId task, Principal who) {
-    return asking.untilAnswered(TaskActor.KEY, task.value(), TaskCommand.Describe::new)
-                instanceof TaskReply.Description known
-            && (known.phase() == TaskReply.Phase.FAILED
-                || known.phase() == TaskReply.Phase.CANCELLED)
-        ? addResidents(known.body(), who)
-        : Optional.empty();
+  private Optional<Outcome> prepareRetry(TaskId task, Principal who) {
+    return describe(task)
+        .filter(
+            known ->
+                known.phase() == TaskReply.Phase.FAILED
+                    || known.phase() == TaskReply.Phase.CANCELLED)
+        .map(TaskReply.Description::body)
+        .flatMap(body -> inputs.refusal(body.work().files()).or(() -> addResidents(body, who)));
   }
 
   /** Resubmits a repeated request for any version with the pre-release that the task stored. */
@@ -243,8 +265,29 @@ final class ActorFleetCommands implements FleetCommands {
     Cause cause = cause(who, "retry");
     return admission
         .refusalOfRetry(task, who)
-        .or(() -> addResidentsForRetry(task, who))
+        .or(() -> prepareRetry(task, who))
         .orElseGet(() -> order(task, replyTo -> new TaskCommand.Retry(cause, replyTo)));
+  }
+
+  @Override
+  public Outcome rerun(TaskId task, TaskId newId, Principal who) {
+    TaskReply.Description known = describe(task).orElse(null);
+    if (known == null) {
+      return outcome(task, new TaskReply.Unknown(task));
+    }
+    Version version = known.version();
+    if (version == null) {
+      return refused(
+          Outcome.Reason.CONFLICT,
+          "task %s has not ended, has ended before it ran, or is archived; wait for its end, or submit a new task"
+              .formatted(task));
+    }
+    if (newId.equals(task)) {
+      return refused(
+          Outcome.Reason.INVALID, "the new task needs another id than %s".formatted(task));
+    }
+    NetworkTask body = TaskBodies.withVersion(known.body(), version);
+    return accept(newId, body, cause(who, "rerun"), who, UnaryOperator.identity());
   }
 
   private Outcome order(TaskId task, Function<ActorRef<TaskReply>, TaskCommand> command) {

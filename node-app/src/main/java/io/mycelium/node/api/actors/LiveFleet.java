@@ -10,6 +10,7 @@ import io.mycelium.audit.proof.FleetProof;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.download.Swarms;
+import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.peer.BundleAccess;
 import io.mycelium.distribution.release.RevokedNode;
 import io.mycelium.distribution.reputation.Reputation;
@@ -63,6 +64,7 @@ public final class LiveFleet {
    * @param policy the security policy
    * @param facts describes tasks for it
    * @param logs where the logs of attempts are read
+   * @param files the fleet's stored files
    * @param nanos a monotonic clock
    */
   public record Parts(
@@ -86,6 +88,7 @@ public final class LiveFleet {
       PolicyGate policy,
       PolicyFacts facts,
       LogSources logs,
+      FileStore files,
       LongSupplier nanos) {}
 
   /** The ports; {@code agent} is where the hands of this node are told of news. */
@@ -126,6 +129,7 @@ public final class LiveFleet {
             new PreheatOrders(asking, parts.registry(), parts.spores(), reach, parts.access()),
             residents,
             new TaskAdmission(parts.policy(), parts.facts(), asking),
+            new InputFiles(parts.files(), gate),
             new MoveOrders(asking, parts.registry(), readings)),
         new JournalEventFeed(parts.journal(), new TaskLogs(parts, asking), parts.nanos()),
         parts.cache(),

@@ -1,10 +1,14 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.operator.Durations;
 import java.time.Duration;
@@ -71,7 +75,31 @@ final class TaskBodies {
         cutOff(options.getOrDefault(ON_CUT_OFF, "stop")),
         options.containsKey(TIME_LIMIT)
             ? duration(TIME_LIMIT, options.get(TIME_LIMIT))
-            : DEFAULT_TIME_LIMIT);
+            : DEFAULT_TIME_LIMIT,
+        task.files().stream().map(TaskBodies::file).toList());
+  }
+
+  private static TaskFile file(NamedFile file) {
+    try {
+      return new TaskFile(file.name(), file.sizeBytes(), new Digest(file.digest()));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "input file '%s': %s".formatted(file.name(), e.getMessage()), e);
+    }
+  }
+
+  /** The same task for exactly one version of the component that runs its operation. */
+  static NetworkTask withVersion(NetworkTask body, Version version) {
+    VersionRange only = VersionRange.exactly(version);
+    return switch (body) {
+      case NetworkTask.RunComponent(var component, _, var work) ->
+          new NetworkTask.RunComponent(component, only, work);
+      case NetworkTask.NetworkCoordination(_, var work) ->
+          new NetworkTask.NetworkCoordination(only, work);
+      case NetworkTask.ManageStorage(_, var work) -> new NetworkTask.ManageStorage(only, work);
+      case NetworkTask.HostVirtualMachine(_, var memory, var work) ->
+          new NetworkTask.HostVirtualMachine(only, memory, work);
+    };
   }
 
   private static Work.OnCutOff cutOff(String text) {

@@ -37,6 +37,7 @@ final class AuditRoutes {
         query(AuditApi.EXPLAIN_NODE, audit, AuditRoutes::whyNode),
         query(AuditApi.EXPLAIN_INSTANCE, audit, AuditRoutes::whyInstance),
         query(AuditApi.EXPLAIN_RESIDENT, audit, AuditRoutes::whyResident),
+        query(AuditApi.EXPLAIN_FILE, audit, AuditRoutes::whyFile),
         query(AuditApi.REPLAY_WHAT_IF, audit, AuditRoutes::whatIf));
   }
 
@@ -67,6 +68,10 @@ final class AuditRoutes {
   private static AuditQuery whyResident(ApiRequest request) {
     Instant time = time(request, "at");
     return new AuditQuery.WhyResident(new ResidentName(request.path("resident")), time);
+  }
+
+  private static AuditQuery whyFile(ApiRequest request) {
+    return new AuditQuery.WhyFile(request.path("digest"), time(request, "at"));
   }
 
   private static AuditQuery whatIf(ApiRequest request) {

@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Binds the routes of the API to a fleet. */
@@ -65,6 +66,12 @@ public final class Routes {
         Route.of(
             TasksApi.RETRY_TASK,
             request -> commands.retry(request.task(), request.who()).orThrow()),
+        Route.of(
+            TasksApi.RERUN_TASK,
+            request -> {
+              TaskId newId = new TaskId(request.query("id", "task-" + UUID.randomUUID()));
+              return commands.rerun(request.task(), newId, request.who()).orThrow();
+            }),
         Route.of(
             TasksApi.ADD_RESIDENT,
             (request, body) -> commands.addResident(order(body), request.who()).orThrow()),

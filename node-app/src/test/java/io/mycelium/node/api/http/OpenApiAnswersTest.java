@@ -40,17 +40,18 @@ import org.junit.jupiter.api.Test;
 final class OpenApiAnswersTest {
   private static final String TASK = "{\"id\":\"%s\",\"component\":\"c\",\"operation\":\"o\"}";
   private static final Map<String, String> NAMES =
-      Map.of(
-          "task", "t1",
-          "node", FakeFleet.NODE.value(),
-          "bundle", "counter",
-          "version", "1.0.0",
-          "offset", "0",
-          "chunk", "0",
-          "resident", "agent",
-          "component", "acme.hello",
-          "kind", "nodes",
-          "name", FakeFleet.NODE.value());
+      Map.ofEntries(
+          Map.entry("task", "t1"),
+          Map.entry("node", FakeFleet.NODE.value()),
+          Map.entry("bundle", "counter"),
+          Map.entry("version", "1.0.0"),
+          Map.entry("offset", "0"),
+          Map.entry("chunk", "0"),
+          Map.entry("digest", "0".repeat(64)),
+          Map.entry("resident", "agent"),
+          Map.entry("component", "acme.hello"),
+          Map.entry("kind", "nodes"),
+          Map.entry("name", FakeFleet.NODE.value()));
   private static final Map<String, String> BODIES =
       Map.of(
           "/v1/releases", "a statement",

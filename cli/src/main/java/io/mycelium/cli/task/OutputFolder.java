@@ -1,0 +1,107 @@
+package io.mycelium.cli.task;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.mycelium.api.FileNames;
+import io.mycelium.cli.output.TransferProgress;
+import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.client.FileTransfers;
+import io.mycelium.fleet.operator.RefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * A local folder that receives the outputs of a task. No link below it is followed.
+ *
+ * @param overwrite whether a file with other content is replaced
+ */
+record OutputFolder(Path root, boolean overwrite) {
+  /** Creates the folder if it is missing, and refuses one that can't be written. */
+  void create() {
+    if (Files.exists(root) && !(Files.isDirectory(root) && Files.isWritable(root))) {
+      throw new RefusedException(
+          "%s is not a writable folder; give another --output-dir".formatted(root));
+    }
+    createFolder(root);
+  }
+
+  /** Downloads the outputs that it lacks. It writes nothing if anything is in the way of one. */
+  void fetch(List<NamedFile> outputs, FileTransfers transfers, Consumer<String> status) {
+    try {
+      FileNames.check(outputs.stream().map(NamedFile::name).toList());
+      create();
+      List<NamedFile> missing = new ArrayList<>();
+      for (int i = 0; i < outputs.size(); i++) {
+        NamedFile file = outputs.get(i);
+        if (needs(file, new TransferProgress(status, file.name(), i, outputs.size()))) {
+          missing.add(file);
+        }
+      }
+      for (int i = 0; i < missing.size(); i++) {
+        NamedFile file = missing.get(i);
+        download(file, transfers, new TransferProgress(status, file.name(), i, missing.size()));
+      }
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException("an output can't be stored here: " + e.getMessage(), e);
+    }
+  }
+
+  private boolean needs(NamedFile file, FileTransfers.Listener listener) {
+    Path target = root;
+    for (Path part : Path.of(file.name())) {
+      if (!target.equals(root)
+          && Files.exists(target, NOFOLLOW_LINKS)
+          && !Files.isDirectory(target, NOFOLLOW_LINKS)) {
+        throw inTheWay(
+            target,
+            "is a link or a file, but the output '%s' needs a folder there".formatted(file.name()));
+      }
+      target = target.resolve(part);
+    }
+    if (!Files.exists(target, NOFOLLOW_LINKS)) {
+      return true;
+    }
+    if (!Files.isRegularFile(target, NOFOLLOW_LINKS)) {
+      throw inTheWay(target, "exists and is not a regular file");
+    }
+    if (overwrite) {
+      return true;
+    }
+    if (target.toFile().length() != file.sizeBytes()
+        || !FileTransfers.identify(target, listener).digest().equals(file.digest())) {
+      throw new RefusedException(
+          "%s exists with other content, so nothing was written; add --overwrite, or give another --output-dir"
+              .formatted(target));
+    }
+    return false;
+  }
+
+  private static RefusedException inTheWay(Path path, String why) {
+    return new RefusedException(
+        "%s %s, so nothing was written; move it, or give another --output-dir"
+            .formatted(path, why));
+  }
+
+  private void download(NamedFile file, FileTransfers transfers, FileTransfers.Listener listener) {
+    Path target = root.resolve(file.name());
+    createFolder(Objects.requireNonNullElse(target.getParent(), root));
+    var _ =
+        overwrite
+            ? transfers.download(file.digest(), target, listener)
+            : transfers.downloadNew(file.digest(), target, listener);
+  }
+
+  private static void createFolder(Path folder) {
+    try {
+      Files.createDirectories(folder.toAbsolutePath());
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be created: %s".formatted(folder, RefusedException.reason(e)), e);
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.mycelium.cli.task;
+
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.AuditApi;
+import io.mycelium.fleet.routes.ResourcesApi;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Fetches the output files of a task. */
+@Command(
+    name = "output",
+    description = "Fetches the output files of a task that has ended; continues a broken download.",
+    mixinStandardHelpOptions = true)
+final class TaskOutputCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(paramLabel = "TASK")
+  private String name = "";
+
+  @Option(
+      names = "--output-dir",
+      paramLabel = "DIR",
+      description = "The folder for the files (default: the current one).")
+  private Path folder = Path.of(".");
+
+  @Option(names = "--overwrite", description = FileOptions.OVERWRITE)
+  private boolean overwrite;
+
+  @Override
+  public Integer call() {
+    ApiClient client = fleet.client();
+    Task task = find(client);
+    if (!task.hasEnded()) {
+      throw new RefusedException(
+          "task %s is %s, and has no outputs before its end; 'mycelium task logs %s --follow' waits for that"
+              .formatted(task.id(), task.state(), task.id()));
+    }
+    String done =
+        task.outputs().isEmpty()
+            ? "Task %s has no output files.".formatted(task.id())
+            : FileOptions.fetch(
+                client,
+                task.outputs(),
+                new OutputFolder(folder, overwrite),
+                spec.commandLine().getErr());
+    spec.commandLine().getOut().println(output.done(task.json(), done));
+    return ExitCodes.DONE;
+  }
+
+  private Task find(ApiClient client) {
+    String id = Names.whole(client, ResourceKind.TASKS, name);
+    Task task = new Task(client.json(ResourcesApi.one(ResourceKind.TASKS, id)));
+    // Only the events of an archived task name its outputs.
+    return task.hasEnded() && task.reason().startsWith("archived in ")
+        ? new Task(
+            client
+                .json(AuditApi.GET_FLEET_AT.at().query("kind", "tasks").query("name", id))
+                .at("/tasks/0"))
+        : task;
+  }
+}

@@ -1,0 +1,95 @@
+package io.mycelium.cli.task;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.client.SecondsConverter;
+import io.mycelium.cli.output.Display;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.TasksApi;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Runs the work of an ended task again, and compares the outcomes. */
+@Command(
+    name = "rerun",
+    description =
+        "Runs the same release on the same inputs as a new task, and says whether the outputs are equal.",
+    footer =
+        "%nThe exit status is 0 only if the new task succeeds with the same result and output files.",
+    mixinStandardHelpOptions = true)
+final class TaskRerunCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+
+  @Parameters(paramLabel = "TASK")
+  private String name = "";
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      description = "How long to wait; the task goes on afterwards (default: ${DEFAULT-VALUE}).",
+      converter = SecondsConverter.class,
+      defaultValue = "300")
+  private Duration limit = Duration.ZERO;
+
+  @Option(
+      names = "--id",
+      description = "The new task's id; a new one by default. Repeat it to go on waiting.")
+  private @Nullable String id;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ApiClient client = fleet.client();
+    String whole = Names.whole(client, ResourceKind.TASKS, name);
+    String newId = Objects.requireNonNullElseGet(id, () -> "task-" + UUID.randomUUID());
+    TaskId accepted =
+        new TaskId(client.send(TasksApi.RERUN_TASK.at(whole).query("id", newId)).name());
+    Task first = new Task(client.json(ResourcesApi.one(ResourceKind.TASKS, whole)));
+    Task second =
+        new Task(new TaskWaiting(limit, spec).await(client, accepted, spec.commandLine().getErr()));
+    List<String> differences = RunDifferences.between(first, second);
+    ObjectNode answer = second.json().deepCopy();
+    ObjectNode facts = answer.withObjectProperty("facts");
+    facts.put("rerun-of", whole).put("equal", differences.isEmpty());
+    differences.forEach(facts.putArray("differences")::add);
+    spec.commandLine().getOut().println(output.done(answer, text(whole, second, differences)));
+    return second.hasSucceeded() && differences.isEmpty() ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+
+  private static String text(String first, Task second, List<String> differences) {
+    String ended =
+        second.hasSucceeded()
+            ? "Task %s ran %s again.".formatted(second.id(), Names.fact(second.json(), "release"))
+            : "Task %s %s: %s"
+                .formatted(second.id(), second.state(), Display.withoutFrames(second.reason()));
+    if (!differences.isEmpty()) {
+      return "%s\nIt differs from task %s:\n  %s"
+          .formatted(ended, first, String.join("\n  ", differences));
+    }
+    return second.hasSucceeded()
+        ? "%s\nIts result and output files are equal to those of task %s.".formatted(ended, first)
+        : "%s\nTask %s ended in the same state, with the same output files."
+            .formatted(ended, first);
+  }
+}

@@ -1,0 +1,50 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.api.Version;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.file.FileStore;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.fleet.api.Outcome;
+import java.util.List;
+import java.util.Optional;
+
+/** Makes sure that the input files of a task are on two nodes before the task is accepted. */
+record InputFiles(FileStore store, VersionGate gate) {
+  private static final Version SINCE = Version.parse("0.2.0");
+
+  /** Starts the retention of the files anew, or says why the task can't have them. Blocks. */
+  Optional<Outcome> refusal(List<TaskFile> files) {
+    if (files.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      Optional<Outcome.Refused> tooNew = gate.refusal("a task with input files", SINCE);
+      if (tooNew.isEmpty()) {
+        store.keep(TaskFile.contents(files));
+      }
+      return tooNew.map(Outcome.class::cast);
+    } catch (FileStoreException e) {
+      return Optional.of(
+          new Outcome.Refused(reason(e), withName(String.valueOf(e.getMessage()), files)));
+    }
+  }
+
+  private static Outcome.Reason reason(FileStoreException failure) {
+    return switch (failure.reason()) {
+      case ABSENT -> Outcome.Reason.NOT_FOUND;
+      case INVALID -> Outcome.Reason.INVALID;
+      case NO_ROOM -> Outcome.Reason.CONFLICT;
+      case UNAVAILABLE, IO -> Outcome.Reason.UNAVAILABLE;
+    };
+  }
+
+  /** The store knows only digests. */
+  private static String withName(String message, List<TaskFile> files) {
+    return files.stream()
+        .filter(file -> message.contains(file.digest().hex()))
+        .findFirst()
+        .map(file -> "input file '%s': %s".formatted(file.name(), message))
+        .orElse(message);
+  }
+}
