@@ -52,7 +52,7 @@ final class FeedRoutes {
         new LogQuery(
             request.number("attempt", 0),
             request.number("after", 0),
-            request.query().containsKey("tail") ? Long.valueOf(request.number("tail", 0)) : null,
+            request.query().get("tail") != null ? Long.valueOf(request.number("tail", 0)) : null,
             since(request));
     FeedPage first = page(task, query, Duration.ZERO);
     if (!request.streaming()) {
@@ -79,7 +79,7 @@ final class FeedRoutes {
   }
 
   private static @Nullable Instant since(ApiRequest request) {
-    return request.query().containsKey("since") ? AuditRoutes.time(request, "since") : null;
+    return request.query().get("since") != null ? AuditRoutes.time(request, "since") : null;
   }
 
   private FeedPage page(TaskId task, LogQuery query, Duration wait) {
