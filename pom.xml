@@ -89,6 +89,7 @@
     <prometheus.version>1.10.0</prometheus.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.17</slf4j.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
 
     <test.fork.seconds>2700</test.fork.seconds>
     <!-- The flags of the shipped node, so that tests run what users run. -->
@@ -268,6 +269,7 @@
       </dependency>
       <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><version>${scala.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
+      <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 
