@@ -36,6 +36,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new TaskListBench(program))
         .addSubcommand(new DashboardBench(program))
         .addSubcommand(new TaskBench(program))
+        .addSubcommand(new ProgramBench(program))
         .addSubcommand(new ThroughputBench(program))
         .addSubcommand(new JoinBench())
         .addSubcommand(new RevokeBench(program))

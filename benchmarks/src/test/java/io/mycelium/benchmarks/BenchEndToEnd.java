@@ -149,6 +149,15 @@ final class BenchEndToEnd {
 
   @Test
   @Tag("bench")
+  void program_comparesWithADirectStart_andWithCurl() throws Exception {
+    assertThat(metrics("program --tasks 2 --size 2"))
+        .contains(
+            "task of /bin/true, beyond a direct start",
+            "2 MiB to a task on another node, by curl and sha256sum");
+  }
+
+  @Test
+  @Tag("bench")
   void revoke_reachesEveryNode() throws Exception {
     assertThat(metrics("revoke --nodes 2"))
         .contains("command to the end on a node, 2 nodes, p99", "command to its answer, median");
