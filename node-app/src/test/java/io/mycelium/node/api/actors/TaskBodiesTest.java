@@ -3,12 +3,15 @@ package io.mycelium.node.api.actors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.TaskSubmission;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +24,19 @@ final class TaskBodiesTest {
   private static TaskSubmission task(String kind, String component, Map<String, String> options) {
     return new TaskSubmission(
         new TaskId("t"), kind, component, "^1.2.0", "work", new byte[] {1}, options);
+  }
+
+  @Test
+  void of_files_checksTheirNamesAndDigests() {
+    TaskSubmission task = task("run-component", "c", Map.of());
+
+    assertThat(
+            TaskBodies.of(task.withFiles(List.of(new NamedFile("a b/ü", 3, NODE)))).work().files())
+        .containsExactly(new TaskFile("a b/ü", 3, new Digest(NODE)));
+    assertThatThrownBy(() -> TaskBodies.of(task.withFiles(List.of(new NamedFile("../a", 3, NODE)))))
+        .hasMessageContaining("'../a' must be a relative path");
+    assertThatThrownBy(() -> TaskBodies.of(task.withFiles(List.of(new NamedFile("a", 3, "ab")))))
+        .hasMessageContaining("input file 'a': digest 'ab'");
   }
 
   @Test

@@ -1,0 +1,58 @@
+package io.mycelium.cli.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class LocalInputsTest {
+  @TempDir private Path temp;
+
+  private Path file(String name) throws IOException {
+    Path file = temp.resolve(name);
+    Files.createDirectories(file.resolveSibling(""));
+    return Files.writeString(file, name);
+  }
+
+  @Test
+  void of_filesAndFolders_namesThemFromTheirLastPartOn() throws IOException {
+    Path single = file("x/a b.txt");
+    var _ = file("data/deep/.hidden");
+    Files.createSymbolicLink(temp.resolve("data/link"), single);
+
+    assertThat(
+            LocalInputs.of(
+                    List.of(single, temp.resolve("data/../x/a b.txt"), temp.resolve("data/.")))
+                .files())
+        .containsOnlyKeys("a b.txt", "data/deep/.hidden", "data/link");
+  }
+
+  @Test
+  void of_twoFilesOfOneName_namesBoth() throws IOException {
+    List<Path> paths = List.of(file("x/a"), file("y/a"));
+
+    assertThatThrownBy(() -> LocalInputs.of(paths))
+        .hasMessageContainingAll("x/a", "y/a", "rename one");
+  }
+
+  @Test
+  void of_unusablePaths_saysWhy() throws IOException {
+    Path empty = Files.createDirectory(temp.resolve("empty"));
+    Path loop = Files.createDirectory(temp.resolve("loop"));
+    Files.createSymbolicLink(loop.resolve("up"), loop);
+    Path twoLines = file("a\nb");
+
+    assertThatThrownBy(() -> LocalInputs.of(List.of(temp.resolve("gone"))))
+        .hasMessageContaining("there is no file");
+    assertThatThrownBy(() -> LocalInputs.of(List.of(empty))).hasMessageContaining("has no files");
+    assertThatThrownBy(() -> LocalInputs.of(List.of(loop))).hasMessageContaining("remove the link");
+    assertThatThrownBy(() -> LocalInputs.of(List.of(twoLines)))
+        .hasMessageContaining("control character");
+    assertThatThrownBy(() -> LocalInputs.of(List.of(Path.of("")))).hasMessageContaining("is empty");
+  }
+}
