@@ -38,6 +38,7 @@ final class PublishEndToEnd {
             .toList();
     Path author = Files.createDirectories(fleet.work().resolve("author"));
 
+    Files.copy(readme, author.resolve("README.md"));
     Shell.program(
         author.resolve("mycelium"),
         "MYCELIUM_DATA=%s MYCELIUM_SKIP_BUILD=1 exec %s \"$@\""
@@ -52,6 +53,8 @@ final class PublishEndToEnd {
       assertThat(Tutorial.missing(blocks.get(1).text(), ended.output()))
           .as(ended.output())
           .isEmpty();
+      assertThat(ended.output())
+          .contains("has %d lines".formatted(Files.readAllLines(readme).size()));
     } finally {
       shell.run("./mycelium down");
     }

@@ -62,7 +62,7 @@ final class MainJob {
     step("second use: a memory hit", using::searchTwice);
     step("an idle component is unloaded", using::unloads);
     step("configuration reaches all nodes", using::configures);
-    step("a script is published and run", using::script);
+    step("a script is published, and run on an uploaded file", using::script);
     step("a flipped bit is refused", attacks::flippedBit);
     step("an unknown signer is refused", attacks::stranger);
     step("a corrupt peer is identified", attacks::lyingPeer);

@@ -1,7 +1,9 @@
 package io.mycelium.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.fleet.api.Json;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -109,15 +111,18 @@ final class Using {
     }
   }
 
-  /** Publishes the script that {@code init} writes, and runs it. */
+  /** Publishes the script that {@code init} writes, and runs it on a file: its own description. */
   Map<String, Object> script() {
-    String folder = places.work().resolve("hello").toString();
-    shell.run("init", folder);
-    shell.run("publish", folder).lines().forEach(shell::say);
-    String result = shell.run("run", "hello", "main", "name=fleet").strip();
-    shell.say(result);
-    StepFailedException.require(result.equals("Hello, fleet!"), "the script said " + result);
-    return Map.of("result", result);
+    Path folder = places.work().resolve("hello");
+    shell.run("init", folder.toString());
+    shell.run("publish", folder.toString()).lines().forEach(shell::say);
+    String file = folder.resolve(ProgramFolder.FILE).toString();
+    String result = shell.run("run", "hello", "main", "name=fleet", "--file", file).strip();
+    result.lines().forEach(shell::say);
+    StepFailedException.require(
+        result.matches("Hello, fleet!\\Rcomponent.yaml has [1-9]\\d* lines"),
+        "the script said " + result);
+    return Map.of("result", String.join(" ", result.lines().toList()));
   }
 
   Map<String, Object> searchTwice() {
