@@ -1,5 +1,6 @@
 package io.mycelium.api;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
@@ -29,6 +30,27 @@ public interface TaskContext {
 
   /** The input, at most {@link #MAX_INPUT_BYTES} bytes, by convention JSON. */
   byte[] input();
+
+  /**
+   * The folder that holds the task's input files, read-only and under their names. It is deleted
+   * after the attempt. Since API 0.1.1.
+   *
+   * @throws UnsupportedOperationException in a test double that does not implement it
+   */
+  default Path inputs() {
+    throw new UnsupportedOperationException("this context has no input files");
+  }
+
+  /**
+   * The folder for output files, which must be closed when the operation returns. They are then
+   * stored in the fleet, and the folder is deleted. The task fails if they break the rules of
+   * {@link FileNames}. Since API 0.1.1.
+   *
+   * @throws UnsupportedOperationException in a test double that does not implement it
+   */
+  default Path outputs() {
+    throw new UnsupportedOperationException("this context has no output files");
+  }
 
   /**
    * Reports the task's progress. Reports are throttled: only the last of each interval is kept.

@@ -32,6 +32,11 @@ public final class AttemptFolders {
     this.root = null;
   }
 
+  /** The folders below {@code root}, or {@link #NONE} for null. */
+  public static AttemptFolders in(@Nullable Path root) {
+    return root == null ? NONE : new AttemptFolders(root);
+  }
+
   /** The path of the private folder, which may not exist; empty for {@link #NONE}. */
   public Optional<Path> location() {
     return Optional.ofNullable(root);
@@ -45,6 +50,13 @@ public final class AttemptFolders {
   /** The folder of the read-only input files. */
   public Path inputs() {
     return created(INPUTS);
+  }
+
+  /** The place of an input file, whose folders exist; the name has passed {@link FileNames}. */
+  public Path input(String name) throws IOException {
+    Path file = inputs().resolve(name);
+    Files.createDirectories(file.resolveSibling(""));
+    return file;
   }
 
   /** The folder whose files are the attempt's outputs. */

@@ -261,6 +261,11 @@ public final class ComponentHarness implements BeforeEachCallback, AfterEachCall
     return slot().submit(operation, json);
   }
 
+  /** Starts an operation with input files, given as their content by name, and returns at once. */
+  public HarnessTask submit(String operation, String json, Map<String, byte[]> files) {
+    return slot().submit(operation, json, files);
+  }
+
   /**
    * Offers a service from now on; the newest matching version gets the calls. Close the
    * registration to simulate the loss of the provider.

@@ -177,7 +177,13 @@ final class HarnessNode {
             what.requires());
     try {
       LoadedSlot component = tiers.tier(isolation).load(request);
-      HarnessSlot slot = new HarnessSlot(component, isolation, metrics, plan.unloadLimit());
+      HarnessSlot slot =
+          new HarnessSlot(
+              component,
+              isolation,
+              metrics,
+              plan.unloadLimit(),
+              folder.resolve("attempts-" + request.generation()));
       loaded.put(slot.name(), slot);
       return slot;
     } catch (InterruptedException e) {

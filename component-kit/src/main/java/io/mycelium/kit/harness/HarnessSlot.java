@@ -1,15 +1,22 @@
 package io.mycelium.kit.harness;
 
+import io.mycelium.api.FileNames;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.bundle.Isolation;
+import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -25,10 +32,16 @@ public final class HarnessSlot {
   private final Isolation isolation;
   private final HarnessMetrics metrics;
   private final Duration unloadLimit;
+  private final Path attempts;
   private final AtomicLong tasks = new AtomicLong();
 
   HarnessSlot(
-      LoadedSlot component, Isolation isolation, HarnessMetrics metrics, Duration unloadLimit) {
+      LoadedSlot component,
+      Isolation isolation,
+      HarnessMetrics metrics,
+      Duration unloadLimit,
+      Path attempts) {
+    this.attempts = attempts;
     this.component = component;
     this.isolation = isolation;
     this.metrics = metrics;
@@ -61,14 +74,38 @@ public final class HarnessSlot {
    * or runs too many tasks, or if the component has exceeded its quota.
    */
   public HarnessTask submit(String operation, String json) {
+    return submit(operation, json, Map.of());
+  }
+
+  /** Starts an operation with input files, given as their content by name, and returns at once. */
+  public HarnessTask submit(String operation, String json, Map<String, byte[]> files) {
     String id = "t-" + tasks.incrementAndGet();
+    AttemptFolders folders = new AttemptFolders(attempts.resolve(id));
+    stage(files, folders);
     HarnessTask.Reports reports = new HarnessTask.Reports();
     return new HarnessTask(
         "task %s '%s' of %s".formatted(id, operation, name()),
         reports,
+        folders,
         run(
             new TaskInvocation(
-                new TaskId(id), 1, operation, json.getBytes(StandardCharsets.UTF_8), reports)));
+                new TaskId(id),
+                1,
+                operation,
+                json.getBytes(StandardCharsets.UTF_8),
+                reports,
+                folders)));
+  }
+
+  private static void stage(Map<String, byte[]> files, AttemptFolders folders) {
+    FileNames.check(files.keySet());
+    try {
+      for (Map.Entry<String, byte[]> file : files.entrySet()) {
+        var _ = Files.write(folders.input(file.getKey()), file.getValue()).toFile().setReadOnly();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private RunningTask run(TaskInvocation invocation) {

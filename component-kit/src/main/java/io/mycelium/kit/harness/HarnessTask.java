@@ -1,10 +1,14 @@
 package io.mycelium.kit.harness;
 
 import io.mycelium.api.json.Json;
+import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +31,11 @@ public final class HarnessTask {
 
   private final String name;
   private final Reports reports;
+  private final AttemptFolders folders;
   private final RunningTask running;
 
-  HarnessTask(String name, Reports reports, RunningTask running) {
+  HarnessTask(String name, Reports reports, AttemptFolders folders, RunningTask running) {
+    this.folders = folders;
     this.name = name;
     this.reports = reports;
     this.running = running;
@@ -153,7 +159,7 @@ public final class HarnessTask {
   /** Waits for the task to end and returns its outcome. */
   public TaskOutcome outcome() {
     try {
-      return running.outcome().get(WAIT_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+      return checked(running.outcome().get(WAIT_LIMIT.toNanos(), TimeUnit.NANOSECONDS));
     } catch (TimeoutException e) {
       throw new AssertionError(
           "%s has not ended within %s; its log is %s".formatted(name, WAIT_LIMIT, log()), e);
@@ -163,6 +169,35 @@ public final class HarnessTask {
       Thread.currentThread().interrupt();
       throw new AssertionError("the wait for %s was interrupted".formatted(name), e);
     }
+  }
+
+  /** As on a node, a task fails if its outputs are not valid. */
+  private TaskOutcome checked(TaskOutcome outcome) {
+    try {
+      if (outcome instanceof TaskOutcome.Succeeded) {
+        var _ = outputFiles();
+      }
+      return outcome;
+    } catch (IllegalArgumentException e) {
+      return new TaskOutcome.Failed("[invalid-result] " + e.getMessage());
+    }
+  }
+
+  private Map<String, Path> outputFiles() {
+    try {
+      return folders.outputFiles();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Waits for the task to succeed and returns its output files by name, which last until the test
+   * ends.
+   */
+  public Map<String, Path> outputs() {
+    var _ = result();
+    return outputFiles();
   }
 
   /** Waits for the task to succeed and returns the result as text; fails the test otherwise. */

@@ -13,6 +13,7 @@ import io.mycelium.kit.harness.sample.Sample;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,16 @@ class HarnessInEachTierTest {
     assertThat(node.run("where", "")).isEqualTo("component-under-test@1.0.0#1 1.0.0");
     assertThat(node.run("echo", "{}")).isEqualTo("{}");
     assertThat(node.log()).contains("INFO ready");
+  }
+
+  @Test
+  void task_readsItsInputFiles_andLeavesOutputFiles() {
+    Map<String, Path> outputs =
+        node.submit("copy", "", Map.of("my/book", new byte[] {7})).outputs();
+
+    assertThat(outputs).containsOnlyKeys("copy");
+    assertThat(outputs.get("copy")).hasBinaryContent(new byte[] {7});
+    assertThat(node.submit("link", "").failureCode()).isEqualTo("invalid-result");
   }
 
   @Test

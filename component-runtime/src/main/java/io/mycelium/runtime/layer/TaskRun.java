@@ -3,11 +3,13 @@ package io.mycelium.runtime.layer;
 import io.mycelium.api.Component;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.FailureText;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.StatusText;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -124,6 +126,24 @@ final class TaskRun implements TaskContext, RunningTask {
   @Override
   public byte[] input() {
     return invocation.input().clone();
+  }
+
+  @Override
+  public synchronized Path inputs() {
+    return folders().inputs();
+  }
+
+  @Override
+  public synchronized Path outputs() {
+    return folders().outputs();
+  }
+
+  /** A folder that was created after the end would never be deleted. */
+  private AttemptFolders folders() {
+    if (ended || outcome.isDone()) {
+      throw new IllegalStateException(name() + " has ended, and its folders are deleted");
+    }
+    return invocation.folders();
   }
 
   @Override

@@ -56,6 +56,14 @@ public final class Sample implements Component {
         switch (task.operation()) {
           case "where" -> getClass().getClassLoader().getName() + " " + context().version();
           case "echo" -> new String(task.input(), UTF_8);
+          case "copy" ->
+              Files.copy(task.inputs().resolve("my/book"), task.outputs().resolve("copy"))
+                  .getFileName()
+                  .toString();
+          case "link" ->
+              Files.createSymbolicLink(task.outputs().resolve("link"), task.inputs())
+                  .getFileName()
+                  .toString();
           case "add" -> Long.toString(add());
           case "keep" ->
               Files.writeString(context().data().path().resolve("kept"), "kept")

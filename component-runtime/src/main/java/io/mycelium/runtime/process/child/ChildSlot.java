@@ -4,6 +4,7 @@ import io.mycelium.api.Component;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.api.Members;
 import io.mycelium.api.NotAvailableException.Facility;
+import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.HeldConfiguration;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
@@ -174,7 +175,8 @@ final class ChildSlot {
                   run.attempt(),
                   run.operation(),
                   run.input(),
-                  new ToTheNode(run.run())));
+                  new ToTheNode(run.run()),
+                  AttemptFolders.in(run.folder())));
       runs.put(run.run(), running);
       continuation.started(run.task(), run.attempt(), running);
       var _ =

@@ -363,7 +363,8 @@ final class ProcessSlot implements LoadedSlot {
             invocation.task(),
             invocation.attempt(),
             invocation.operation(),
-            invocation.input()));
+            invocation.input(),
+            invocation.folders().location().orElse(null)));
     return run;
   }
 

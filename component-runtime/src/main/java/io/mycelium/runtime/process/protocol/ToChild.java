@@ -13,6 +13,7 @@ import io.mycelium.runtime.services.ServiceCall;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** What a node says to the process of a slot. */
 public sealed interface ToChild {
@@ -40,7 +41,8 @@ public sealed interface ToChild {
   }
 
   /** Run an attempt under this number. */
-  record Run(long run, TaskId task, long attempt, String operation, byte[] input)
+  record Run(
+      long run, TaskId task, long attempt, String operation, byte[] input, @Nullable Path folder)
       implements ToChild {}
 
   /** Tell an attempt to stop. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The frames from the node to the process of a slot. */
 public final class ToChildCodec {
@@ -41,13 +42,20 @@ public final class ToChildCodec {
   public static ByteBuffer encode(ToChild frame) {
     return switch (frame) {
       case ToChild.Load load -> load(load).done();
-      case ToChild.Run(long run, TaskId task, long attempt, String operation, byte[] input) ->
+      case ToChild.Run(
+              long run,
+              TaskId task,
+              long attempt,
+              String operation,
+              byte[] input,
+              Path folder) ->
           new FrameWriter(RUN)
               .number(run)
               .text(task.value())
               .number(attempt)
               .text(operation)
               .bytes(input)
+              .text(folder == null ? "" : folder.toString())
               .done();
       case ToChild.Cancel(long run) -> new FrameWriter(CANCEL).number(run).done();
       case ToChild.Defer(long question, Version next) ->
@@ -89,7 +97,8 @@ public final class ToChildCodec {
                   new TaskId(in.text(TaskId.MAX_LENGTH)),
                   in.number(),
                   in.text(MAX_NAME_BYTES),
-                  in.bytes(TaskContext.MAX_INPUT_BYTES));
+                  in.bytes(TaskContext.MAX_INPUT_BYTES),
+                  pathOrNull(in));
           case CANCEL -> new ToChild.Cancel(in.number());
           case DEFER -> new ToChild.Defer(in.number(), Version.parse(in.text(Version.MAX_LENGTH)));
           case STOP -> new ToChild.Stop();
@@ -158,6 +167,11 @@ public final class ToChildCodec {
       jars.add(path(in));
     }
     return jars;
+  }
+
+  private static @Nullable Path pathOrNull(FrameReader in) {
+    Path path = path(in);
+    return path.toString().isEmpty() ? null : path;
   }
 
   private static Path path(FrameReader in) {

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 /** The frames from the process of a slot to its node. The node trusts none of them. */
 public final class ToNodeCodec {
   /** The version of the protocol; both sides are of one build, so there is no other. */
-  public static final int PROTOCOL = 6;
+  public static final int PROTOCOL = 7;
 
   private static final int HELLO = 1;
   private static final int LOADED = 2;

@@ -47,7 +47,8 @@ class FrameTest {
               Set.of(Facility.AUDIT),
               List.of(new Contract("acme.Clock", VersionRange.parse("1.2.0"))),
               List.of(new Contract("acme.Other", VersionRange.parse("[,2.0.0)")))),
-          new ToChild.Run(1, new TaskId("t"), 2, "search", new byte[] {5}),
+          new ToChild.Run(
+              1, new TaskId("t"), 2, "search", new byte[] {5}, Path.of("/attempts/t@2")),
           new ToChild.Cancel(1),
           new ToChild.Defer(3, Version.parse("2.0.0")),
           new ToChild.Stop(),
