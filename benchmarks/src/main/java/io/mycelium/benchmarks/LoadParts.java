@@ -174,7 +174,9 @@ final class LoadParts implements AutoCloseable {
     CompletableFuture<String> ended = new CompletableFuture<>();
     loaded
         .tasks()
-        .run(new TaskId("bench"), 1, EmptyBundle.OPERATION, new byte[0], new Ending(ended));
+        .run(
+            new SlotTasks.Call(new TaskId("bench"), 1, EmptyBundle.OPERATION, new byte[0]),
+            new Ending(ended));
     String outcome = ended.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     if (!outcome.isEmpty()) {
       throw new RunFailedException("the task did not succeed: " + outcome);

@@ -65,4 +65,9 @@ public interface LoadedSlot {
    * and nothing of it is left. Never completes for a slot that shares the JVM of the node.
    */
   CompletableFuture<String> died();
+
+  /** Whether its attempts can't change their input files, whatever they try. */
+  default boolean protectsInputs() {
+    return false;
+  }
 }

@@ -75,8 +75,18 @@ public record FleetView(
    * @param tasks an estimate of its tasks, of all components
    * @param inUse whether one of them runs the component, so that the bundle is there or on its way
    * @param hasRoom whether it takes one more task of the component
+   * @param inputBytes how much of the task's input files it has
    */
-  public record Usage(long tasks, boolean inUse, boolean hasRoom) {}
+  public record Usage(long tasks, boolean inUse, boolean hasRoom, long inputBytes) {
+    /** The load on a node that has none of the task's inputs. */
+    public Usage(long tasks, boolean inUse, boolean hasRoom) {
+      this(tasks, inUse, hasRoom, 0);
+    }
+
+    Usage having(long bytes) {
+      return new Usage(tasks, inUse, hasRoom, bytes);
+    }
+  }
 
   /** The same view, in which a start of a node that is known to have ended is unreachable. */
   FleetView without(TaskState.NodeStart ended) {

@@ -1,5 +1,12 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.file.StoredFile;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 /** The port through which tasks see the fleet. */
 public interface FleetViews {
   /** What is believed now; cheap, never blocks. */
@@ -9,6 +16,11 @@ public interface FleetViews {
    * Calls back on any thread after the view has changed, at most about once a second, until closed.
    */
   Subscription subscribe(Runnable changed);
+
+  /** Asks how many bytes of these files each node has. */
+  default CompletionStage<Map<NodeId, Long>> holders(List<StoredFile> files) {
+    return CompletableFuture.completedFuture(Map.of());
+  }
 
   /** Ends by being closed. */
   @FunctionalInterface

@@ -1,6 +1,7 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.actors.task.FleetView.ReleaseFacts;
@@ -8,6 +9,7 @@ import io.mycelium.actors.task.NetworkTask.Need;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.file.StoredFile;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +26,9 @@ public sealed interface Placement {
 
   /** The additional penalty for each MiB to download. */
   int MIB_PENALTY = 10;
+
+  /** Inputs that are smaller together are fetched faster than their holders are found. */
+  int MIN_WEIGHED_INPUT_BYTES = 1 << 20;
 
   /** The penalty per task on a node: four outweigh a small download, eight one of 100 MiB. */
   int TASK_PENALTY = 250;
@@ -129,7 +134,7 @@ public sealed interface Placement {
         && !lostOn.containsAll(nowhere.full())) {
       return nowhere;
     }
-    return best(task, fit, view, lostOn).orElse(nowhere);
+    return best(task, body.work(), fit, view, lostOn).orElse(nowhere);
   }
 
   /** A human-readable reason why a need has no release. */
@@ -143,18 +148,21 @@ public sealed interface Placement {
   }
 
   private static Optional<Placement> best(
-      TaskId task, List<Loads.Fit> fit, FleetView view, Set<NodeId> lostOn) {
+      TaskId task, Work work, List<Loads.Fit> fit, FleetView view, Set<NodeId> lostOn) {
     Set<String> lostIn =
         view.nodes().stream()
             .filter(node -> lostOn.contains(node.node()))
             .map(NodeFacts::zone)
             .collect(Collectors.toUnmodifiableSet());
+    long inputBytes = inputBytes(work);
     return fit.stream()
         .max(
             Comparator.<Loads.Fit, Boolean>comparing(is -> !lostOn.contains(is.node().node()))
                 .thenComparingLong(
                     is ->
-                        score(is) - (lostIn.contains(is.node().zone()) ? LOST_IN_ZONE_PENALTY : 0))
+                        score(is)
+                            + inputScore(is.usage().inputBytes(), inputBytes)
+                            - (lostIn.contains(is.node().zone()) ? LOST_IN_ZONE_PENALTY : 0))
                 .thenComparing(is -> preference(task, is.node().node())))
         .map(is -> new Here(is.node().node(), is.node().incarnation(), is.loads().besides()));
   }
@@ -230,6 +238,22 @@ public sealed interface Placement {
         + stepped(capacity.cpuIdle(), CPU_SCORE)
         - TASK_PENALTY * fit.usage().tasks()
         - (fit.usage().inUse() ? 0 : downloadPenalty(fit.node(), fit.loads().releases()));
+  }
+
+  /** Whether the task's inputs are large enough to prefer the nodes that have them. */
+  static boolean weighsInputs(Work work) {
+    return inputBytes(work) >= MIN_WEIGHED_INPUT_BYTES;
+  }
+
+  private static long inputBytes(Work work) {
+    return work.files().isEmpty()
+        ? 0
+        : TaskFile.contents(work.files()).stream().mapToLong(StoredFile::sizeBytes).sum();
+  }
+
+  /** Inputs on a node save what the download of bundles of their size would cost. */
+  private static long inputScore(long heldBytes, long allBytes) {
+    return DOWNLOAD_PENALTY * heldBytes / Math.max(1, allBytes) + MIB_PENALTY * (heldBytes >> 20);
   }
 
   private static long downloadPenalty(NodeFacts node, List<ReleaseFacts> releases) {

@@ -1,11 +1,14 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskDecisions.Submission;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the {@link TaskQueue} of the node up to date with one task. */
 final class QueueClient {
@@ -13,6 +16,10 @@ final class QueueClient {
   private final TaskQueue queue;
   private final FleetViews fleet;
   private final Runnable wake;
+  private boolean askedForHolders;
+
+  /** The bytes of the task's inputs on each node; null until they have answered. */
+  private volatile @Nullable Map<NodeId, Long> held;
 
   /** {@code wake} is called on any thread when there is room for the waiting task. */
   QueueClient(TaskId task, TaskPorts ports, Runnable wake) {
@@ -24,7 +31,33 @@ final class QueueClient {
 
   /** The fleet with the load on its nodes. */
   FleetView view() {
-    return fleet.current().with(queue.loadFor(task));
+    FleetView.Load load = queue.loadFor(task);
+    Map<NodeId, Long> bytes = held;
+    return fleet
+        .current()
+        .with(
+            bytes == null
+                ? load
+                : (node, component) ->
+                    load.on(node, component).having(bytes.getOrDefault(node, 0L)));
+  }
+
+  /** Whether placement has all it needs of the inputs; if not, the task is woken when it has. */
+  boolean knowsHolders(TaskState.Waiting waiting) {
+    Work work = waiting.order().body().work();
+    if (!askedForHolders && Placement.weighsInputs(work)) {
+      askedForHolders = true;
+      var _ =
+          fleet
+              .holders(TaskFile.contents(work.files()))
+              .exceptionally(_ -> Map.of())
+              .thenAccept(
+                  bytes -> {
+                    held = bytes;
+                    wake.run();
+                  });
+    }
+    return !askedForHolders || held != null;
   }
 
   /** Refuses a submission or retry that would have to wait in a full queue. */

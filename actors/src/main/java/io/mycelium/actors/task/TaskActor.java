@@ -13,7 +13,6 @@ import io.mycelium.actors.task.TaskReply.Refused;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -140,6 +139,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskCommand.Steer steer ->
           carry(state, Steering.steer(state, steer, queue.view()))
               .thenReply(steer.replyTo()::tell, this::described);
+      case TaskCommand.KeepLog(long attempt, var log, var replyTo) ->
+          (isArchived() || !TaskDecisions.lacksLog(state, attempt)
+                  ? Decision.<TaskEvent, TaskState>none()
+                  : Decision.<TaskEvent, TaskState>persist(new TaskEvent.LogKept(attempt, log)))
+              .thenReply(replyTo::tell, this::described);
       case TaskCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case TaskCommand.AwaitEnd(var replyTo) -> awaitEnd(state, replyTo);
       case TaskCommand.LeaseLost lost ->
@@ -357,11 +361,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     }
     if (report.attempt() != memory.attempt()) {
       List<TaskEvent> stale = TaskDecisions.stale(state, report);
-      List<TaskEvent> events = new ArrayList<>(TaskDecisions.logKept(state, report));
-      if (!stale.isEmpty() && refused.add(report.attempt())) {
-        events.addAll(stale);
-      }
-      return events.isEmpty() ? Decision.none() : Decision.persistAll(events);
+      return stale.isEmpty() || !refused.add(report.attempt())
+          ? Decision.none()
+          : Decision.persistAll(stale);
     }
     switch (report) {
       case RunnerReport.Progress progress -> memory.progress(progress);
@@ -369,15 +371,13 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case RunnerReport.Succeeded _, RunnerReport.Failed _ -> {}
       case RunnerReport.Cancelled _, RunnerReport.NotRunning _ -> {}
     }
-    List<TaskEvent> events = TaskDecisions.report(state, report, queue.view());
-    // A log alone changes nothing that has to be driven.
-    return events.size() == 1 && events.getFirst() instanceof TaskEvent.LogKept
-        ? Decision.persistAll(events)
-        : carry(state, events);
+    return carry(state, TaskDecisions.report(state, report, queue.view()));
   }
 
   private Decision<TaskEvent, TaskState> tryPlace(TaskState state) {
-    if (!(state instanceof TaskState.Waiting waiting) || !alarms.mayPlace()) {
+    if (!(state instanceof TaskState.Waiting waiting)
+        || !alarms.mayPlace()
+        || !queue.knowsHolders(waiting)) {
       return Decision.none();
     }
     Placement placement = TaskDecisions.placement(waiting, queue.view());

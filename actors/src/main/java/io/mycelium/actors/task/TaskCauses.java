@@ -18,6 +18,7 @@ final class TaskCauses {
       case TaskCommand.LeaseOutdated _ -> origin.withCommand("lease-outdated");
       case TaskCommand.FromInstance _ -> origin.withCommand("lease-reply");
       case TaskCommand.FromRunner _ -> origin.withCommand("runner-report");
+      case TaskCommand.KeepLog _ -> origin.withCommand("keep-log");
       case TaskCommand.TryPlace _ -> origin.withCommand("place");
       case TaskCommand.Tick _ -> origin.withCommand("tick");
       case TaskCommand.Describe _,

@@ -5,6 +5,7 @@ import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import java.util.List;
@@ -39,6 +40,9 @@ public sealed interface TaskCommand extends WireMessage {
       boolean now,
       ActorRef<TaskReply> replyTo)
       implements TaskCommand {}
+
+  /** Records the stored log of an attempt that has ended; repeatable, returns a description. */
+  record KeepLog(long attempt, TaskFile log, ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
   /** Asks for the task's status and the reasons for it. */
   record Describe(ActorRef<TaskReply> replyTo) implements TaskCommand {}

@@ -4,7 +4,6 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
-import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
 import java.time.Duration;
@@ -64,6 +63,9 @@ final class TaskDecisions {
     }
     TaskEvent submitted = new TaskEvent.Submitted(task, body, digest, cause.withTask(task));
     return switch (Placement.of(task, body, view, Set.of())) {
+      // The task first asks which nodes have its inputs.
+      case Placement.Here _ when Placement.weighsInputs(body.work()) ->
+          new Submission.New(List.of(submitted));
       case Placement.Here here -> new Submission.New(List.of(submitted, placed(1, here)));
       case Placement.Nowhere ignored -> new Submission.New(List.of(submitted));
       case Placement.NoRelease(String text) ->
@@ -264,21 +266,24 @@ final class TaskDecisions {
     };
   }
 
-  /** Records the log of an attempt that has ended without an outcome of the task, once. */
-  static List<TaskEvent> logKept(TaskState state, RunnerReport report) {
-    AttemptFiles files = report.files();
-    TaskFile log = files == null ? null : files.log();
-    return log != null
-            && state instanceof TaskState.Open open
-            && open.order().logs().stream().noneMatch(kept -> kept.attempt() == report.attempt())
-        ? List.of(new TaskEvent.LogKept(report.attempt(), log))
-        : List.of();
+  /** Whether the attempt is over, and no event names its log. */
+  static boolean lacksLog(TaskState state, long attempt) {
+    long last =
+        switch (state) {
+          case TaskState.Absent _ -> 0;
+          case TaskState.Waiting waiting -> waiting.attempt();
+          case TaskState.Attempting current -> current.attempt() - 1;
+          case TaskState.Ended ended -> ended.attempt();
+        };
+    return attempt <= last
+        && state instanceof TaskState.Known known
+        && known.order().logs().stream().noneMatch(kept -> kept.attempt() == attempt);
   }
 
-  /** Handles a runner's report; reports of any attempt but the running one add only a log. */
+  /** Handles a runner's report; reports of any attempt but the running one are ignored. */
   static List<TaskEvent> report(TaskState state, RunnerReport report, FleetView view) {
     if (!(state instanceof TaskState.Running running) || running.attempt() != report.attempt()) {
-      return logKept(state, report);
+      return List.of();
     }
     long attempt = running.attempt();
     AttemptFiles files = report.files();
@@ -293,10 +298,7 @@ final class TaskDecisions {
       case RunnerReport.Cancelled ignored when running.cancelling() ->
           List.of(new TaskEvent.Cancelled(attempt, "stopped on request", files));
       case RunnerReport.Cancelled ignored ->
-          Stream.concat(
-                  logKept(state, report).stream(),
-                  lostAndPlaced(state, attempt, "stopped by its node", view).stream())
-              .toList();
+          lostAndPlaced(state, attempt, "stopped by its node", view);
       case RunnerReport.NotRunning ignored ->
           lostAndPlaced(state, attempt, "unknown to the runner of its slot", view);
       case RunnerReport.Progress ignored -> List.of();

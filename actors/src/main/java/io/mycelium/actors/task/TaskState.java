@@ -322,6 +322,10 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
 
     @Override
     public TaskState after(TaskEvent event) {
+      if (event instanceof TaskEvent.LogKept log) {
+        return new Ended(
+            order.with(log), attempt, outcome, reason, result, suspicion, outputs, version);
+      }
       return event instanceof TaskEvent.Retried(long number, Cause cause)
               && number == attempt
               && outcome != Outcome.SUCCEEDED

@@ -60,7 +60,7 @@ public final class FakeSlots implements Slots {
     return new Loaded() {
       @Override
       public SlotTasks tasks() {
-        return (task, attempt, operation, input, listener) -> () -> {};
+        return (call, listener) -> () -> {};
       }
 
       @Override

@@ -1,12 +1,18 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.file.StoredFile;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A view of the fleet that changes when it is told to. */
 final class FakeFleet implements FleetViews {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile FleetView view;
+  final CompletableFuture<Map<NodeId, Long>> holders = new CompletableFuture<>();
 
   FakeFleet(FleetView view) {
     this.view = view;
@@ -20,6 +26,11 @@ final class FakeFleet implements FleetViews {
   @Override
   public FleetView current() {
     return view;
+  }
+
+  @Override
+  public CompletionStage<Map<NodeId, Long>> holders(List<StoredFile> files) {
+    return holders;
   }
 
   @Override

@@ -40,6 +40,7 @@ class TaskMessagesTest {
             new TaskCommand.Submit(Tasks.reading(Tasks.BOOK), CAUSE, replyTo),
             new TaskCommand.Cancel(CAUSE, replyTo),
             new TaskCommand.Describe(replyTo),
+            new TaskCommand.KeepLog(1, Tasks.LOG, replyTo),
             new TaskCommand.AwaitEnd(replyTo),
             new TaskCommand.Retry(CAUSE, replyTo),
             new TaskCommand.Move(node(1), CAUSE, replyTo),

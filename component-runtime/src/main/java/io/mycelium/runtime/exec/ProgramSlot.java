@@ -1,7 +1,6 @@
 package io.mycelium.runtime.exec;
 
 import io.mycelium.distribution.bundle.Program;
-import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
 import io.mycelium.runtime.RunningTask;
@@ -98,26 +97,16 @@ final class ProgramSlot implements LoadedSlot {
     if (unloading) {
       throw new RejectedExecutionException("slot %s unloads".formatted(name()));
     }
-    ProgramAttempt attempt = new ProgramAttempt(parts, withFolder(invocation));
+    ProgramAttempt attempt = new ProgramAttempt(parts, invocation);
     attempts.add(attempt);
     var _ = attempt.outcome().thenRun(() -> attempts.remove(attempt));
     attempt.enqueue();
     return attempt;
   }
 
-  /** An attempt that comes without a folder gets one in the slot's scratch folder. */
-  private TaskInvocation withFolder(TaskInvocation is) {
-    if (is.folders().location().isPresent()) {
-      return is;
-    }
-    Path root = parts.request().storage().scratch().resolve(is.task() + "-" + is.attempt());
-    return new TaskInvocation(
-        is.task(),
-        is.attempt(),
-        is.operation(),
-        is.input(),
-        is.listener(),
-        new AttemptFolders(root));
+  @Override
+  public boolean protectsInputs() {
+    return parts.sandbox() != null;
   }
 
   @Override

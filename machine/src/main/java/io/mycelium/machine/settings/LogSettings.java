@@ -13,7 +13,7 @@ import java.time.Duration;
 public record LogSettings(long attemptBytes, long totalBytes, Duration keep) {
   private static final String ATTEMPT = "mycelium.logs.max-attempt-size";
   private static final String TOTAL = "mycelium.logs.max-total-size";
-  private static final String KEEP = "mycelium.logs.keep";
+  private static final String KEEP = "mycelium.files.retention";
 
   /** Refuses values out of range. */
   public LogSettings {
@@ -32,7 +32,7 @@ public record LogSettings(long attemptBytes, long totalBytes, Duration keep) {
     }
   }
 
-  /** Reads {@code mycelium.logs}. */
+  /** Reads {@code mycelium.logs}, and the retention of all files. */
   public static LogSettings from(Config config) {
     return new LogSettings(
         config.getBytes(ATTEMPT), config.getBytes(TOTAL), config.getDuration(KEEP));

@@ -61,6 +61,11 @@ public record NodeFolders(Path root) {
     return root.resolve("attempt-logs");
   }
 
+  /** The private folders of running attempts. */
+  public Path attempts() {
+    return root.resolve("attempts");
+  }
+
   /** What the node thinks of its peers. */
   public Path reputation() {
     return root.resolve("reputation");

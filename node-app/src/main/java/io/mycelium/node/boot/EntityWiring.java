@@ -25,6 +25,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.machine.identity.FleetCertificates;
 import io.mycelium.node.api.actors.ResidentOrders;
@@ -57,7 +58,11 @@ final class EntityWiring {
 
   /** Starts the shard regions. */
   void start(
-      AgentPort agent, NodeIdentity identity, PublicKeySet root, ObservationSigner observations) {
+      AgentPort agent,
+      NodeIdentity identity,
+      PublicKeySet root,
+      ObservationSigner observations,
+      FileStore files) {
     ComponentRegistry registry = context.registry();
     ClusterReach reach = context.reach();
     PolicyCache policies = new PolicyCache(context.entities(), System::nanoTime);
@@ -75,7 +80,7 @@ final class EntityWiring {
             agent,
             registry,
             policies,
-            views,
+            new ViewsWithFiles(views, files, context.blocking()),
             root,
             new FleetCertificates(
                 new NodeCertificates(identity.fleet(), identity.authority()),

@@ -12,6 +12,7 @@ import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.cache.CacheScrubber;
 import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.distribution.file.FileDownloads;
@@ -22,6 +23,8 @@ import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.machine.settings.FileSettings;
 import io.mycelium.node.api.http.FileRoutes;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.attempt.AttemptStore;
+import io.mycelium.persistence.plugin.SystemStore;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -29,7 +32,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -44,6 +46,8 @@ final class FileWiring implements AutoCloseable {
   private final FileUploads uploads;
   private final FleetFiles files;
   private final FileKeeper keeper;
+  private final FileEventGate gate;
+  private final AttemptStore attempts;
 
   /** Opens the folder; {@code sources} connects to holders, and is not called before the start. */
   FileWiring(NodeContext context, NodeSetup setup, Function<List<NodeId>, Peers> sources) {
@@ -64,8 +68,12 @@ final class FileWiring implements AutoCloseable {
     this.downloads = new FileDownloads(folder, new SecureRandom(), System::nanoTime);
     this.uploads = new FileUploads(folder);
     this.files = new FleetFiles(peers, new FileFetcher(peers, downloads, sources));
-    this.keeper = new FileKeeper(files, uploads, limits, Optional::empty);
+    this.keeper =
+        new FileKeeper(
+            files, uploads, limits, new OpenTaskFiles(SystemStore.of(context.system()).reader()));
     folder.whenFull(keeper::makeRoom);
+    this.gate = new FileEventGate(() -> reach.get().members().stream().anyMatch(this::isTooOld));
+    this.attempts = new AttemptStore(context.folders().attempts(), files, gate);
   }
 
   private FileNodes nodes() {
@@ -107,6 +115,16 @@ final class FileWiring implements AutoCloseable {
   /** The fleet's files, for tasks and their logs. */
   FileStore store() {
     return files;
+  }
+
+  /** The files of this node's attempts. */
+  AttemptStore attempts() {
+    return attempts;
+  }
+
+  /** Lets attempts store files once this gate allows it. */
+  void admitBy(VersionGate fleet) {
+    gate.connect(fleet);
   }
 
   /** The files that the data plane offers. */

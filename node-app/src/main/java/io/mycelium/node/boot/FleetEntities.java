@@ -1,6 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.ClusterMembership;
@@ -34,6 +33,7 @@ import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentPorts;
+import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskObserver;
@@ -95,7 +95,7 @@ final class FleetEntities {
       AgentPort hands,
       ComponentRegistry registry,
       PolicyCache policies,
-      SporeFleetViews views,
+      FleetViews views,
       PublicKeySet root,
       FleetKeys keys,
       ObservationSigner witness,

@@ -20,6 +20,7 @@ import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Readiness;
+import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.node.api.FleetApi;
@@ -76,13 +77,17 @@ final class LiveNode implements AutoCloseable {
     EntityWiring entities = new EntityWiring(context, journal, features.taskMetrics());
     CapabilityWiring.start(
         context, features::confinement, features.ports().kubernetes().runtime()::capability);
-    entities.start(features.agent(), identity, setup.root(), observations);
+    entities.start(
+        features.agent(), identity, setup.root(), observations, features.files().store());
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
     RoleWiring.start(context, signer, setup.names());
     this.proof = new ProofWiring(context, setup, journal);
     LiveFleet.Parts parts = features.api(journal, setup, this::readiness, proof);
     FleetApi api =
         LiveFleet.api(parts, agent, proof.audit(), proof.proof(), features.ports().secrets());
+    features
+        .files()
+        .admitBy(new VersionGate(() -> api.queries().list(ResourceKind.NODES), setup.names()));
     SecurityWiring security = features.security();
     features.ports().start(api.commands(), security.pastTasks(api.queries()));
     RemoteWiring remote = new RemoteWiring(context, setup, parts, features, this::started);

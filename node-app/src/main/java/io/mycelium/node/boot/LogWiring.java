@@ -3,7 +3,10 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.file.FileStore;
 import io.mycelium.machine.settings.LogSettings;
+import io.mycelium.node.attempt.AttemptStore;
+import io.mycelium.node.attempt.LateLogs;
 import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.RelayedLogs;
 import java.time.Duration;
@@ -15,12 +18,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** Wires the logs of attempts: their folder, its upkeep, and the reading across nodes. */
 final class LogWiring {
   private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration STORE_INTERVAL = Duration.ofSeconds(2);
 
   private final NodeContext context;
   private final LogFolder folder;
   private final RelayedLogs sources;
 
-  LogWiring(NodeContext context) {
+  LogWiring(NodeContext context, FileStore files) {
     this.context = context;
     this.folder =
         new LogFolder(
@@ -29,13 +33,14 @@ final class LogWiring {
             InstantSource.system());
     this.sources =
         new RelayedLogs(
-            folder, new Relay(context.system(), context.reach()), InstantSource.system());
+            folder, files, new Relay(context.system(), context.reach()), InstantSource.system());
   }
 
   /** Starts the timers. */
-  void start() {
+  void start(AttemptStore store) {
+    LateLogs late = new LateLogs(store, context.entities());
     context.repeatBlocking("deleting old logs", UPKEEP_INTERVAL, folder::expire);
-    context.repeatBlocking("finishing logs", UPKEEP_INTERVAL, () -> folder.recover((_, _) -> true));
+    context.repeatBlocking("storing logs", STORE_INTERVAL, () -> folder.recover(late));
   }
 
   /** The port through which attempts write. */

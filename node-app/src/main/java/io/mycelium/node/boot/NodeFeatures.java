@@ -17,7 +17,7 @@ import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.MemoryOrders;
 import io.mycelium.node.api.actors.TaskBoard;
-import io.mycelium.node.log.LoggedSlots;
+import io.mycelium.node.attempt.AttemptSlots;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.node.metrics.Exposition;
 import io.mycelium.node.metrics.JournalProbe;
@@ -63,7 +63,7 @@ final class NodeFeatures implements AutoCloseable {
     LeaseWiring.start(context);
     this.releases = new FollowedReleases(context, setup.expulsion());
     this.files = new FileWiring(context, setup, this::sourcesOfFiles);
-    this.logs = new LogWiring(context);
+    this.logs = new LogWiring(context, files.store());
     this.runtime = new RuntimeWiring(context);
     this.agent = new AgentWiring(context, signer, runtime, releases);
     PeerEndpoints endpoints = new PeerEndpoints(context.system(), context.reach()::home);
@@ -93,7 +93,8 @@ final class NodeFeatures implements AutoCloseable {
             bundles,
             security.policed(
                 new TimedSlots(
-                    new LoggedSlots(runtime.slots(cache.cache(), facilities), logs.folder()),
+                    new AttemptSlots(
+                        runtime.slots(cache.cache(), facilities), files.attempts(), logs.folder()),
                     latencies,
                     System::nanoTime)),
             observations);
@@ -102,7 +103,7 @@ final class NodeFeatures implements AutoCloseable {
     cache.start(bundles);
     HealingWiring.start(context, bundles, dataPlane);
     runtime.start();
-    logs.start();
+    logs.start(files.attempts());
     security.start(runtime::memory);
     return started;
   }

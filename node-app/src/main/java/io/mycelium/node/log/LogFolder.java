@@ -1,7 +1,6 @@
 package io.mycelium.node.log;
 
 import io.mycelium.actors.agent.runner.AttemptLogs;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.AtomicFile;
@@ -66,11 +65,6 @@ public final class LogFolder implements AttemptLogs {
   }
 
   @Override
-  public Log open(Lease lease) {
-    return open(lease.holder());
-  }
-
-  /** Begins the log of an attempt. */
   public Log open(LeaseHolder attempt) {
     return new LogWriter(this, attempt, settings.attemptBytes(), clock);
   }
@@ -92,11 +86,11 @@ public final class LogFolder implements AttemptLogs {
     return Files.createDirectories(running.resolve(name(attempt)));
   }
 
-  /** Joins the segments of an attempt, and deletes them. */
+  /** Joins the segments of an attempt. Their empty folder stays as a note for {@link #recover}. */
   Optional<Path> end(LeaseHolder attempt) {
     try {
       Optional<Path> file = join(attempt);
-      deleteSegments(attempt);
+      emptyFolder(attempt);
       return file;
     } catch (IOException e) {
       LOG.warn("the log of {} stays in segments for now: {}", attempt, e.toString());
@@ -134,12 +128,15 @@ public final class LogFolder implements AttemptLogs {
     }
   }
 
-  private void deleteSegments(LeaseHolder attempt) throws IOException {
-    Path folder = running.resolve(name(attempt));
-    for (Path segment : list(folder)) {
+  private void emptyFolder(LeaseHolder attempt) throws IOException {
+    for (Path segment : list(running.resolve(name(attempt)))) {
       Files.deleteIfExists(segment);
     }
-    Files.deleteIfExists(folder);
+  }
+
+  private void deleteSegments(LeaseHolder attempt) throws IOException {
+    emptyFolder(attempt);
+    Files.deleteIfExists(running.resolve(name(attempt)));
   }
 
   private static List<Path> list(Path folder) throws IOException {
@@ -176,7 +173,8 @@ public final class LogFolder implements AttemptLogs {
   }
 
   /**
-   * Finishes the logs that a restart or a full disk has left in segments.
+   * Hands over each finished log once, also those that a restart or a full disk has left in
+   * segments.
    *
    * @param keep takes each finished file, and answers false to get it again from the next call
    */

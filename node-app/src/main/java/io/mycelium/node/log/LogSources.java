@@ -2,6 +2,7 @@ package io.mycelium.node.log;
 
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.file.StoredFile;
 import java.time.Instant;
 import java.util.Set;
 
@@ -21,6 +22,9 @@ public interface LogSources {
 
   /** Asks a node for its own log; {@code sizeBytes} is as in {@link LogFolder#read}. */
   Answer ask(NodeId node, LeaseHolder attempt, long sizeBytes, LogReader.Filter filter);
+
+  /** Reads a finished log from the fleet's files. */
+  Answer readCopy(StoredFile log, LogReader.Filter filter);
 
   /** The nodes that can be asked. */
   Set<NodeId> reachable();

@@ -4,14 +4,20 @@ import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileStore;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.StoredFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.api.Role;
+import io.mycelium.fleet.api.UnavailableException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the logs of other nodes through the relay of API requests, and serves this node's. */
-public record RelayedLogs(LogFolder folder, Relay relay, InstantSource clock)
+public record RelayedLogs(LogFolder folder, FileStore files, Relay relay, InstantSource clock)
     implements LogSources {
   /** The relayed route; it is no part of the HTTP API. */
   public static final String ROUTE = "GET attempt-log";
@@ -90,6 +96,20 @@ public record RelayedLogs(LogFolder folder, Relay relay, InstantSource clock)
   private static <T> T parse(String json, Class<T> type) {
     return Records.read(
         Json.readObject(json.getBytes(StandardCharsets.UTF_8), "a relayed message"), type);
+  }
+
+  @Override
+  public Answer readCopy(StoredFile log, LogReader.Filter filter) {
+    try {
+      return new Answer.Found(LogReader.read(List.of(files.fetch(log, Progress.NONE)), filter));
+    } catch (FileStoreException e) {
+      return switch (e.reason()) {
+        case ABSENT -> new Answer.Absent();
+        case UNAVAILABLE -> new Answer.Silent();
+        case NO_ROOM, INVALID, IO ->
+            throw new UnavailableException("the copy of a log can't be read: " + e.getMessage(), e);
+      };
+    }
   }
 
   @Override

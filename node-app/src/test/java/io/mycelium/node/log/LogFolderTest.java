@@ -141,6 +141,20 @@ final class LogFolderTest {
   }
 
   @Test
+  void recover_afterAnOrderlyEnd_offersTheLogOnce() {
+    List<LeaseHolder> offered = new ArrayList<>();
+    AttemptLogs.Log log = folder().open(ATTEMPT);
+    numbered(3).forEach(log::append);
+    assertThat(log.close()).isPresent();
+
+    folder().recover((attempt, _) -> offered.add(attempt));
+    folder().recover((attempt, _) -> offered.add(attempt));
+
+    assertThat(offered).containsExactly(ATTEMPT);
+    assertThat(texts()).isEqualTo(numbered(3));
+  }
+
+  @Test
   void recover_afterACrash_offersTheLogUntilItIsTaken() throws IOException {
     LogFolder crashed = folder();
     numbered(3).forEach(crashed.open(ATTEMPT)::append);
@@ -199,6 +213,6 @@ final class LogFolderTest {
     assertThatThrownBy(() -> new LogSettings(LIMIT, 10, Duration.ofDays(1)))
         .hasMessageContaining("mycelium.logs.max-total-size is 10 bytes");
     assertThatThrownBy(() -> new LogSettings(LIMIT, LIMIT, Duration.ZERO))
-        .hasMessageContaining("mycelium.logs.keep is 0 ms");
+        .hasMessageContaining("mycelium.files.retention is 0 ms");
   }
 }

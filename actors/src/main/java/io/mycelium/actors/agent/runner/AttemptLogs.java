@@ -1,14 +1,14 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The port through which a runner writes the logs of its attempts on this node. */
+/** The port through which the attempts on this node write their logs. */
 public interface AttemptLogs {
-  /** Begins the log of the lease's attempt. Touches no disk before the first line. */
-  Log open(Lease lease);
+  /** Begins the log of an attempt. Touches no disk before the first line. */
+  Log open(LeaseHolder attempt);
 
   /** How long a log is kept after its attempt has ended. */
   Duration retention();

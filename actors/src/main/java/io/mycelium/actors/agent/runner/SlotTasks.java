@@ -1,6 +1,12 @@
 package io.mycelium.actors.agent.runner;
 
+import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A loaded slot as its runner uses it. Calls return at once; the listener is called from any
@@ -8,7 +14,30 @@ import io.mycelium.api.TaskId;
  */
 public interface SlotTasks {
   /** Begins an attempt. Exactly one of the listener's three ends follows, also after a cancel. */
-  Running run(TaskId task, long attempt, String operation, byte[] input, Listener listener);
+  Running run(Call call, Listener listener);
+
+  /**
+   * One attempt to run.
+   *
+   * @param files its input files
+   * @param folder its private folder, in which those files are; null until it has one
+   */
+  record Call(
+      LeaseHolder holder,
+      String operation,
+      byte[] input,
+      List<TaskFile> files,
+      @Nullable Path folder) {
+    /** An attempt without files. */
+    public Call(TaskId task, long attempt, String operation, byte[] input) {
+      this(new LeaseHolder(task, attempt), operation, input, List.of(), null);
+    }
+
+    /** The same in a folder. */
+    public Call in(Path root) {
+      return new Call(holder, operation, input, files, root);
+    }
+  }
 
   /** An attempt that was begun. */
   interface Running {
@@ -26,6 +55,9 @@ public interface SlotTasks {
 
     /** A line of its log. */
     void log(String line);
+
+    /** It has left these files in the store; its end follows on the same thread. */
+    default void stored(AttemptFiles files) {}
 
     /** It ended well. */
     void succeeded(byte[] result);

@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent.runner;
 
+import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
@@ -208,10 +209,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     Objects.requireNonNull(live.get(holder))
         .runs(
             slot.run(
-                holder.task(),
-                holder.attempt(),
-                start.operation(),
-                start.input(),
+                new SlotTasks.Call(holder, start.operation(), start.input(), start.files(), null),
                 new Relay(getContext().getSelf(), holder)));
   }
 
@@ -295,7 +293,21 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   }
 
   /** Forwards the callbacks of an attempt to the runner as messages. */
-  private record Relay(ActorRef<Message> runner, LeaseHolder holder) implements SlotTasks.Listener {
+  private static final class Relay implements SlotTasks.Listener {
+    private final ActorRef<Message> runner;
+    private final LeaseHolder holder;
+    private @Nullable AttemptFiles files;
+
+    Relay(ActorRef<Message> runner, LeaseHolder holder) {
+      this.runner = runner;
+      this.holder = holder;
+    }
+
+    @Override
+    public void stored(AttemptFiles left) {
+      files = left;
+    }
+
     @Override
     public void progress(double fraction, String message) {
       say(new Say.Progress(fraction, message));
@@ -313,17 +325,17 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
     @Override
     public void succeeded(byte[] result) {
-      say(new Say.End(new RunnerReport.Succeeded(holder.task(), holder.attempt(), result)));
+      say(new Say.End(new RunnerReport.Succeeded(holder.task(), holder.attempt(), result, files)));
     }
 
     @Override
     public void failed(String reason) {
-      say(new Say.End(new RunnerReport.Failed(holder.task(), holder.attempt(), reason)));
+      say(new Say.End(new RunnerReport.Failed(holder.task(), holder.attempt(), reason, files)));
     }
 
     @Override
     public void cancelled() {
-      say(new Say.End(new RunnerReport.Cancelled(holder.task(), holder.attempt())));
+      say(new Say.End(new RunnerReport.Cancelled(holder.task(), holder.attempt(), files)));
     }
 
     private void say(Say say) {

@@ -4,7 +4,6 @@ import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.api.Component;
 import io.mycelium.api.NodeId;
-import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.FileTree;
 import io.mycelium.distribution.bundle.ConfidentialFiles;
@@ -19,6 +18,7 @@ import io.mycelium.distribution.cache.CachedBundle;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.VerificationException;
+import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.LoadRequest;
 import io.mycelium.runtime.LoadedSlot;
@@ -303,8 +303,7 @@ public final class RuntimeSlots implements Slots {
       return this::run;
     }
 
-    private SlotTasks.Running run(
-        TaskId task, long attempt, String operation, byte[] input, SlotTasks.Listener listener) {
+    private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
       TaskInvocation.Listener relay =
           new TaskInvocation.Listener() {
             @Override
@@ -324,7 +323,14 @@ public final class RuntimeSlots implements Slots {
           };
       try {
         RunningTask running =
-            component.run(new TaskInvocation(task, attempt, operation, input, relay));
+            component.run(
+                new TaskInvocation(
+                    call.holder().task(),
+                    call.holder().attempt(),
+                    call.operation(),
+                    call.input(),
+                    relay,
+                    AttemptFolders.in(call.folder())));
         var _ = running.outcome().thenAccept(outcome -> end(outcome, listener));
         return running::cancel;
       } catch (RejectedExecutionException | IllegalArgumentException e) {
@@ -349,6 +355,11 @@ public final class RuntimeSlots implements Slots {
     @Override
     public List<MemoryFigure> memory() {
       return component.memory();
+    }
+
+    @Override
+    public boolean protectsInputs() {
+      return component.protectsInputs();
     }
 
     @Override

@@ -63,6 +63,11 @@ public interface Slots {
       return IsolationPolicy.Choice.LAYER;
     }
 
+    /** Whether its attempts can't change their input files, whatever they try. */
+    default boolean protectsInputs() {
+      return false;
+    }
+
     /** Whether it has a say in when it is replaced. */
     default boolean mayDefer() {
       return false;

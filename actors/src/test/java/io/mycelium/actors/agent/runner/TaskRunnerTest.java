@@ -263,8 +263,8 @@ class TaskRunnerTest {
     final AtomicInteger started = new AtomicInteger();
 
     @Override
-    public Running run(
-        TaskId task, long attempt, String operation, byte[] input, Listener listener) {
+    public Running run(Call call, Listener listener) {
+      long attempt = call.holder().attempt();
       started.incrementAndGet();
       CompletableFuture<Boolean> cancel = new CompletableFuture<>();
       cancelled.put(attempt, cancel);

@@ -289,7 +289,8 @@ class RuntimeSlotsTest {
   void task_thatIsCancelled_endsAsCancelled() throws Exception {
     Slots.Loaded slot = slots().load(wanted("echo"));
     Ending ending = new Ending();
-    SlotTasks.Running running = slot.tasks().run(new TaskId("t"), 1, "wait", new byte[0], ending);
+    SlotTasks.Running running =
+        slot.tasks().run(new SlotTasks.Call(new TaskId("t"), 1, "wait", new byte[0]), ending);
     running.cancel();
     assertThat(ending.end.get(30, TimeUnit.SECONDS)).isEqualTo("cancelled");
     slot.unload(Duration.ofSeconds(30)).toCompletableFuture().get(60, TimeUnit.SECONDS);
@@ -389,7 +390,8 @@ class RuntimeSlotsTest {
 
   private static String run(Slots.Loaded slot, String operation) throws Exception {
     Ending ending = new Ending();
-    slot.tasks().run(new TaskId("t"), 1, operation, "hello".getBytes(UTF_8), ending);
+    slot.tasks()
+        .run(new SlotTasks.Call(new TaskId("t"), 1, operation, "hello".getBytes(UTF_8)), ending);
     return ending.end.get(30, TimeUnit.SECONDS);
   }
 

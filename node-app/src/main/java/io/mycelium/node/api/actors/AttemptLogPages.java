@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -83,12 +84,12 @@ final class AttemptLogPages {
     }
     long next = index(number, filter.after());
     boolean isSilent = answer instanceof Answer.Silent;
-    if (isSilent || (isExpired && filter.text().isEmpty())) {
+    if (isSilent || (attempt.copy() != null && filter.text().isEmpty())) {
       String text =
           isSilent
               ? "[the log of attempt %d can't be read: %s did not answer, and no other node has a copy]"
                   .formatted(number, names.get().nameOfId().getOrDefault(node, node))
-              : "[the log of attempt %d is no longer kept; see mycelium.logs.keep]"
+              : "[the log of attempt %d is no longer kept; see mycelium.files.retention]"
                   .formatted(number);
       items.add(
           Resource.of(
@@ -114,7 +115,13 @@ final class AttemptLogPages {
           .findFirst()
           .orElseGet(Answer.Absent::new);
     }
-    return ask(node, holder, -1, filter);
+    TaskFile copy = attempt.copy();
+    Answer own = ask(node, holder, copy == null ? -1 : copy.sizeBytes(), filter);
+    if (copy == null || own instanceof Answer.Found) {
+      return own;
+    }
+    Answer copied = sources.readCopy(copy.content(), filter);
+    return copied instanceof Answer.Absent ? own : copied;
   }
 
   private Answer ask(NodeId node, LeaseHolder attempt, long sizeBytes, LogReader.Filter filter) {

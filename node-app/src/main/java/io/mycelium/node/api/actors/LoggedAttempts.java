@@ -1,5 +1,7 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.NodeId;
@@ -19,8 +21,10 @@ final class LoggedAttempts implements Consumer<StoredRow> {
    *
    * @param node null if the task's events are archived
    * @param ended null while it runs, and if the task's events are archived
+   * @param copy its log among the fleet's files, if an event names it
    */
-  record Attempt(long number, @Nullable NodeId node, @Nullable Instant ended) {
+  record Attempt(
+      long number, @Nullable NodeId node, @Nullable Instant ended, @Nullable TaskFile copy) {
     boolean isRunning() {
       return node != null && ended == null;
     }
@@ -36,7 +40,7 @@ final class LoggedAttempts implements Consumer<StoredRow> {
   static LoggedAttempts archived(long count) {
     LoggedAttempts task = new LoggedAttempts();
     LongStream.rangeClosed(1, count)
-        .forEach(number -> task.attempts.put(number, new Attempt(number, null, null)));
+        .forEach(number -> task.attempts.put(number, new Attempt(number, null, null, null)));
     task.latest = count;
     task.known = true;
     task.ended = true;
@@ -50,26 +54,32 @@ final class LoggedAttempts implements Consumer<StoredRow> {
       case TaskEvent.Submitted _ -> known = true;
       case TaskEvent.Retried _ -> ended = false;
       case TaskEvent.Placed placed -> {
-        end(latest, time);
+        end(latest, time, null);
         latest = placed.attempt();
         placedOn = placed.node();
       }
       case TaskEvent.Running running ->
-          attempts.put(running.attempt(), new Attempt(running.attempt(), placedOn, null));
-      case TaskEvent.AttemptLost lost -> end(lost.attempt(), time);
-      case TaskEvent.Succeeded _, TaskEvent.Failed _, TaskEvent.Cancelled _ -> {
-        end(latest, time);
+          attempts.put(running.attempt(), new Attempt(running.attempt(), placedOn, null, null));
+      case TaskEvent.AttemptLost lost -> end(lost.attempt(), time, null);
+      case TaskEvent.LogKept kept -> end(kept.attempt(), time, kept.log());
+      case TaskEvent.Outcome outcome -> {
+        AttemptFiles files = outcome.files();
+        end(outcome.attempt(), time, files == null ? null : files.log());
         ended = true;
       }
       default -> {}
     }
   }
 
-  private void end(long number, Instant time) {
+  private void end(long number, Instant time, @Nullable TaskFile log) {
     attempts.computeIfPresent(
         number,
         (_, attempt) ->
-            new Attempt(number, attempt.node(), Objects.requireNonNullElse(attempt.ended(), time)));
+            new Attempt(
+                number,
+                attempt.node(),
+                Objects.requireNonNullElse(attempt.ended(), time),
+                log == null ? attempt.copy() : log));
   }
 
   /** The attempts that have run, by their numbers. */

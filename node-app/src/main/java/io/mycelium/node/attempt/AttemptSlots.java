@@ -1,23 +1,24 @@
-package io.mycelium.node.log;
+package io.mycelium.node.attempt;
 
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.IsolationPolicy;
 import io.mycelium.actors.agent.slot.Slots;
-import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.api.Version;
 import io.mycelium.runtime.memory.MemoryFigure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Writes the lines of the attempts in other slots to the node's folder of logs. */
-public record LoggedSlots(Slots slots, LogFolder folder) implements Slots {
+/** Gives the attempts in other slots their folder, their files and their log. */
+public record AttemptSlots(Slots slots, AttemptStore store, AttemptLogs logs) implements Slots {
   @Override
   public Loaded load(Wanted wanted) {
-    return new Slot(slots.load(wanted), folder);
+    return new Slot(slots.load(wanted), this, ConcurrentHashMap.newKeySet());
   }
 
   @Override
@@ -30,17 +31,17 @@ public record LoggedSlots(Slots slots, LogFolder folder) implements Slots {
     return slots.demand(wanted);
   }
 
-  private record Slot(Loaded slot, LogFolder folder) implements Loaded {
+  private record Slot(Loaded slot, AttemptSlots node, Set<StoredAttempt> open) implements Loaded {
     @Override
     public SlotTasks tasks() {
-      return (task, attempt, operation, input, listener) ->
-          slot.tasks()
-              .run(
-                  task,
-                  attempt,
-                  operation,
-                  input,
-                  new Listener(listener, folder.open(new LeaseHolder(task, attempt))));
+      return (call, listener) -> {
+        StoredAttempt attempt =
+            new StoredAttempt(
+                call, listener, node.store(), node.logs().open(call.holder()), open::remove);
+        open.add(attempt);
+        attempt.start(slot.tasks(), slot.protectsInputs());
+        return attempt;
+      };
     }
 
     @Override
@@ -75,7 +76,12 @@ public record LoggedSlots(Slots slots, LogFolder folder) implements Slots {
 
     @Override
     public CompletionStage<String> died() {
-      return slot.died();
+      return slot.died()
+          .thenApply(
+              reason -> {
+                open.forEach(StoredAttempt::reportFailureNow);
+                return reason;
+              });
     }
 
     @Override
@@ -86,42 +92,6 @@ public record LoggedSlots(Slots slots, LogFolder folder) implements Slots {
     @Override
     public CompletionStage<Proof> unload(Duration deadline) {
       return slot.unload(deadline);
-    }
-  }
-
-  private record Listener(SlotTasks.Listener runner, AttemptLogs.Log log)
-      implements SlotTasks.Listener {
-    @Override
-    public void progress(double fraction, String message) {
-      runner.progress(fraction, message);
-    }
-
-    @Override
-    public void status(String json) {
-      runner.status(json);
-    }
-
-    @Override
-    public void log(String line) {
-      log.append(line);
-    }
-
-    @Override
-    public void succeeded(byte[] result) {
-      var _ = log.close();
-      runner.succeeded(result);
-    }
-
-    @Override
-    public void failed(String reason) {
-      var _ = log.close();
-      runner.failed(reason);
-    }
-
-    @Override
-    public void cancelled() {
-      var _ = log.close();
-      runner.cancelled();
     }
   }
 }

@@ -1,0 +1,162 @@
+package io.mycelium.node.attempt;
+
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.FileTree;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileStore;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.runtime.AttemptFolders;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves files between the folders of attempts and the fleet's store. Blocks, until interrupted. */
+public final class AttemptStore {
+  private static final Logger LOG = LoggerFactory.getLogger(AttemptStore.class);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+  /** Hears how far a step is, from 0 to 1. */
+  @FunctionalInterface
+  interface Steps {
+    void progress(double fraction, String message);
+  }
+
+  private final Path root;
+  private final FileStore files;
+  private final Runnable gate;
+
+  /**
+   * Deletes the folders that a crash has left below {@code root}.
+   *
+   * @param gate throws a {@link FileStoreException} while some node can't read events with files
+   */
+  public AttemptStore(Path root, FileStore files, Runnable gate) {
+    this.root = root;
+    this.files = files;
+    this.gate = gate;
+    delete(root);
+  }
+
+  Path folderOf(LeaseHolder attempt) {
+    return root.resolve(attempt.task() + "@" + attempt.attempt());
+  }
+
+  static void delete(Path folder) {
+    try {
+      FileTree.delete(folder);
+    } catch (IOException e) {
+      LOG.warn("{} stays until the next start: {}", folder, e.toString());
+    }
+  }
+
+  /**
+   * Puts the inputs into a folder, and waits for nodes that may have them.
+   *
+   * @param link whether the attempt may get the store's own files, because it can't change them
+   */
+  void stage(List<TaskFile> inputs, AttemptFolders folders, boolean link, Steps steps) {
+    for (int i = 0; i < inputs.size(); i++) {
+      TaskFile input = inputs.get(i);
+      String step = "fetching input %d of %d".formatted(i + 1, inputs.size());
+      steps.progress(0, step);
+      Progress bytes =
+          (done, all) ->
+              steps.progress(0, "%s: %d of %d MiB".formatted(step, done >> 20, all >> 20));
+      patiently(
+          () -> place(files.fetch(input.content(), bytes), folders, input.name(), link),
+          why -> steps.progress(0, step + ": " + why));
+    }
+    steps.progress(0, "");
+  }
+
+  private static void place(Path stored, AttemptFolders folders, String name, boolean link) {
+    try {
+      Path target = folders.input(name);
+      if (!link || !linked(target, stored)) {
+        Files.copy(stored, target);
+      }
+      Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("r--r--r--"));
+    } catch (IOException | UncheckedIOException e) {
+      throw FileStoreException.io("write the input '%s'".formatted(name), e);
+    }
+  }
+
+  /** A link fails across file systems, and when a file has too many. */
+  private static boolean linked(Path target, Path stored) throws IOException {
+    try {
+      Files.createLink(target, stored);
+      return true;
+    } catch (FileSystemException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Stores the outputs on two nodes.
+   *
+   * @param wait whether to wait for nodes that do not answer
+   * @throws IllegalArgumentException if the folder has something that can't be an output
+   */
+  List<TaskFile> collect(AttemptFolders folders, boolean wait, Steps steps) {
+    SortedMap<String, Path> found;
+    try {
+      found = folders.outputFiles();
+    } catch (IOException e) {
+      throw FileStoreException.io("read the output folder", e);
+    }
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    Consumer<Runnable> run =
+        wait
+            ? step -> patiently(step, why -> steps.progress(1, "storing the outputs: " + why))
+            : Runnable::run;
+    run.accept(gate);
+    List<TaskFile> outputs = new ArrayList<>();
+    found.forEach(
+        (name, file) -> {
+          steps.progress(1, "storing output %d of %d".formatted(outputs.size() + 1, found.size()));
+          outputs.add(TaskFile.of(name, files.add(file)));
+        });
+    steps.progress(1, "copying the outputs to a second node");
+    run.accept(() -> files.keep(TaskFile.contents(outputs)));
+    return outputs;
+  }
+
+  /** Stores a finished log on two nodes. */
+  TaskFile keepLog(Path log) {
+    gate.run();
+    StoredFile stored = files.add(log);
+    files.keep(List.of(stored));
+    return TaskFile.of("log", stored);
+  }
+
+  private static void patiently(Runnable step, Consumer<String> waits) {
+    while (true) {
+      try {
+        step.run();
+        return;
+      } catch (FileStoreException e) {
+        if (e.reason() != FileStoreException.Reason.UNAVAILABLE
+            || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        waits.accept("waits, because " + e.getMessage());
+        Deadline.pauseUnlessInterrupted(RETRY_AFTER);
+      }
+    }
+  }
+}

@@ -1,0 +1,240 @@
+package io.mycelium.node.attempt;
+
+import io.mycelium.actors.agent.runner.AttemptLogs;
+import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.TaskOutcome;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt between its runner and its slot, from the fetch of its inputs to its stored files.
+ */
+final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredAttempt.class);
+
+  /** An outcome waits no longer for its log, which {@link LateLogs} then records. */
+  private static final Duration LOG_LIMIT = Duration.ofSeconds(5);
+
+  /** Inherits nothing, because the caller may be a component's thread with its class loader. */
+  private static final ThreadFactory THREADS =
+      Thread.ofVirtual().name("attempt-files").inheritInheritableThreadLocals(false).factory();
+
+  private final SlotTasks.Call call;
+  private final SlotTasks.Listener runner;
+  private final AttemptStore store;
+  private final AttemptLogs.Log log;
+  private final Consumer<StoredAttempt> reported;
+  private final Path folder;
+
+  private SlotTasks.Running running = () -> {};
+  private boolean cancelled;
+  private boolean ended;
+
+  /** The thread that moves inputs or outputs, which a cancellation interrupts. */
+  private @Nullable Thread mover;
+
+  private volatile @Nullable TaskOutcome outcome;
+
+  StoredAttempt(
+      SlotTasks.Call call,
+      SlotTasks.Listener runner,
+      AttemptStore store,
+      AttemptLogs.Log log,
+      Consumer<StoredAttempt> reported) {
+    this.call = call;
+    this.runner = runner;
+    this.store = store;
+    this.log = log;
+    this.reported = reported;
+    this.folder = store.folderOf(call.holder());
+  }
+
+  /** Returns at once; {@code link} is as in {@link AttemptStore#stage}. */
+  void start(SlotTasks slot, boolean link) {
+    if (call.files().isEmpty()) {
+      run(slot);
+    } else {
+      THREADS.newThread(() -> stageAndRun(slot, link)).start();
+    }
+  }
+
+  private void stageAndRun(SlotTasks slot, boolean link) {
+    try {
+      interruptibly(
+          () -> store.stage(call.files(), new AttemptFolders(folder), link, runner::progress));
+      if (isCancelled()) {
+        cancelled();
+      } else {
+        run(slot);
+      }
+    } catch (RuntimeException e) {
+      end(
+          isCancelled()
+              ? new TaskOutcome.Cancelled()
+              : new TaskOutcome.Failed("[inputs-unavailable] " + e.getMessage()));
+    }
+  }
+
+  private void run(SlotTasks slot) {
+    SlotTasks.Running begun = slot.run(call.in(folder), this);
+    synchronized (this) {
+      running = begun;
+    }
+    if (isCancelled()) {
+      begun.cancel();
+    }
+  }
+
+  private void interruptibly(Runnable step) {
+    synchronized (this) {
+      mover = Thread.currentThread();
+      if (cancelled) {
+        mover.interrupt();
+      }
+    }
+    try {
+      step.run();
+    } finally {
+      synchronized (this) {
+        mover = null;
+      }
+      Thread.interrupted();
+    }
+  }
+
+  private synchronized boolean isCancelled() {
+    return cancelled;
+  }
+
+  @Override
+  public void cancel() {
+    SlotTasks.Running begun;
+    synchronized (this) {
+      cancelled = true;
+      begun = running;
+      if (mover != null) {
+        mover.interrupt();
+      }
+    }
+    begun.cancel();
+  }
+
+  @Override
+  public void progress(double fraction, String message) {
+    runner.progress(fraction, message);
+  }
+
+  @Override
+  public void status(String json) {
+    runner.status(json);
+  }
+
+  @Override
+  public void log(String line) {
+    log.append(line);
+  }
+
+  @Override
+  public void succeeded(byte[] result) {
+    end(new TaskOutcome.Succeeded(result));
+  }
+
+  @Override
+  public void failed(String reason) {
+    end(new TaskOutcome.Failed(reason));
+  }
+
+  @Override
+  public void cancelled() {
+    end(new TaskOutcome.Cancelled());
+  }
+
+  private void end(TaskOutcome how) {
+    outcome = how;
+    if (log.isEmpty() && !new AttemptFolders(folder).exist()) {
+      var _ = log.close();
+      report(how, List.of(), null);
+    } else {
+      THREADS.newThread(() -> storeAndReport(how)).start();
+    }
+  }
+
+  private void storeAndReport(TaskOutcome how) {
+    CompletableFuture<Optional<TaskFile>> kept =
+        CompletableFuture.supplyAsync(this::keepLog, Thread::startVirtualThread)
+            .completeOnTimeout(Optional.empty(), LOG_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    List<TaskFile> outputs = new ArrayList<>();
+    TaskOutcome result = how;
+    try {
+      if (!(how instanceof TaskOutcome.Cancelled)) {
+        boolean wait = how instanceof TaskOutcome.Succeeded;
+        interruptibly(
+            () ->
+                outputs.addAll(store.collect(new AttemptFolders(folder), wait, runner::progress)));
+      }
+    } catch (RuntimeException e) {
+      result = withoutOutputs(how, e);
+    }
+    report(result, outputs, kept.join().orElse(null));
+    AttemptStore.delete(folder);
+  }
+
+  private TaskOutcome withoutOutputs(TaskOutcome how, RuntimeException failure) {
+    if (how instanceof TaskOutcome.Failed(String reason)) {
+      return new TaskOutcome.Failed(
+          reason + "; its outputs are not stored: " + failure.getMessage());
+    }
+    String code =
+        failure instanceof IllegalArgumentException ? "invalid-result" : "outputs-not-stored";
+    return isCancelled()
+        ? new TaskOutcome.Cancelled()
+        : new TaskOutcome.Failed("[%s] %s".formatted(code, failure.getMessage()));
+  }
+
+  private Optional<TaskFile> keepLog() {
+    try {
+      return log.close().map(store::keepLog);
+    } catch (RuntimeException e) {
+      LOG.debug("the log of {} is stored later", call.holder(), e);
+      return Optional.empty();
+    }
+  }
+
+  /** The slot has died, and its runner stops next: a failure can't wait for its files. */
+  void reportFailureNow() {
+    if (outcome instanceof TaskOutcome.Failed failed) {
+      report(failed, List.of(), null);
+    }
+  }
+
+  /** Holds the lock to its end, so that no caller returns before the runner was told. */
+  private synchronized void report(
+      TaskOutcome how, List<TaskFile> outputs, @Nullable TaskFile keptLog) {
+    if (ended) {
+      return;
+    }
+    ended = true;
+    if (!outputs.isEmpty() || keptLog != null) {
+      runner.stored(new AttemptFiles(outputs, keptLog));
+    }
+    switch (how) {
+      case TaskOutcome.Succeeded(byte[] result) -> runner.succeeded(result);
+      case TaskOutcome.Failed(String reason) -> runner.failed(reason);
+      case TaskOutcome.Cancelled() -> runner.cancelled();
+    }
+    reported.accept(this);
+  }
+}

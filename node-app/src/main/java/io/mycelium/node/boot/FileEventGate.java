@@ -1,0 +1,43 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.api.Version;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.fleet.api.Outcome;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Fails while some node can't read events that name files. Blocks until it has passed once. */
+final class FileEventGate implements Runnable {
+  private static final Version SINCE = Version.parse("0.2.0");
+
+  private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
+  private final BooleanSupplier hasOldMember;
+  private volatile boolean passed;
+
+  FileEventGate(BooleanSupplier hasOldMember) {
+    this.hasOldMember = hasOldMember;
+  }
+
+  /** Hands over the fleet's gate, which is made after the node's features. */
+  void connect(VersionGate fleet) {
+    gate.complete(fleet);
+  }
+
+  @Override
+  public void run() {
+    if (passed && !hasOldMember.getAsBoolean()) {
+      return;
+    }
+    Optional<Outcome.Refused> refusal = gate.join().refusal("an output file", SINCE);
+    passed = refusal.isEmpty();
+    if (refusal.isPresent()) {
+      throw new FileStoreException(
+          refusal.get().reason() == Outcome.Reason.UNAVAILABLE
+              ? FileStoreException.Reason.UNAVAILABLE
+              : FileStoreException.Reason.INVALID,
+          refusal.get().message());
+    }
+  }
+}
