@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Finds the tasks whose events name a file, and says where the file came from. */
 final class FileTrail {
@@ -82,7 +81,8 @@ final class FileTrail {
       return List.of(kept.log());
     }
     AttemptFiles files = event instanceof TaskEvent.Outcome end ? end.files() : null;
-    return files == null ? List.of() : Stream.ofNullable(files.log()).toList();
+    TaskFile log = files == null ? null : files.log();
+    return log == null ? List.of() : List.of(log);
   }
 
   private void read(Envelope envelope) {
