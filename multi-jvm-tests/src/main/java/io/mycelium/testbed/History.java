@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * <ul>
  *   <li>The attempts of a task are 1, 2, 3, …, and each begins after the one before was lost.
  *   <li>A task has one outcome at most, of its last attempt, which was not lost before. A retry
- *       clears a failure or cancellation.
+ *       clears a failure or cancellation; otherwise only a log may follow.
  *   <li>A task runs under leases that were granted to that attempt.
  *   <li>The leases of one attempt are never alive on two nodes.
  *   <li>The generations of an instance and the incarnations of a node only grow.
@@ -24,6 +24,7 @@ import java.util.TreeSet;
 public final class History {
   private static final Set<String> OUTCOMES =
       Set.of("task.succeeded", "task.failed", "task.cancelled");
+  private static final Set<String> AFTER_OUTCOME = Set.of("task.submitted", "task.log-kept");
   private static final Set<String> LEASE_ENDS =
       Set.of(
           "component.lease-released",
@@ -80,7 +81,7 @@ public final class History {
       task.outcome = "";
       task.open = false;
     }
-    if (!task.outcome.isEmpty() && !event.type().equals("task.submitted")) {
+    if (!task.outcome.isEmpty() && !AFTER_OUTCOME.contains(event.type())) {
       tell(event, "comes after the outcome " + task.outcome);
     }
     switch (event.type()) {
