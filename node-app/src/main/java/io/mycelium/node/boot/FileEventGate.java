@@ -4,6 +4,8 @@ import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.file.FileStoreException;
 import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.persistence.JournalUnavailableException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -30,7 +32,7 @@ final class FileEventGate implements Runnable {
     if (passed && !hasOldMember.getAsBoolean()) {
       return;
     }
-    Optional<Outcome.Refused> refusal = gate.join().refusal("an output file", SINCE);
+    Optional<Outcome.Refused> refusal = refusal();
     passed = refusal.isEmpty();
     if (refusal.isPresent()) {
       throw new FileStoreException(
@@ -38,6 +40,15 @@ final class FileEventGate implements Runnable {
               ? FileStoreException.Reason.UNAVAILABLE
               : FileStoreException.Reason.INVALID,
           refusal.get().message());
+    }
+  }
+
+  private Optional<Outcome.Refused> refusal() {
+    try {
+      return gate.join().refusal("storing an output or a log", SINCE);
+    } catch (UnavailableException | JournalUnavailableException e) {
+      return Optional.of(
+          new Outcome.Refused(Outcome.Reason.UNAVAILABLE, String.valueOf(e.getMessage())));
     }
   }
 }
