@@ -80,7 +80,7 @@ final class FileOptions {
             TerminalText.line(fetch(client, outputs, new OutputFolder(folder, overwrite), err)));
       } catch (RefusedException e) {
         throw new RefusedException(
-            "%s. The task is %s and need not run again; its outputs are fetched by: %s --output-dir %s"
+            "%s. The task has ended (%s), and the fleet keeps its outputs. To fetch them: %s --output-dir %s"
                 .formatted(
                     e.getMessage(), task.state(), command, FleetOptions.word(folder.toString())),
             e);
