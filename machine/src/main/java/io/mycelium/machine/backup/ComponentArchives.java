@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import java.util.zip.ZipOutputStream;
 
 /**
  * The files of one component on one node, as a zip file. After a restore it waits outside the
@@ -87,18 +86,8 @@ public final class ComponentArchives {
   }
 
   /** Packs the regular files of a folder, without the folders of backups and restores in it. */
-  static void pack(Path folder, Path archive) throws IOException {
-    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive));
-        Stream<Path> all = Files.walk(folder.toRealPath())) {
-      Path root = folder.toRealPath();
-      for (Path file : all.filter(ComponentArchives::isFile).toList()) {
-        String name = root.relativize(file).toString();
-        if (!name.startsWith(BACKUP + "/") && !name.startsWith(RESTORED)) {
-          zip.putNextEntry(new ZipEntry(name));
-          Files.copy(file, zip);
-        }
-      }
-    }
+  static void pack(DataFolder folder, Path archive) throws IOException {
+    folder.pack(name -> !name.startsWith(BACKUP + "/") && !name.startsWith(RESTORED), archive);
   }
 
   static boolean isFile(Path file) {

@@ -105,13 +105,15 @@ public final class ComponentBackup implements Closeable {
       }
       for (Path data : list(ComponentArchives.data(fleet, node))) {
         Instance instance = new Instance(node, String.valueOf(data.getFileName()));
-        if (!Files.isDirectory(data.resolve(BACKUP))) {
+        DataFolder offered = new DataFolder(data, BACKUP);
+        if (!offered.exists()) {
           collectWithoutOperation(instance, data);
         } else if (nodes.isRunning(node)) {
-          empty(data.resolve(BACKUP));
-          running.add(instance);
+          if (empty(instance, offered)) {
+            running.add(instance);
+          }
         } else {
-          pack(instance, data);
+          pack(instance, new DataFolder(data, "."));
           if (nodes.isRunning(node)) {
             leaveOut(instance, "the node has started meanwhile; repeat the backup");
           }
@@ -120,14 +122,15 @@ public final class ComponentBackup implements Closeable {
     }
     Map<Instance, String> failures = running.isEmpty() ? Map.of() : nodes.runOperation(running);
     for (Instance instance : running) {
-      Path folder =
-          ComponentArchives.data(fleet, instance.node())
-              .resolve(instance.component())
-              .resolve(BACKUP);
+      DataFolder folder =
+          new DataFolder(
+              ComponentArchives.data(fleet, instance.node()).resolve(instance.component()), BACKUP);
       String failure = failures.get(instance);
       if (failure == null) {
         pack(instance, folder);
-        empty(folder);
+        if (folder.exists()) {
+          var _ = empty(instance, folder);
+        }
       } else {
         leaveOut(instance, failure + "; repeat the backup, if need be with the node stopped");
       }
@@ -138,9 +141,10 @@ public final class ComponentBackup implements Closeable {
   }
 
   private void collectWithoutOperation(Instance instance, Path data) throws IOException {
-    if (Files.isDirectory(data.resolve(RESTORED))) {
+    DataFolder restored = new DataFolder(data, RESTORED);
+    if (restored.exists()) {
       // The component has not run since the restore.
-      pack(instance, data.resolve(RESTORED));
+      pack(instance, restored);
     } else if (Files.notExists(archive(instance)) && hasFiles(data)) {
       leaveOut(instance, "the version that ran last offers no backup");
     }
@@ -155,10 +159,10 @@ public final class ComponentBackup implements Closeable {
     }
   }
 
-  private void pack(Instance instance, Path folder) throws IOException {
+  private void pack(Instance instance, DataFolder folder) throws IOException {
     try {
       ComponentArchives.pack(folder, archive(instance));
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException e) {
       leaveOut(
           instance, "they can't be copied (%s); correct that and repeat the backup".formatted(e));
     }
@@ -178,9 +182,15 @@ public final class ComponentBackup implements Closeable {
     return folder.resolve(instance.component() + SUFFIX);
   }
 
-  private static void empty(Path folder) throws IOException {
-    for (Path each : list(folder)) {
-      FileTree.delete(each);
+  private boolean empty(Instance instance, DataFolder folder) throws IOException {
+    try {
+      folder.empty();
+      return true;
+    } catch (IOException e) {
+      leaveOut(
+          instance,
+          "%s can't be emptied (%s); correct that and repeat the backup".formatted(BACKUP, e));
+      return false;
     }
   }
 

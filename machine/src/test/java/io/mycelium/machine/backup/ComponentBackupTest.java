@@ -53,7 +53,7 @@ final class ComponentBackupTest {
       List<String> leftOut = components.collect(new FakeNodes(fleet));
       String held = "with the files of acme.good on node-1, node-2";
       assertThat(FleetBackup.ofStopped(fleet.root(), file, _ -> {})).endsWith(held);
-      assertThat(FleetRestore.into(file, temp.resolve(name), _ -> {})).endsWith(held);
+      assertThat(FleetRestore.into(file, temp.resolve(name), _ -> {})).contains(held);
       return leftOut;
     }
   }
@@ -86,5 +86,45 @@ final class ComponentBackupTest {
     Path atRest = restored.node("node-2").resolve("data/acme.good/mycelium-restored");
     assertThat(atRest.toFile().list()).containsExactly("folder");
     assertThat(atRest.resolve("folder/state")).hasContent("at rest");
+  }
+
+  @Test
+  void links_inADataDirectory_areNeverFollowed() throws Exception {
+    FleetDirectory fleet = FleetDirectory.openOrFound(temp.resolve("fleet"), CLOCK, RANDOM);
+    fleet.admit("node-1", CLOCK, RANDOM);
+    write(fleet, "node-1/outside/kept", "not the component's");
+    Path outside = fleet.node("node-1").resolve("outside");
+    Path data = ComponentArchives.data(fleet, "node-1");
+    for (String link : List.of("a/mycelium-backup", "b/mycelium-restored", "c/mycelium-backup/x")) {
+      Files.createDirectories(data.resolve(link).resolveSibling(""));
+      Files.createSymbolicLink(data.resolve(link), outside);
+    }
+    ComponentBackup.Nodes swapping =
+        new ComponentBackup.Nodes() {
+          @Override
+          public boolean isRunning(String node) {
+            return true;
+          }
+
+          @Override
+          public Map<Instance, String> runOperation(List<Instance> instances) {
+            try {
+              Files.delete(data.resolve("c/mycelium-backup"));
+              Files.createSymbolicLink(data.resolve("c/mycelium-backup"), outside);
+              return Map.of();
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          }
+        };
+
+    try (ComponentBackup components = new ComponentBackup(fleet)) {
+      assertThat(components.collect(swapping))
+          .singleElement()
+          .asString()
+          .contains("the files of c: they can't be copied");
+      assertThat(ComponentBackup.collected(fleet)).isEmpty();
+    }
+    assertThat(outside.resolve("kept")).exists();
   }
 }
