@@ -26,11 +26,11 @@ final class AttemptFilesEndToEnd {
   private static final String SCRIPT =
       """
       cd "$MYCELIUM_OUTPUTS"
-      echo "$1 begins" >&2
+      echo "$1 begins in $MYCELIUM_TASK" >&2
       case $1 in
         copy) cp -R "$MYCELIUM_INPUTS"/. . ;;
         change) for file in "$MYCELIUM_INPUTS"/*; do chmod u+w "$file"; echo more >> "$file"; done; true ;;
-        print) seq 30000 ;;
+        print) echo "$MYCELIUM_TASK"; seq 30000 ;;
         link) ln -s "$TMPDIR" link ;;
         pipe) mkfifo pipe ;;
         many) touch $(seq 1001) ;;
@@ -141,8 +141,8 @@ final class AttemptFilesEndToEnd {
   void javaComponent_inEachTier_readsAndWritesFiles() throws IOException {
     Path note = random("note", 200);
 
-    assertThat(run("layer", "copy", note).resolve("copy")).hasSameBinaryContentAs(note);
-    assertThat(run("process", "copy", note).resolve("copy")).hasSameBinaryContentAs(note);
+    assertThat(run("layer", "nothing", note).resolve("copy")).hasSameBinaryContentAs(note);
+    assertThat(run("process", "nothing", note).resolve("copy")).hasSameBinaryContentAs(note);
   }
 
   @Test
@@ -161,7 +161,7 @@ final class AttemptFilesEndToEnd {
     try {
       Path results = fleet.work().resolve("printed");
       verbs.done("task", "output", task, "--output-dir", results.toString());
-      assertThat(Files.readAllLines(results.resolve("stdout"))).hasSize(30_000).endsWith("30000");
+      assertThat(Files.readAllLines(results.resolve("stdout"))).hasSize(30_001).endsWith("30000");
       assertThat(verbs.done("task", "logs", task)).contains("print begins");
       assertThat(foldersOf(victim)).contains(cut + "@1");
     } finally {

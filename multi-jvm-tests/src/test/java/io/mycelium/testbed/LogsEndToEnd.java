@@ -26,7 +26,7 @@ final class LogsEndToEnd {
           String operation = t.operation();
           int lines = Integer.parseInt(operation.replaceAll("[a-z]", ""));
           for (int i = 1; i <= lines; i++) t.log("line " + i + " of " + t.task() + "/" + t.attempt());
-          if (operation.startsWith("halt")) Runtime.getRuntime().halt(3);
+          // ending
           if (operation.startsWith("stay") && t.attempt() == 1) {
             t.progress(0.5, "logged");
             t.awaitCancelled(java.time.Duration.ofMinutes(5));
@@ -47,8 +47,10 @@ final class LogsEndToEnd {
 
   @BeforeAll
   static void publish() {
+    String halts = "if (operation.startsWith(\"halt\")) Runtime.getRuntime().halt(3);";
     new WrittenComponent("talker", "1.0.0", TALKER, "", "", "").publish(FLEET.fleet());
-    new WrittenComponent("apart", "1.0.0", TALKER, "", "", "", true).publish(FLEET.fleet());
+    new WrittenComponent("apart", "1.0.0", TALKER.replace("// ending", halts), "", "", "", true)
+        .publish(FLEET.fleet());
   }
 
   private static List<String> lines(String attempt, int from, int to) {
