@@ -36,6 +36,7 @@ public final class AttemptStore {
 
   private final Path root;
   private final FileStore files;
+  private final InputCopies copies;
   private final Runnable gate;
 
   /**
@@ -43,9 +44,10 @@ public final class AttemptStore {
    *
    * @param gate throws a {@link FileStoreException} while some node can't read events with files
    */
-  public AttemptStore(Path root, FileStore files, Runnable gate) {
+  public AttemptStore(Path root, FileStore files, InputCopies copies, Runnable gate) {
     this.root = root;
     this.files = files;
+    this.copies = copies;
     this.gate = gate;
     delete(root);
   }
@@ -68,6 +70,10 @@ public final class AttemptStore {
    * @param link whether the attempt may get the store's own files, because it can't change them
    */
   void stage(List<TaskFile> inputs, AttemptFolders folders, boolean link, Steps steps) {
+    long copiedBytes = link ? 0 : inputs.stream().mapToLong(TaskFile::sizeBytes).sum();
+    if (copiedBytes > 0) {
+      patiently(() -> copies.reserve(folders.root(), copiedBytes), why -> steps.progress(0, why));
+    }
     for (int i = 0; i < inputs.size(); i++) {
       TaskFile input = inputs.get(i);
       String step = "fetching input %d of %d".formatted(i + 1, inputs.size());

@@ -24,6 +24,7 @@ import io.mycelium.machine.settings.FileSettings;
 import io.mycelium.node.api.http.FileRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.attempt.AttemptStore;
+import io.mycelium.node.attempt.InputCopies;
 import io.mycelium.persistence.plugin.SystemStore;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -73,7 +74,12 @@ final class FileWiring implements AutoCloseable {
             files, uploads, limits, new OpenTaskFiles(SystemStore.of(context.system()).reader()));
     folder.whenFull(keeper::makeRoom);
     this.gate = new FileEventGate(() -> reach.get().members().stream().anyMatch(this::isTooOld));
-    this.attempts = new AttemptStore(context.folders().attempts(), files, gate);
+    this.attempts =
+        new AttemptStore(
+            context.folders().attempts(),
+            files,
+            new InputCopies(FreeSpace.ofFileSystem(), limits.keepFreeBytes()),
+            gate);
   }
 
   private FileNodes nodes() {

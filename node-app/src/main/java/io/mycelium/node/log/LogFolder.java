@@ -236,8 +236,15 @@ public final class LogFolder implements AttemptLogs {
     Instant limit = oldest;
     forEachEnded(
         (file, time) -> {
-          if (time.isBefore(limit) && !file.delete()) {
+          if (!time.isBefore(limit)) {
+            return;
+          }
+          if (!file.delete()) {
             LOG.warn("{} can't be deleted", file);
+          } else if (Files.exists(running.resolve(file.getName()))) {
+            LOG.warn(
+                "the log {} was deleted before it had a copy; raise mycelium.files.max-bytes or mycelium.logs.max-total-size",
+                file.getName());
           }
         });
   }

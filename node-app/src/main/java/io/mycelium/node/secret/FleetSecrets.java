@@ -44,6 +44,7 @@ public final class FleetSecrets implements SecretControl {
   /** The key that each secret needs, as far as the watch has told. */
   private final Map<String, Digest> needed = new ConcurrentHashMap<>();
 
+  private final Map<ComponentId, Set<String>> listed = new ConcurrentHashMap<>();
   private final Semaphore fetching = new Semaphore(1);
 
   /**
@@ -106,14 +107,23 @@ public final class FleetSecrets implements SecretControl {
         component, name -> live(component + "/" + name).map(this::decrypt), () -> names(component));
   }
 
-  /** While the store does not answer, a component without secrets must still run. */
+  /** While the store does not answer, the names that this node has seen will do, if it has any. */
   private Set<String> names(ComponentId component) {
     try {
-      return store.apply(CORE).list(component + "/").stream()
-          .map(FleetSecrets::name)
-          .collect(Collectors.toSet());
+      Set<String> names =
+          store.apply(CORE).list(component + "/").stream()
+              .map(FleetSecrets::name)
+              .collect(Collectors.toSet());
+      listed.put(component, names);
+      return names;
     } catch (UncheckedIOException unanswered) {
-      return versions.port(component, _ -> Optional.empty()).names();
+      Set<String> before = listed.get(component);
+      if (before == null) {
+        throw unanswered;
+      }
+      return Stream.concat(
+              before.stream(), versions.port(component, _ -> Optional.empty()).names().stream())
+          .collect(Collectors.toSet());
     }
   }
 

@@ -65,7 +65,8 @@ class StoredAttemptTest {
         new StoredAttempt(
             new SlotTasks.Call(ATTEMPT, "op", new byte[0], inputs, null),
             runner,
-            new AttemptStore(root.resolve("attempts"), files, gate),
+            new AttemptStore(
+                root.resolve("attempts"), files, new InputCopies(_ -> 1L << 40, 0), gate),
             logs.open(ATTEMPT),
             _ -> {});
     attempt.start((_, _) -> () -> {}, false);

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -83,14 +84,18 @@ final class AttemptLogPages {
           items, index(number, page.next()), !attempt.isRunning() && !page.more(), page.more());
     }
     long next = index(number, filter.after());
-    boolean isSilent = answer instanceof Answer.Silent;
-    if (isSilent || (attempt.copy() != null && filter.text().isEmpty())) {
+    boolean isRemoved =
+        answer instanceof Answer.Silent && attempt.copy() == null && isRemoved(node);
+    boolean isSilent = answer instanceof Answer.Silent && !isRemoved;
+    if (isSilent || ((isRemoved || attempt.copy() != null) && filter.text().isEmpty())) {
       String text =
           isSilent
               ? "[the log of attempt %d can't be read: %s did not answer, and no other node has a copy]"
                   .formatted(number, names.get().nameOfId().getOrDefault(node, node))
-              : "[the log of attempt %d is no longer kept; see mycelium.files.retention]"
-                  .formatted(number);
+              : "[the log of attempt %d is no longer kept%s]"
+                  .formatted(
+                      number,
+                      isRemoved ? ": its node was removed" : "; see mycelium.files.retention");
       items.add(
           Resource.of(
               Long.toString(next),
@@ -103,6 +108,12 @@ final class AttemptLogPages {
                   isSilent ? LogLineFacts.UNREACHABLE : LogLineFacts.MISSING)));
     }
     return new FeedPage(items, next, !attempt.isRunning());
+  }
+
+  /** A node that the fleet no longer names will never answer, so a search is whole without it. */
+  private boolean isRemoved(String node) {
+    Map<String, String> known = names.get().nameOfId();
+    return !known.isEmpty() && !known.containsKey(node);
   }
 
   private Answer find(TaskId task, Attempt attempt, LogReader.Filter filter) {
