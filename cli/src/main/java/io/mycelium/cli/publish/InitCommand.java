@@ -28,7 +28,6 @@ import picocli.CommandLine.Spec;
 public final class InitCommand implements Callable<Integer> {
   private static final String DESCRIPTION =
       """
-      component: %s
       # version: 1.0.0   # without it, each change is published as the next patch version
       # platform: any    # or linux-x86_64, linux-aarch64, ...
       # network: true
@@ -84,7 +83,9 @@ public final class InitCommand implements Callable<Integer> {
         Files.writeString(script, SCRIPT, StandardOpenOption.CREATE_NEW);
       }
       Files.writeString(
-          description, DESCRIPTION.formatted(component), StandardOpenOption.CREATE_NEW);
+          description,
+          "component: %s\n%s".formatted(component, DESCRIPTION),
+          StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {
       throw new RefusedException(
           "%s can't be written: %s".formatted(folder, RefusedException.reason(e)), e);

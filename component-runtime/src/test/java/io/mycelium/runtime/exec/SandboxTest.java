@@ -45,7 +45,7 @@ final class SandboxTest extends ProgramContract {
 
   @Test
   void program_hasTheNetworkOnlyIfItDeclaresIt() throws IOException {
-    try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket server = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"))) {
       String script =
           "import socket; socket.create_connection(('127.0.0.1', %d)); print('reached')"
               .formatted(server.getLocalPort());

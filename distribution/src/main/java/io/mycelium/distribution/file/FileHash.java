@@ -38,13 +38,13 @@ final class FileHash {
   }
 
   /** Reads a file in constant memory, and follows no symbolic link. */
+  @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted.
   static void read(Path file, Sink sink) throws IOException {
     byte[] buffer = new byte[Math.clamp(Files.size(file), 1, BUFFER_BYTES)];
     try (InputStream in =
         Channels.newInputStream(FileChannel.open(file, LinkOption.NOFOLLOW_LINKS))) {
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         sink.accept(buffer, read);
-        // A virtual thread would keep its carrier until the end of the file.
         Thread.yield();
       }
     }

@@ -52,6 +52,7 @@ public final class FileReader {
   }
 
   /** Continues from a local copy, up to a chunk that is damaged; throws if the output does. */
+  @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted.
   public void from(SharedContent content) throws IOException {
     while (!isDone() && read(content, chunkAt(position)) && write(chunkAt(position))) {
       Thread.yield();

@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +37,9 @@ record Catalogue(
       return Optional.ofNullable(named);
     }
     String rest = name.preRelease().substring(0, Math.max(0, name.preRelease().lastIndexOf('.')));
-    return Stream.ofNullable(
+    return Optional.ofNullable(
             find(component, new Version(name.major(), name.minor(), name.patch(), rest)))
+        .stream()
         .flatMap(Release::bundles)
         .filter(each -> each.declaration().bundleVersion().equals(name))
         .findFirst();

@@ -14,7 +14,7 @@ import java.time.Duration;
 public record DrainOrder(
     NodeId node, boolean drained, String id, boolean move, Duration timeout, boolean untilEmpty) {
   /** The timeout of an order that names none. */
-  public static final Duration USUAL_TIMEOUT = Duration.ofSeconds(300);
+  public static final Duration USUAL_TIMEOUT = Duration.ofMinutes(5);
 
   private static final int MAX_ID_LENGTH = 64;
   private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
