@@ -4,16 +4,21 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.cli.bundle.ProgramFolder;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -57,6 +62,8 @@ public final class InitCommand implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
 
+  @Mixin private final OutputOptions output = new OutputOptions();
+
   @Parameters(paramLabel = "DIR", description = "The folder; it is created if necessary.")
   private Path folder = Path.of("");
 
@@ -90,14 +97,15 @@ public final class InitCommand implements Callable<Integer> {
       throw new RefusedException(
           "%s can't be written: %s".formatted(folder, RefusedException.reason(e)), e);
     }
-    spec.commandLine()
-        .getOut()
-        .printf(
-            "Wrote %s%s. Next:%n  mycelium publish %s%n  mycelium run %s main%n",
-            description,
-            hasScript ? "" : " and " + script,
-            FleetOptions.word(folder.toString()),
-            component);
+    String sentence =
+        "Wrote %s%s. Next:%n  mycelium publish %s%n  mycelium run %s main"
+            .formatted(
+                description,
+                hasScript ? "" : " and " + script,
+                FleetOptions.word(folder.toString()),
+                component);
+    Resource written = new Resource(component.value(), Map.of("folder", folder.toString()));
+    spec.commandLine().getOut().println(output.done(Json.MAPPER.valueToTree(written), sentence));
     return ExitCodes.DONE;
   }
 

@@ -51,7 +51,7 @@ final class LogOptions {
   }
 
   /** Turns the refusal of a value into a usage error. */
-  static <T> T checked(CommandSpec spec, Supplier<T> value) {
+  private static <T> T checked(CommandSpec spec, Supplier<T> value) {
     try {
       return value.get();
     } catch (IllegalArgumentException e) {

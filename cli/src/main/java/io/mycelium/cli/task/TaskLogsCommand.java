@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.LogQuery;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
 import java.io.PrintWriter;
@@ -69,15 +70,25 @@ final class TaskLogsCommand implements Callable<Integer> {
     LogQuery query = new LogQuery(attempt == null ? 0 : attempt, 0, tail, lines.since(spec));
     ApiClient client = fleet.client();
     String name = Names.whole(client, ResourceKind.TASKS, task);
+    TaskId id = idOf(name);
     if (follow) {
       client.follow(TasksApi.logOf(name, query), this::print);
     } else {
       var _ =
           new FleetClient(client)
-              .logItems(LogOptions.checked(spec, () -> new TaskId(name)), query)
+              .logItems(id, query)
               .allMatch(line -> print(Json.MAPPER.valueToTree(line)));
     }
     return isUnreachable ? ExitCodes.FAILED : ExitCodes.DONE;
+  }
+
+  private static TaskId idOf(String name) {
+    try {
+      return new TaskId(Names.part(name));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(
+          "there is no task '%s'; see 'mycelium get tasks'".formatted(name), e);
+    }
   }
 
   private boolean print(JsonNode line) {

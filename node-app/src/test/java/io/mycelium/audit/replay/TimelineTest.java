@@ -106,8 +106,10 @@ final class TimelineTest {
     return Json.MAPPER.valueToTree(timeline.at(second(second), query));
   }
 
-  /** Without the two facts that the index does not keep. */
+  /** Without the three facts that the index does not keep. */
   private static String shown(JsonNode items) {
-    return items.toString().replaceAll(",\"created\":\"[^\"]*\"|,\"holders\":\\[[^]]*]", "");
+    return items
+        .toString()
+        .replaceAll(",\"(created|release)\":\"[^\"]*\"|,\"holders\":\\[[^]]*]", "");
   }
 }
