@@ -106,10 +106,8 @@ final class TimelineTest {
     return Json.MAPPER.valueToTree(timeline.at(second(second), query));
   }
 
-  /** Without the three facts that the index does not keep. */
+  /** Without the two facts that the index does not keep. */
   private static String shown(JsonNode items) {
-    return items
-        .toString()
-        .replaceAll(",\"(created|release)\":\"[^\"]*\"|,\"holders\":\\[[^]]*]", "");
+    return items.toString().replaceAll(",\"created\":\"[^\"]*\"|,\"holders\":\\[[^]]*]", "");
   }
 }
