@@ -34,7 +34,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the fleet adds to starting a program, and to sending it a large file. */
+/** Measures the fleet's overhead in starting a program, and in sending it a large file. */
 @Command(
     name = "program",
     description =

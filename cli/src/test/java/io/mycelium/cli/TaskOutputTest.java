@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code task output} refuses before it downloads anything. */
+/** The refusals of {@code task output} before any download. */
 final class TaskOutputTest {
   @TempDir private Path temp;
 

@@ -32,7 +32,7 @@ public interface LoadedSlot {
    */
   RunningTask run(TaskInvocation invocation);
 
-  /** What confines its attempts on this node, for people; empty if the tier says it all. */
+  /** A description of the slot's confinement; empty if the tier implies it. */
   default Optional<String> confinement() {
     return Optional.empty();
   }

@@ -183,13 +183,14 @@ final class PastFleet {
     return ids.stream().flatMap(id -> taskLine(id).stream()).toList();
   }
 
-  /** A task with the facts of a list, which leave out its input and result. */
+  /** A task with the facts of a list, which leave out its input, result, release and files. */
   private Optional<Resource> taskLine(String id) {
     return task(id)
         .map(
             task -> {
               Map<String, Object> facts = new LinkedHashMap<>(task.facts());
               List.of("loads", "operation", "input", "time-limit", "result").forEach(facts::remove);
+              List.of("release", "inputs", "outputs", "logs").forEach(facts::remove);
               return new Resource(task.name(), facts);
             });
   }

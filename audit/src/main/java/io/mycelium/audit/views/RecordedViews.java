@@ -58,17 +58,18 @@ public final class RecordedViews {
         };
     return TaskView.of(
         new TaskReply.Description(
-            state.order().task(),
-            state.order().body(),
-            phase,
-            state.attempt(),
-            null,
-            ended == null ? lostBecause : ended.reason(),
-            phase == TaskReply.Phase.SUCCEEDED ? 1 : 0,
-            List.of(),
-            List.of(),
-            0,
-            ended == null ? null : ended.result()),
+                state.order().task(),
+                state.order().body(),
+                phase,
+                state.attempt(),
+                null,
+                ended == null ? lostBecause : ended.reason(),
+                phase == TaskReply.Phase.SUCCEEDED ? 1 : 0,
+                List.of(),
+                List.of(),
+                0,
+                ended == null ? null : ended.result())
+            .with(state, ""),
         node);
   }
 

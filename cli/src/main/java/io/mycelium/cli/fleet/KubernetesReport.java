@@ -38,7 +38,7 @@ final class KubernetesReport {
     nodesByText.computeIfAbsent(text, _ -> new ArrayList<>()).add(node);
   }
 
-  /** What a node lacks for a capability; empty if it does not say that it lacks it. */
+  /** The reason why a node lacks a capability; empty if the node gives none. */
   static String remedy(JsonNode facts, String capability) {
     return facts
         .path("missing-capabilities")

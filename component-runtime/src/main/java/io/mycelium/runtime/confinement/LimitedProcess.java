@@ -24,7 +24,7 @@ public record LimitedProcess(Process process, Confinement.Held held) {
           + " ulimit -n \"$1\" 2>/dev/null; exec <\"$2\"; shift 2; exec \"$@\"; }";
 
   /**
-   * What each process inherits.
+   * The limits that each process inherits.
    *
    * @param dataBytes its {@code RLIMIT_DATA}
    * @param files its {@code RLIMIT_NOFILE}

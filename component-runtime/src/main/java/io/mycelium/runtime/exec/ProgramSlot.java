@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The verified files of a program, and its attempts that wait or run. */
 final class ProgramSlot implements LoadedSlot {
   /**
-   * What its attempts share.
+   * The parts that the slot's attempts share.
    *
    * @param files the folder of the component's files
    * @param memoryBytes the limit of each attempt

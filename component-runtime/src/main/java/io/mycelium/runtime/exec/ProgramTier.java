@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** Loads components that are programs. The one file of a request is the folder of their files. */
 public final class ProgramTier implements Tier {
   /**
-   * What the tier works with.
+   * The dependencies of the tier.
    *
    * @param processes has the limits of processes and open files, and the time to exit once killed
    * @param confinement holds processes to limits of the system, where it can

@@ -3,7 +3,7 @@ package io.mycelium.distribution.file;
 import java.time.Duration;
 
 /**
- * What an operator may set for the files of a node.
+ * The settings for the files of a node.
  *
  * @param maxBytes the quota of all files, also of unfinished ones
  * @param keepFreeBytes how much of the file system is left to others

@@ -53,7 +53,7 @@ public final class FileTransfers {
     }
   }
 
-  /** What a transfer is doing. */
+  /** The current step of a transfer. */
   public enum Step {
     /** It reads a local file to compute its digest. */
     HASHING,

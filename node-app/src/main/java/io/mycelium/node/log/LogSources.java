@@ -8,7 +8,7 @@ import java.util.Set;
 
 /** Where a node reads the log of an attempt that ran anywhere in the fleet. All methods block. */
 public interface LogSources {
-  /** What a node answers. */
+  /** A node's answer. */
   sealed interface Answer {
     /** The node has the log. */
     record Found(LogReader.Page page) implements Answer {}

@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.fleet.FleetEvent;
+import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Json;
 import java.util.List;
@@ -55,6 +58,21 @@ final class JournalAuditTest {
     assertThat(facts(after, "instances", "slot")).containsExactly("unloaded");
     assertThat(facts(after, "tasks", "node")).containsExactly(NODE.value(), "");
     assertThat(facts(after, "tasks", "reason")).containsExactly("enough", "its lease ended");
+  }
+
+  /** The command {@code task output} asks this for an archived task. */
+  @Test
+  void at_ofOneTask_namesItsOutputs_whichTheListLeavesOut() {
+    log.submit("t2", "counter");
+    log.task("t2", new TaskEvent.Running(1, List.of(log.grant("counter", "t2"))));
+    TaskFile file = new TaskFile("lines.txt", 1, Digest.of(new byte[1]));
+    log.task("t2", new TaskEvent.Succeeded(1, new byte[0], new AttemptFiles(List.of(file), null)));
+
+    JsonNode one = ask(new AuditQuery.At(second(30), AuditQuery.kinds("tasks"), "t2"));
+    JsonNode all = ask(new AuditQuery.At(second(30), AuditQuery.kinds("tasks"), ""));
+
+    assertThat(one.at("/tasks/0/facts/outputs/0/name").asText()).isEqualTo("lines.txt");
+    assertThat(all.toString()).contains("t2").doesNotContain("lines.txt", "counter@");
   }
 
   @Test

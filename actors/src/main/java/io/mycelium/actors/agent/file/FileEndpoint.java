@@ -23,7 +23,7 @@ public final class FileEndpoint {
 
   /** The requests; each is safe to repeat. */
   public sealed interface Command extends WireMessage {
-    /** Who gets the reply. */
+    /** The recipient of the reply. */
     ActorRef<Reply> replyTo();
 
     /** Asks which of these files the node has; {@code renew} starts their retention anew. */

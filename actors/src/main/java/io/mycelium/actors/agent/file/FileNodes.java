@@ -21,7 +21,7 @@ public record FileNodes(NodeId self, Map<NodeId, Node> reachable, int members) {
   /** How many nodes keep each file. */
   static final int COPIES = 2;
 
-  /** What a node's card says; the incarnation tells a restart, which may have lost the disk. */
+  /** Facts from a node's card. A new incarnation means a restart, perhaps without the disk. */
   public record Node(String zone, String host, boolean drained, long incarnation) {}
 
   /** Copies the map. */

@@ -56,7 +56,7 @@ public interface SlotTasks {
     /** A line of its log. */
     void log(String line);
 
-    /** It has left these files in the store; its end follows on the same thread. */
+    /** The attempt has stored these files; its outcome follows on the same thread. */
     default void stored(AttemptFiles files) {}
 
     /** It ended well. */
