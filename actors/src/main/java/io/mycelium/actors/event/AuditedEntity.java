@@ -48,7 +48,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   private final EventCodec<E> events;
   private final HybridClock clock;
 
-  /** The current command's envelopes with their states, to avoid applying each event twice. */
+  /** The current write's envelopes with their states, to avoid applying each event twice. */
   private final Queue<Sealed<S>> sealed = new ArrayDeque<>();
 
   private final List<Runnable> timerStarts = new ArrayList<>();
@@ -75,6 +75,18 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
 
   /** Decides which events and effects the command has in this state. */
   protected abstract Decision<E, S> decide(S state, C command);
+
+  /**
+   * The commands that wait right behind this one and share its write. Each is decided in the state
+   * that those before it leave, but before their actions, which all follow the write. Their
+   * decisions must proceed and continue.
+   */
+  protected List<C> joinedWith(C command) {
+    return List.of();
+  }
+
+  /** Called when the events of a command and of those joined with it are stored. */
+  protected void stored() {}
 
   /** The cause that is recorded with the events of this command. */
   protected abstract Cause causeOf(C command);
@@ -214,13 +226,26 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
 
   private Effect<Envelope, Audited<S>> proceed(
       Audited<S> audited, C command, Decision.Proceed<E, S> decision) {
-    EffectBuilder<Envelope, Audited<S>> effect =
-        decision.events().isEmpty()
-            ? Effect().none()
-            : Effect().persist(seal(audited, decision.events(), command));
-    for (Consumer<? super S> action : decision.actions()) {
-      effect = effect.thenRun((Audited<S> after) -> action.accept(after.state()));
+    sealed.clear();
+    List<Runnable> actions = new ArrayList<>();
+    Audited<S> last = seal(audited, command, decision, actions);
+    for (C joined : joinedWith(command)) {
+      if (!(decide(last.state(), joined) instanceof Decision.Proceed<E, S> next)
+          || next.next() != Decision.Next.CONTINUE) {
+        throw new IllegalStateException(joined.getClass().getName() + " can't share a write");
+      }
+      last = seal(last, joined, next, actions);
     }
+    EffectBuilder<Envelope, Audited<S>> write =
+        sealed.isEmpty()
+            ? Effect().none()
+            : Effect().persist(sealed.stream().map(Sealed::envelope).toList());
+    EffectBuilder<Envelope, Audited<S>> effect =
+        write.thenRun(
+            () -> {
+              stored();
+              actions.forEach(Runnable::run);
+            });
     return switch (decision.next()) {
       case CONTINUE -> effect;
       case STOP -> effect.thenStop();
@@ -228,16 +253,21 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
     };
   }
 
-  private List<Envelope> seal(Audited<S> audited, List<E> decided, C command) {
-    sealed.clear();
+  /** Adds a decision's events to the write, and its actions to those that follow the write. */
+  private Audited<S> seal(
+      Audited<S> audited, C command, Decision.Proceed<E, S> decision, List<Runnable> actions) {
     Audited<S> before = audited;
-    for (E event : decided) {
+    for (E event : decision.events()) {
       HybridTime time = clock.next(before.time());
       Envelope envelope = before.seal(events.encode(event), time, writer, causeOf(command, event));
       Audited<S> after = before.after(envelope, events, this::after);
       sealed.add(new Sealed<>(before, envelope, after));
       before = after;
     }
-    return sealed.stream().map(Sealed::envelope).toList();
+    S state = before.state();
+    for (Consumer<? super S> action : decision.actions()) {
+      actions.add(() -> action.accept(state));
+    }
+    return before;
   }
 }

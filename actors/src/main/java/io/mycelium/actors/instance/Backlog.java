@@ -18,6 +18,7 @@ final class Backlog extends BehaviorInterceptor<ComponentCommand, ComponentComma
   static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
   private final LongSupplier nanos;
+  private final LeaseBatches batches = new LeaseBatches();
   private final Map<ComponentCommand, Long> sinceNanos = new HashMap<>();
 
   Backlog(LongSupplier nanos) {
@@ -30,10 +31,17 @@ final class Backlog extends BehaviorInterceptor<ComponentCommand, ComponentComma
       TypedActorContext<ComponentCommand> context,
       ComponentCommand command,
       ReceiveTarget<ComponentCommand> target) {
-    return admits(command) ? target.apply(context, command) : Behaviors.same();
+    return admits(command) && !batches.joins(command)
+        ? target.apply(context, command)
+        : Behaviors.same();
   }
 
-  /** Whether the command is passed on to the entity. */
+  /** The waiting lease commands. */
+  LeaseBatches batches() {
+    return batches;
+  }
+
+  /** Whether the command is kept for the entity. */
   boolean admits(ComponentCommand command) {
     if (!isPeriodic(command)) {
       return true;

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.FirstWriteFailure;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import java.util.List;
@@ -42,6 +43,9 @@ public final class ComponentActor
           .withUpcast("component.state", 1, ComponentStateForms::withIsolation)
           .withUpcast("component.state", 2, ComponentStateForms::withDeferrals)
           .withUpcast("component.state", 3, ComponentStateForms::withPassingFailures);
+
+  /** A busy instance's snapshot is as large as 300 events; the journal reads 500 at a time. */
+  static final int SNAPSHOT_EVERY = 500;
 
   private final InstanceId id;
   private final ComponentSettings settings;
@@ -101,8 +105,9 @@ public final class ComponentActor
                   ComponentActor entity = new ComponentActor(id, settings, ports, context, shard);
                   return Behaviors.intercept(
                       () -> entity.backlog,
-                      entity.repeating(
-                          timers, new ComponentCommand.Sweep(), settings.sweepInterval()));
+                      FirstWriteFailure.around(
+                          entity.repeating(
+                              timers, new ComponentCommand.Sweep(), settings.sweepInterval())));
                 }));
   }
 
@@ -119,6 +124,21 @@ public final class ComponentActor
   @Override
   protected Optional<EventCodec<ComponentState>> states() {
     return Optional.of(STATES);
+  }
+
+  @Override
+  protected int snapshotEvery() {
+    return SNAPSHOT_EVERY;
+  }
+
+  @Override
+  protected List<ComponentCommand> joinedWith(ComponentCommand command) {
+    return backlog.batches().take(command);
+  }
+
+  @Override
+  protected void stored() {
+    backlog.batches().stored();
   }
 
   @Override
@@ -146,6 +166,7 @@ public final class ComponentActor
   protected void recovered(ComponentState state) {
     reconciled = false;
     backlog.clear();
+    backlog.batches().recovered().forEach(self::tell);
     effects.tellVoided(state);
     effects.startWatching(state);
     if (state.registered()) {

@@ -19,7 +19,7 @@ final class ComponentFold {
   private long generation;
   private final List<Bundle> bundles;
   private final List<Slot> slots;
-  private final List<Lease> leases;
+  private Leases leases;
   private Attempts attempts;
   private final List<Lease> voided;
   private final List<StaleRefused> refused;
@@ -32,7 +32,7 @@ final class ComponentFold {
     generation = state.generation();
     bundles = new ArrayList<>(state.bundles());
     slots = new ArrayList<>(state.slots());
-    leases = new ArrayList<>(state.leases());
+    leases = Leases.of(state.leases());
     attempts = state.attempts();
     voided = new ArrayList<>(state.voided());
     refused = new ArrayList<>(state.refused());
@@ -124,9 +124,10 @@ final class ComponentFold {
       case ComponentEvent.IsolationRaised(var version, var from, var to, var evidence) ->
           conduct(version, is -> is.raised(to, evidence));
       case ComponentEvent.LeaseGranted(var lease) -> grant(lease);
-      case ComponentEvent.LeaseReleased(var lease) -> leases.remove(lease);
-      case ComponentEvent.LeaseSuperseded(var lease, long byAttempt) -> leases.remove(lease);
-      case ComponentEvent.LeaseExpired(var lease, long silentMs) -> leases.remove(lease);
+      case ComponentEvent.LeaseReleased(var lease) -> leases = leases.without(lease);
+      case ComponentEvent.LeaseSuperseded(var lease, long byAttempt) ->
+          leases = leases.without(lease);
+      case ComponentEvent.LeaseExpired(var lease, long silentMs) -> leases = leases.without(lease);
       case ComponentEvent.LeaseVoided(var lease, var reason) -> voidOne(lease);
     }
   }
@@ -164,13 +165,13 @@ final class ComponentFold {
   }
 
   private void voidOne(Lease lease) {
-    leases.remove(lease);
+    leases = leases.without(lease);
     voided.add(lease);
     trim(voided, ComponentState.MAX_LEASES, any -> true);
   }
 
   private void grant(Lease lease) {
-    leases.add(lease);
+    leases = leases.with(lease);
     attempts = attempts.with(lease.holder());
   }
 

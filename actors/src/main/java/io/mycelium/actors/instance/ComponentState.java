@@ -73,7 +73,7 @@ public record ComponentState(
   public ComponentState {
     bundles = List.copyOf(bundles);
     slots = List.copyOf(slots);
-    leases = List.copyOf(leases);
+    leases = Leases.of(leases);
     voided = List.copyOf(voided);
     refused = List.copyOf(refused);
     // A node of an earlier build omits these fields.
@@ -138,7 +138,12 @@ public record ComponentState(
 
   /** The number of leases on a slot. */
   public int refCount(long ofGeneration) {
-    return leasesOf(ofGeneration).size();
+    return Leases.of(leases).count(ofGeneration);
+  }
+
+  /** The leases of all attempts of a task. */
+  List<Lease> leasesOf(TaskId task) {
+    return Leases.of(leases).ofTask(task);
   }
 
   /** The task's highest attempt number seen here; 0 if none is recorded. */

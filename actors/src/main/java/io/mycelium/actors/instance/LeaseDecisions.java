@@ -118,14 +118,14 @@ final class LeaseDecisions {
   }
 
   private static void supersede(PendingEvents draft, LeaseHolder holder) {
-    draft.state().leases().stream()
-        .filter(lease -> lease.task().equals(holder.task()) && lease.attempt() < holder.attempt())
+    draft.state().leasesOf(holder.task()).stream()
+        .filter(lease -> lease.attempt() < holder.attempt())
         .forEach(lease -> draft.add(new LeaseSuperseded(lease, holder.attempt())));
     LoadDecisions.unloadDrained(draft);
   }
 
   private static Optional<LeaseVerdict> heldAlready(PendingEvents draft, LeaseRequest request) {
-    return draft.state().leases().stream()
+    return draft.state().leasesOf(request.holder().task()).stream()
         .filter(lease -> lease.holder().equals(request.holder()))
         .filter(lease -> request.range().contains(lease.version()))
         .findFirst()

@@ -25,6 +25,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
+import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 
 /** The entity of an instance that its node knows, with hands that do what a test says. */
 final class LiveInstance {
@@ -41,8 +42,8 @@ final class LiveInstance {
   final List<String> lost = new CopyOnWriteArrayList<>();
 
   private final AtomicLong nanos = new AtomicLong();
-  private final TestProbe<LeaseReply> replies;
-  private final TestProbe<RunnerCommand> runner;
+  final TestProbe<LeaseReply> replies;
+  final TestProbe<RunnerCommand> runner;
   private final EventSourcedBehaviorTestKit<ComponentCommand, Envelope, Audited<ComponentState>>
       entity;
 
@@ -98,14 +99,21 @@ final class LiveInstance {
   }
 
   void acquire(String task, long attempt, String suspicion) {
-    tell(
-        new ComponentCommand.Acquire(
-            VersionRange.ANY,
-            new LeaseHolder(new TaskId(task), attempt),
-            hands.incarnation(),
-            suspicion,
-            Cause.of("ada", "submit"),
-            replies.getRef()));
+    tell(request(task, attempt, suspicion));
+  }
+
+  ComponentCommand request(String task, long attempt, String suspicion) {
+    return new ComponentCommand.Acquire(
+        VersionRange.ANY,
+        new LeaseHolder(new TaskId(task), attempt),
+        hands.incarnation(),
+        suspicion,
+        Cause.of("ada", "submit"),
+        replies.getRef());
+  }
+
+  PersistenceTestKit journal() {
+    return entity.persistenceTestKit();
   }
 
   void release(Lease lease) {
