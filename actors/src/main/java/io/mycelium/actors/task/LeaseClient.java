@@ -14,7 +14,9 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ final class LeaseClient {
   private final Entities entities;
   private final FleetViews fleet;
   private final ActorRef<LeaseReply> answers;
+  private final Set<LeaseReply.Asked> unanswered = new HashSet<>();
 
   /**
    * The talk of one task.
@@ -70,16 +73,30 @@ final class LeaseClient {
 
   private void acquire(
       TaskState.Attempting current, NetworkTask.Need need, String suspicion, Cause cause) {
+    LeaseHolder holder = new LeaseHolder(task, current.attempt());
+    unanswered.add(new LeaseReply.Asked(need.component(), holder));
     entities.tell(
         INSTANCES,
         instance(current.node(), need.component()),
         new ComponentCommand.Acquire(
             need.range(),
-            new LeaseHolder(task, current.attempt()),
+            holder,
             current.incarnation(),
             suspicion,
             cause.withCommand("acquire"),
             answers));
+  }
+
+  /** Notes the reply of an instance. */
+  void heard(LeaseReply reply) {
+    if (!(reply instanceof LeaseReply.Preparing)) {
+      unanswered.remove(reply.asked());
+    }
+  }
+
+  /** Whether an instance may still grant a lease that the task has asked for. */
+  boolean awaitsReply() {
+    return !unanswered.isEmpty();
   }
 
   /** Keeps the leases of the attempt alive, and says again which versions it has asked for. */

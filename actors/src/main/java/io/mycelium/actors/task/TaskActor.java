@@ -239,6 +239,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       context.getLog().warn("{}: ignored {}, which is not addressed to this task", task, reply);
       return Decision.none();
     }
+    leases.heard(reply);
     if (!(state instanceof TaskState.Attempting current) || current.attempt() != attempt) {
       if (reply instanceof LeaseReply.Granted(Lease lease, var runner)) {
         leases.release(lease, origin);
@@ -486,7 +487,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       }
       case TaskState.Ended ended -> {
         origin = ended.order().cause();
-        alarms.rest();
+        alarms.ended(leases.awaitsReply() || !memory.log().isEmpty());
       }
     }
   }

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 final class TaskAlarms {
   private static final Duration MAX_TIMER = Duration.ofDays(1);
   private static final Duration ABSENT_IDLE = Duration.ofSeconds(1);
+
+  /** A caller reads a task right after its end, which would otherwise recover the entity. */
+  private static final Duration ENDED_IDLE = Duration.ofMillis(250);
+
   private static final String PLACE_TIMER = "place";
   private static final String TICK_TIMER = "tick";
   private static final String LIMIT_TIMER = "limit";
@@ -89,11 +93,17 @@ final class TaskAlarms {
         LIMIT_TIMER, new TaskCommand.Tick(), limit.compareTo(MAX_TIMER) < 0 ? limit : MAX_TIMER);
   }
 
-  /** There is nothing to do any more. */
-  void rest() {
+  /**
+   * The task has ended, and its entity leaves memory.
+   *
+   * @param needed whether it first stays for a while: to give back a lease that is granted late, or
+   *     because only it has the log lines that a node of version 0.1.0 sent
+   */
+  void ended(boolean needed) {
     ignoreView();
     timers.cancelAll();
-    timers.startSingleTimer(IDLE_TIMER, new TaskCommand.Idle(), ports.settings().idle());
+    timers.startSingleTimer(
+        IDLE_TIMER, new TaskCommand.Idle(), needed ? ports.settings().idle() : ENDED_IDLE);
   }
 
   /** There is no such task. Refused submissions must not fill the memory with their entities. */

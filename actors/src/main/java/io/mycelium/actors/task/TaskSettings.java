@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param prepareLimit how long an attempt may fetch, verify and load its components; that is also
  *     how long it may run without one that it needs
  * @param cancelGrace how long an attempt may take to stop when it is cancelled
- * @param idle how long an ended task stays in memory
+ * @param idle how long an ended task stays in memory if it still awaits a lease or holds log lines
  */
 public record TaskSettings(
     Duration tick,

@@ -1,0 +1,110 @@
+package io.mycelium.actors.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.RecordingEntities;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.actors.instance.RunnerReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** When the entity of an ended task leaves memory. */
+class EndedTaskTest {
+  private static final ActorTestKit ACTORS = AuditedKit.system();
+  private static final Duration LONGER_THAN_IT_STAYS = Duration.ofMillis(400);
+
+  private final RecordingEntities instances = new RecordingEntities();
+  private final TestProbe<RunnerCommand> runner = ACTORS.createTestProbe();
+  private final TestProbe<ClusterSharding.ShardCommand> shard = ACTORS.createTestProbe();
+  private final EventSourcedBehaviorTestKit<TaskCommand, Envelope, Audited<TaskState>> task =
+      AuditedKit.run(
+          ACTORS,
+          TaskActor.create(
+              Tasks.TASK,
+              new TaskPorts(
+                  instances,
+                  new FakeFleet(Tasks.fleetOf(1)),
+                  Tasks.queue(10),
+                  InstantSource.fixed(Instant.EPOCH),
+                  () -> 0,
+                  TaskSettings.DEFAULTS,
+                  _ -> {}),
+              shard.ref()));
+
+  @AfterAll
+  static void stop() {
+    ACTORS.shutdownTestKit();
+  }
+
+  @BeforeEach
+  void clear() {
+    task.clear();
+  }
+
+  private TaskReply submit() {
+    return task.<TaskReply>runCommand(to -> new TaskCommand.Submit(Tasks.search(), Tasks.CAUSE, to))
+        .reply();
+  }
+
+  private void run(RunnerReport... reports) {
+    var _ = submit();
+    TaskState.Attempting placed = (TaskState.Attempting) task.getState().state();
+    Lease lease = Tasks.lease(1, placed.node(), Tasks.SEARCH);
+    task.runCommand(new TaskCommand.FromInstance(new LeaseReply.Granted(lease, runner.ref())));
+    for (RunnerReport report : reports) {
+      task.runCommand(new TaskCommand.FromRunner(report));
+    }
+  }
+
+  private static RunnerReport succeeded() {
+    return new RunnerReport.Succeeded(Tasks.TASK, 1, new byte[] {7}, null);
+  }
+
+  @Test
+  void task_thatHasEnded_answersItsCallersAndLeavesButStaysKnown() {
+    run();
+    TestProbe<TaskReply> caller = ACTORS.createTestProbe();
+    task.runCommand(new TaskCommand.AwaitEnd(caller.ref()));
+
+    task.runCommand(new TaskCommand.FromRunner(succeeded()));
+
+    caller.expectMessageClass(TaskReply.Description.class);
+    shard.expectMessageClass(ClusterSharding.Passivate.class);
+    task.restart();
+    assertThat(submit())
+        .isEqualTo(new TaskReply.Accepted(Tasks.TASK, TaskReply.Phase.SUCCEEDED, 1));
+    assertThat(task.runCommand(new TaskCommand.FromRunner(succeeded())).events()).isEmpty();
+    task.runCommand(new TaskCommand.AwaitEnd(caller.ref()));
+    assertThat(caller.expectMessageClass(TaskReply.Description.class).result()).containsExactly(7);
+  }
+
+  @Test
+  void task_thatEndsWhileItAwaitsALease_staysToGiveItBack() {
+    var _ = submit();
+
+    task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(Tasks.CAUSE, to));
+
+    shard.expectNoMessage(LONGER_THAN_IT_STAYS);
+  }
+
+  @Test
+  void task_withLogLinesOfAnOldNode_staysForTheirReaders() {
+    run(new RunnerReport.LogLines(Tasks.TASK, 1, List.of("line")), succeeded());
+
+    shard.expectNoMessage(LONGER_THAN_IT_STAYS);
+  }
+}
