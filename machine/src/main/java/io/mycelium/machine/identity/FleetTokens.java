@@ -9,15 +9,17 @@ import io.mycelium.fleet.operator.WardenException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * A machine's copy of the API's tokens, in a file of its directory. The nodes of the machine read
- * it with every request, so a change counts at once, and merge it with the fleet's list.
+ * A machine's copy of the API's tokens, in a file of its directory. The nodes of the machine notice
+ * a change with the next request, and merge it with the fleet's list.
  */
 public final class FleetTokens {
   /** The most tokens of a fleet. */
@@ -68,6 +70,11 @@ public final class FleetTokens {
   /** The valid tokens, hashed, in the order in which they were made. */
   public List<ApiToken> all() {
     return copy().valid();
+  }
+
+  /** The same for each request; the file is read only when it has changed. */
+  public Supplier<List<ApiToken>> cached(InstantSource clock) {
+    return new CachedFile<>(root.resolve(FILE), this::all, clock);
   }
 
   /** Stores the result of a merge, unless the file has changed since it was read. */

@@ -2,14 +2,17 @@ package io.mycelium.machine.warden;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.mycelium.distribution.Digest;
+import io.mycelium.machine.identity.CachedFile;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,11 @@ public record WardenState(
   public static Optional<WardenState> read(Path root) {
     return PrivateFiles.read(file(root), WardenState.class)
         .filter(state -> isSameDirectory(Path.of(state.root()), root));
+  }
+
+  /** The same for each request; the file is read only when it has changed. */
+  public static Supplier<Optional<WardenState>> cached(Path root, InstantSource clock) {
+    return new CachedFile<>(file(root), () -> read(root), clock);
   }
 
   private static boolean isSameDirectory(Path written, Path root) {

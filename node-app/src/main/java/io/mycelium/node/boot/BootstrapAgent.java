@@ -28,6 +28,7 @@ import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.join.JoinRoutes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -171,10 +173,13 @@ public final class BootstrapAgent {
   }
 
   private static Tokens tokens(FleetDirectory fleet, String name) {
-    return new Tokens(fleet.tokens()::all)
+    Supplier<Optional<WardenState>> warden =
+        WardenState.cached(fleet.root(), InstantSource.system());
+    return new Tokens(fleet.tokens().cached(InstantSource.system()))
         .withMachine(
             () ->
-                WardenState.read(fleet.root())
+                warden
+                    .get()
                     .map(
                         state ->
                             new ApiToken(
