@@ -76,6 +76,7 @@ final class OpenApiEndToEnd {
     send("submitTask", work("id", "done", "operation", "monitor.sample", "input-json", Map.of()));
     send("submitTask", work("id", "waits", "operation", "monitor.sample", "options", nowhere));
     send("submitTask", work("id", "runs", "operation", "monitor.watch"));
+    send("submitTasks", Map.of("tasks", List.of(work("id", "runs", "operation", "monitor.watch"))));
     send("addResident", work("name", "agent", "on", "all", "operation", "monitor.watch"));
     fleet.tasks().awaitSuccess("done");
     Awaitility.await()

@@ -18,4 +18,27 @@ public interface TaskObserver {
 
   /** The entity has stopped, or waits for its restart. */
   default void left(TaskId task) {}
+
+  /** An observer that tells this one, and then the other. */
+  default TaskObserver and(TaskObserver other) {
+    TaskObserver first = this;
+    return new TaskObserver() {
+      @Override
+      public void recovered(TaskId task, TaskState state) {
+        first.recovered(task, state);
+        other.recovered(task, state);
+      }
+
+      @Override
+      public Consumer<TaskState> writing(TaskId task) {
+        return first.writing(task).andThen(other.writing(task));
+      }
+
+      @Override
+      public void left(TaskId task) {
+        first.left(task);
+        other.left(task);
+      }
+    };
+  }
 }

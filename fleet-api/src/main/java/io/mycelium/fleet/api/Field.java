@@ -30,6 +30,9 @@ public @interface Field {
   /** Whether the schema requires the field. Like the limits, this is for a handler to check. */
   boolean required() default false;
 
+  /** Whether the record is only in requests, also as a part, and so has no unknown fields. */
+  boolean closed() default false;
+
   /** The least number; it counts only with {@link #max}. */
   long min() default 0;
 

@@ -18,11 +18,14 @@ import io.mycelium.fleet.routes.Call;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.LogLineFacts;
+import io.mycelium.fleet.routes.TasksApi.Submitted;
+import io.mycelium.fleet.routes.TasksApi.TaskBatch;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +92,28 @@ public final class FleetClient {
   /** Submits a task, and returns its present state. */
   public Task submit(TaskSubmission task) {
     return post(task, Duration.ZERO);
+  }
+
+  /**
+   * Submits any number of tasks with few requests, and returns an answer for each, in their order.
+   * One task's refusal does not affect the others. After an exception, some may have been accepted:
+   * repeat the call.
+   */
+  public List<Submitted> submitAll(List<TaskSubmission> tasks) {
+    List<Submitted> answers = new ArrayList<>();
+    for (TaskBatch batch : TaskBatch.of(tasks)) {
+      try {
+        answers.addAll(api.send(TasksApi.SUBMIT_TASKS.at().body(batch)).tasks());
+      } catch (RefusedException e) {
+        throw answers.isEmpty() || e instanceof UndecidedException
+            ? e
+            : new UndecidedException(
+                "the first %d tasks were submitted, then: %s"
+                    .formatted(answers.size(), e.getMessage()),
+                e);
+      }
+    }
+    return answers;
   }
 
   /**

@@ -26,6 +26,7 @@ import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.api.Times;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,9 @@ public final class TasksApi {
   /** The size limit of a task: its input in base64, the names of its files and the other fields. */
   public static final int MAX_TASK_BYTES = 1 << 20;
 
+  /** The most tasks of one request; together they have the size limit of one. */
+  public static final int MAX_BATCH_TASKS = 1_000;
+
   static final String WAIT =
       "Answers with the task's details when it has ended, or after this time, such as 30s; at most 5min. A busy node may answer earlier";
   private static final Group API = new Group("tasks");
@@ -49,6 +53,13 @@ public final class TasksApi {
           Times.class,
           "Only lines of this time or later: RFC 3339, or a duration such as -2h");
 
+  private static final Detail TRACEPARENT =
+      new Detail.Parameter(
+          "header",
+          "traceparent",
+          String.class,
+          "W3C Trace Context; the task's events have it as the fact trace. An invalid one is ignored");
+
   public static final Operation<TaskBody, Resource> SUBMIT_TASK =
       API.order(
               "/v1/tasks",
@@ -56,14 +67,17 @@ public final class TasksApi {
               TaskStatusFacts.class,
               "Submits a task; repeating the same id with the same body is idempotent")
           .takes(json(TaskBody.class), MAX_TASK_BYTES)
-          .with(
-              new Detail.Parameter(
-                  "header",
-                  "traceparent",
-                  String.class,
-                  "W3C Trace Context; the task's events have it as the fact trace. An invalid one is ignored"),
-              query(Protocol.WAIT, String.class, WAIT),
-              IDEMPOTENT);
+          .with(TRACEPARENT, query(Protocol.WAIT, String.class, WAIT), IDEMPOTENT);
+
+  public static final Operation<TaskBatch, BatchAnswer> SUBMIT_TASKS =
+      API.post(
+              "/v1/task-batches",
+              "submitTasks",
+              json(BatchAnswer.class),
+              "Submits many tasks, each by itself, and answers for each; repeating the request is idempotent")
+          .takes(json(TaskBatch.class), MAX_TASK_BYTES)
+          .with(TRACEPARENT, IDEMPOTENT)
+          .fails(INVALID);
 
   public static final Operation<Void, Resource> CANCEL_TASK =
       API.order("/v1/tasks/{task}/cancel", "cancelTask", TaskStatusFacts.class, "Cancels a task");
@@ -171,7 +185,7 @@ public final class TasksApi {
   }
 
   /** A task as a request has it. */
-  @Field(schema = "Task")
+  @Field(schema = "Task", closed = true)
   public record TaskBody(
       @Field(required = true, max = 128) String id,
       @Field(
@@ -242,6 +256,48 @@ public final class TasksApi {
       return value.isArray()
           ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
           : value.asText();
+    }
+  }
+
+  /** Tasks that are submitted with one request. */
+  public record TaskBatch(@Field(required = true, max = MAX_BATCH_TASKS) List<TaskBody> tasks)
+      implements ApiRecord {
+    private static final int EMPTY_BYTES = "{\"tasks\":[]}".length();
+
+    /** The tasks in their order, split into batches that keep the limits of a request. */
+    public static List<TaskBatch> of(List<TaskSubmission> tasks) {
+      List<List<TaskBody>> batches = new ArrayList<>();
+      int room = 0;
+      for (TaskSubmission task : tasks) {
+        TaskBody body = TaskBody.of(task);
+        int bytes = SUBMIT_TASK.request().write(body).length + 1;
+        if (bytes > room || batches.getLast().size() == MAX_BATCH_TASKS) {
+          batches.add(new ArrayList<>());
+          room = MAX_TASK_BYTES - EMPTY_BYTES;
+        }
+        batches.getLast().add(body);
+        room -= bytes;
+      }
+      return batches.stream().map(TaskBatch::new).toList();
+    }
+  }
+
+  /** The answer for each task of a batch, in the order of the request. */
+  public record BatchAnswer(List<Submitted> tasks) implements ApiRecord {}
+
+  /** What came of one task of a batch. */
+  @Field(schema = "SubmittedTask")
+  public record Submitted(
+      String id,
+      @Field("Present if the task is stored, by this request or an earlier one")
+          @Nullable String state,
+      @Field("Otherwise the error code that the task alone would have got, such as conflict")
+          @Nullable String code,
+      @Field("Explains the code") @Nullable String message)
+      implements ApiRecord {
+    /** Whether the task is stored. With the code {@code unavailable} it may be, too. */
+    public boolean wasAccepted() {
+      return state != null && !state.isEmpty();
     }
   }
 

@@ -11,6 +11,7 @@ import io.mycelium.fleet.api.PreheatOrder;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.RolloutOrder;
 import io.mycelium.fleet.api.TaskSubmission;
+import java.util.Optional;
 
 /** Changes the fleet. Each call blocks until the change is on disk or refused. */
 public interface FleetCommands {
@@ -19,6 +20,11 @@ public interface FleetCommands {
 
   /** Submits a task; the same id with the same body is one task. */
   Outcome submit(TaskSubmission task, Principal who);
+
+  /** A short, blocking wait that a client's submission should make first, if the node is behind. */
+  default Optional<Runnable> delayOf(TaskSubmission task) {
+    return Optional.empty();
+  }
 
   /** Tells a task to stop. */
   Outcome cancel(TaskId task, Principal who);

@@ -74,7 +74,7 @@ final class LiveNode implements AutoCloseable {
     CardSigner signer = CardSigner.of(identity.certificate().getPublicKey(), identity.key());
     this.features = new NodeFeatures(context, setup, signer);
     ObservationSigner observations = observationSigner(setup, signer);
-    EntityWiring entities = new EntityWiring(context, journal, features.taskMetrics());
+    EntityWiring entities = new EntityWiring(context, journal, features.taskObserver());
     CapabilityWiring.start(
         context, features::confinement, features.ports().kubernetes().runtime()::capability);
     entities.start(

@@ -9,6 +9,7 @@ import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
+import io.mycelium.actors.task.TaskObserver;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.fleet.api.Readiness;
@@ -16,6 +17,7 @@ import io.mycelium.machine.settings.ViewSettings;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.MemoryOrders;
+import io.mycelium.node.api.actors.SubmissionPace;
 import io.mycelium.node.api.actors.TaskBoard;
 import io.mycelium.node.attempt.AttemptSlots;
 import io.mycelium.node.metrics.ComponentMetrics;
@@ -53,6 +55,8 @@ final class NodeFeatures implements AutoCloseable {
   private final ContextWiring ports;
   private final SecurityWiring security;
   private final LogWiring logs;
+  private final JournalProbe probe;
+  private final SubmissionPace pace = new SubmissionPace(System::nanoTime);
   private final ComponentMetrics componentMetrics = new ComponentMetrics();
   private final TaskMetrics taskMetrics = new TaskMetrics(System::nanoTime);
   private final Latencies latencies = new Latencies();
@@ -73,7 +77,13 @@ final class NodeFeatures implements AutoCloseable {
     this.ports = new ContextWiring(context, setup, agent.line(), signer, dataPlane);
     this.security = new SecurityWiring(context, setup, agent.line(), ports);
     this.downloads = new DownloadWiring(context, cache.cache(), setup.source());
-    SystemStore.observe(context.system(), latencies::written);
+    this.probe = new JournalProbe(SystemStore.of(context.system()).reader(), System::nanoTime);
+    SystemStore.observe(context.system(), this::written);
+  }
+
+  private void written(long nanos, boolean succeeded) {
+    latencies.written(nanos, succeeded);
+    probe.written(succeeded);
   }
 
   private Peers sourcesOfFiles(List<NodeId> holders) {
@@ -112,12 +122,13 @@ final class NodeFeatures implements AutoCloseable {
   LiveFleet.Parts api(
       JournalReader journal, NodeSetup setup, Supplier<Readiness> readiness, ProofWiring proof) {
     NodeMetrics node = new NodeMetrics(context.system(), context.spores(), context.registry());
-    JournalProbe probe = new JournalProbe(journal);
     context.repeatBlocking("checking the journal", JournalProbe.INTERVAL, probe);
     return new LiveFleet.Parts(
         context.system(),
         context.entities(),
         journal,
+        probe::hasJustWritten,
+        pace,
         new TaskBoard(
             journal,
             ViewSettings.from(context.system().settings().config()),
@@ -128,7 +139,7 @@ final class NodeFeatures implements AutoCloseable {
         context.registry(),
         dataPlane.access(),
         readiness,
-        () -> metrics(node, proof, probe),
+        () -> metrics(node, proof),
         downloads.swarms(),
         releases::witnesses,
         setup.expulsion()::obeyOfOthers,
@@ -143,7 +154,7 @@ final class NodeFeatures implements AutoCloseable {
         System::nanoTime);
   }
 
-  private MetricSnapshots metrics(NodeMetrics node, ProofWiring proof, JournalProbe probe) {
+  private MetricSnapshots metrics(NodeMetrics node, ProofWiring proof) {
     MemoryReading memory = runtime.memory();
     List<Metric> own =
         Stream.of(
@@ -165,9 +176,9 @@ final class NodeFeatures implements AutoCloseable {
         Stream.concat(taskMetrics.histograms().stream(), latencies.histograms().stream()).toList());
   }
 
-  /** The metrics of the tasks whose entities this node hosts. */
-  TaskMetrics taskMetrics() {
-    return taskMetrics;
+  /** Follows the tasks whose entities this node hosts. */
+  TaskObserver taskObserver() {
+    return taskMetrics.and(pace);
   }
 
   /** The files of tasks. */

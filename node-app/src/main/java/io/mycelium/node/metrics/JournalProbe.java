@@ -5,18 +5,36 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** Whether the journal answers. A timer runs it, so that a scrape never waits for the journal. */
 public final class JournalProbe implements Runnable {
   /** The time between two checks. */
   public static final Duration INTERVAL = Duration.ofSeconds(5);
 
+  /** For how long a stored write shows that the journal answers. */
+  private static final long RECENT_NANOS = Duration.ofMillis(100).toNanos();
+
   private final JournalReader journal;
+  private final LongSupplier nanos;
+  private volatile long answersUntilNanos;
   private volatile boolean available = true;
 
   /** Probes this journal. */
-  public JournalProbe(JournalReader journal) {
+  public JournalProbe(JournalReader journal, LongSupplier nanos) {
     this.journal = journal;
+    this.nanos = nanos;
+    this.answersUntilNanos = nanos.getAsLong();
+  }
+
+  /** A write to the journal has ended. */
+  public void written(boolean succeeded) {
+    answersUntilNanos = nanos.getAsLong() + (succeeded ? RECENT_NANOS : 0);
+  }
+
+  /** Whether the last write was stored, and only a moment ago. */
+  public boolean hasJustWritten() {
+    return answersUntilNanos - nanos.getAsLong() > 0;
   }
 
   @Override

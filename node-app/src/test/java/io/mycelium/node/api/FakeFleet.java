@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A fleet in memory with one node, whose events a test puts in. */
 public final class FakeFleet
@@ -59,6 +60,7 @@ public final class FakeFleet
   private volatile Readiness readiness = new Readiness(true, "up");
   private volatile List<Resource> instances = List.of();
   private volatile CountDownLatch gate = new CountDownLatch(0);
+  private volatile @Nullable Runnable delay;
 
   public FleetApi api() {
     return new FleetApi(
@@ -216,6 +218,16 @@ public final class FakeFleet
           Outcome.Reason.CONFLICT, "task %s exists with another body".formatted(task.id()));
     }
     return new Outcome.Done(task(task));
+  }
+
+  @Override
+  public Optional<Runnable> delayOf(TaskSubmission task) {
+    return Optional.ofNullable(delay);
+  }
+
+  /** Makes each submission wait for this. */
+  public void delays(Runnable wait) {
+    delay = wait;
   }
 
   @Override

@@ -51,6 +51,7 @@ final class ActorFleetCommands implements FleetCommands {
   private final PreheatOrders preheats;
   private final ResidentOrders residents;
   private final TaskAdmission admission;
+  private final SubmissionPace pace;
   private final InputFiles inputs;
   private final NeededResidents needed;
   private final NodeDrains drains;
@@ -63,6 +64,7 @@ final class ActorFleetCommands implements FleetCommands {
       PreheatOrders preheats,
       ResidentOrders residents,
       TaskAdmission admission,
+      SubmissionPace pace,
       InputFiles inputs,
       MoveOrders moves) {
     this.asking = asking;
@@ -73,6 +75,7 @@ final class ActorFleetCommands implements FleetCommands {
     this.preheats = preheats;
     this.residents = residents;
     this.admission = admission;
+    this.pace = pace;
     this.inputs = inputs;
     this.needed =
         new NeededResidents(
@@ -115,6 +118,11 @@ final class ActorFleetCommands implements FleetCommands {
             ? cause(who, "submit")
             : new Cause(who.name(), "submit", null, task.traceparent());
     return accept(task.id(), body, cause, who, reply -> repeated(task, reply, cause));
+  }
+
+  @Override
+  public Optional<Runnable> delayOf(TaskSubmission task) {
+    return pace.delay(task.component());
   }
 
   /** Admits and submits a task; {@code finish} may replace the reply of its entity. */

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -27,12 +28,22 @@ final class EntityClient {
   /** How often a question that may be repeated is asked. */
   private static final int TRIES = 4;
 
+  /** After this time without an answer, an order checks that the journal is still there. */
+  private static final long SUSPICION_MS = 250;
+
   private final Entities entities;
   private final JournalReader journal;
+  private final BooleanSupplier journalAnswers;
 
   EntityClient(Entities entities, JournalReader journal) {
+    this(entities, journal, () -> false);
+  }
+
+  /** A client whose orders do not check the journal while {@code journalAnswers} holds. */
+  EntityClient(Entities entities, JournalReader journal, BooleanSupplier journalAnswers) {
     this.entities = entities;
     this.journal = journal;
+    this.journalAnswers = journalAnswers;
   }
 
   /** One question. */
@@ -51,7 +62,7 @@ final class EntityClient {
   <M, R> R order(EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> order) {
     refuseWithoutJournal();
     try {
-      return untilAnswered(key, id, order);
+      return untilAnswered(key, id, order, this::checkSilentJournal);
     } catch (UnavailableException e) {
       throw new UnavailableException(
           ("the command was sent and may still take effect: check mycelium events --id '%s'"
@@ -83,7 +94,7 @@ final class EntityClient {
   /** Refuses an order before anything of it is sent. */
   void refuseWithoutJournal() {
     try {
-      checkJournal();
+      checkSilentJournal();
     } catch (UnavailableException e) {
       throw new UnavailableException("nothing was done: " + e.getMessage(), e);
     }
@@ -95,9 +106,20 @@ final class EntityClient {
    * @throws UnavailableException when the journal is down, or no answer came
    */
   <M, R> R untilAnswered(EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question) {
+    return untilAnswered(key, id, question, () -> {});
+  }
+
+  private <M, R> R untilAnswered(
+      EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question, Runnable whenSlow) {
     for (int tries = 1; ; tries++) {
       try {
-        return once(key, id, question).get();
+        CompletableFuture<R> answer = once(key, id, question);
+        try {
+          return answer.get(SUSPICION_MS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException slow) {
+          whenSlow.run();
+          return answer.get();
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new UnavailableException("interrupted", e);
@@ -110,6 +132,12 @@ final class EntityClient {
               e);
         }
       }
+    }
+  }
+
+  private void checkSilentJournal() {
+    if (!journalAnswers.getAsBoolean()) {
+      checkJournal();
     }
   }
 

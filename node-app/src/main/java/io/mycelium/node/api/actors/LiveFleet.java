@@ -29,6 +29,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -46,6 +47,8 @@ public final class LiveFleet {
    * @param system the actor system
    * @param entities the entities of the fleet
    * @param journal the event log
+   * @param journalAnswers whether the event log has answered a moment ago
+   * @param pace delays submissions
    * @param tasks the list of tasks
    * @param spores what was heard by gossip
    * @param opinions what this node thinks of its peers as sources
@@ -71,6 +74,8 @@ public final class LiveFleet {
       ActorSystem<?> system,
       Entities entities,
       JournalReader journal,
+      BooleanSupplier journalAnswers,
+      SubmissionPace pace,
       TaskBoard tasks,
       SporeBoard spores,
       Reputation opinions,
@@ -100,6 +105,8 @@ public final class LiveFleet {
       SecretControl secrets) {
     EntityClient asking = new EntityClient(parts.entities(), parts.journal());
     ClusterReach reach = new ClusterReach(parts.system());
+    EntityClient submitting =
+        new EntityClient(parts.entities(), parts.journal(), parts.journalAnswers());
     ResidentOrders residents = new ResidentOrders(asking, parts.registry(), parts.journal());
     ActorFleetQueries readings =
         new ActorFleetQueries(
@@ -122,13 +129,14 @@ public final class LiveFleet {
     return new FleetApi(
         readings,
         new ActorFleetCommands(
-            asking,
+            submitting,
             parts.registry(),
             new StatementOrders(asking, parts.registry(), agent, parts.revoked(), gate),
             new RolloutOrders(asking, readings::instancesOf, readings::dependentsOf),
             new PreheatOrders(asking, parts.registry(), parts.spores(), reach, parts.access()),
             residents,
             new TaskAdmission(parts.policy(), parts.facts(), asking),
+            parts.pace(),
             new InputFiles(parts.files(), gate),
             new MoveOrders(asking, parts.registry(), readings)),
         new JournalEventFeed(parts.journal(), new TaskLogs(parts, asking), parts.nanos()),

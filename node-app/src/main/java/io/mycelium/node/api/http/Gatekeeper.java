@@ -77,7 +77,7 @@ final class Gatekeeper extends Handler.Abstract {
     ApiResponse result;
     try {
       result = passGates(request);
-      if (result instanceof ApiResponse.Later(var pause, var due)) {
+      while (result instanceof ApiResponse.Later(var pause, var due)) {
         waitWithoutPermit(request, pause);
         result = due.get();
       }

@@ -57,6 +57,7 @@ public final class NamedNodeRoutes {
 
     boolean json =
         TasksApi.SUBMIT_TASK.equals(route.operation())
+            || TasksApi.SUBMIT_TASKS.equals(route.operation())
             || TasksApi.ADD_RESIDENT.equals(route.operation())
             || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();
@@ -100,6 +101,12 @@ public final class NamedNodeRoutes {
       // The route reports this in its own terms, or takes no body.
       return body;
     }
+    putIds(fields);
+    fields.path("tasks").forEach(this::putIds);
+    return Json.write(fields).getBytes(UTF_8);
+  }
+
+  private void putIds(JsonNode fields) {
     for (JsonNode holder : List.of(fields, fields.path("options"))) {
       if (holder instanceof ObjectNode object && object.path("node").isTextual()) {
         object.put("node", id(object.path("node").asText()));
@@ -121,7 +128,6 @@ public final class NamedNodeRoutes {
         }
       }
     }
-    return Json.write(fields).getBytes(UTF_8);
   }
 
   private String id(String typed) {

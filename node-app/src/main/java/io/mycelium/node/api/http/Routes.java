@@ -11,7 +11,6 @@ import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.ResourceKind;
-import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.routes.AuditApi;
 import io.mycelium.fleet.routes.NodesApi;
@@ -128,6 +127,7 @@ public final class Routes {
 
   private static List<Route> others(FleetApi fleet) {
     FeedRoutes feed = new FeedRoutes(fleet.story());
+    SubmitRoutes submits = new SubmitRoutes(fleet.commands(), System::nanoTime);
     FleetQueries queries = fleet.queries();
     return List.of(
         Route.of(NodesApi.GET_LIVENESS, _ -> new Live(true)),
@@ -136,7 +136,8 @@ public final class Routes {
         Route.responding(AuditApi.LIST_EVENTS, feed::events),
         Route.responding(TasksApi.GET_TASK_LOG, feed::log),
         Route.of(TasksApi.SEARCH_LOGS, feed::searchLogs),
-        Route.responding(TasksApi.SUBMIT_TASK, request -> submit(fleet, request)),
+        Route.responding(TasksApi.SUBMIT_TASK, request -> submit(fleet, submits, request)),
+        Route.of(TasksApi.SUBMIT_TASKS, submits::many),
         Route.of(SecurityApi.GET_PRINCIPAL, request -> request.who()),
         Route.of(ReleasesApi.LIST_WITNESSES, _ -> queries.witnesses()),
         Route.of(NodesApi.GET_MEMORY, _ -> fleet.memory().slots()),
@@ -227,15 +228,11 @@ public final class Routes {
     return fleet.queries().statements(after);
   }
 
-  private static ApiResponse submit(FleetApi fleet, ApiRequest request) {
+  private static ApiResponse submit(FleetApi fleet, SubmitRoutes submits, ApiRequest request) {
     Optional<Duration> wait = waitOf(request);
-    TaskSubmission task =
-        TasksApi.SUBMIT_TASK
-            .request()
-            .read(request.body())
-            .submission()
-            .traced(request.traceparent());
-    ApiResponse accepted = ApiResponse.ok(fleet.commands().submit(task, request.who()).orThrow());
-    return wait.map(limit -> afterItsEnd(fleet, task.id(), limit)).orElse(accepted);
+    return submits.one(
+        request,
+        (task, accepted) ->
+            wait.map(limit -> afterItsEnd(fleet, task, limit)).orElse(ApiResponse.ok(accepted)));
   }
 }

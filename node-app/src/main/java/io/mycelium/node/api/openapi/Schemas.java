@@ -99,7 +99,7 @@ final class Schemas {
                   "string",
                   "enum",
                   Stream.of(raw.getEnumConstants()).map(Object::toString).toList())
-              : record(raw, false);
+              : record(raw, Records.field(raw).closed());
     };
   }
 

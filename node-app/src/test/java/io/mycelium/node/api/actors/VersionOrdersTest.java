@@ -1,6 +1,7 @@
 package io.mycelium.node.api.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
@@ -8,6 +9,7 @@ import io.mycelium.actors.instance.ComponentDescription;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.Slot;
+import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseReply;
 import io.mycelium.actors.release.ReleaseState;
@@ -26,6 +28,7 @@ import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.PinOrder;
 import io.mycelium.fleet.api.PolicyOrder;
 import io.mycelium.fleet.api.RolloutOrder;
+import io.mycelium.node.metrics.JournalProbe;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.h2.H2Reader;
 import io.mycelium.persistence.h2.server.JournalServer;
@@ -62,6 +65,7 @@ class VersionOrdersTest {
   private @Nullable ReleaseReply answer = new ReleaseReply.Description(COUNTER, ReleaseState.EMPTY);
 
   private Runnable whenTold = () -> {};
+  private boolean late;
 
   @SuppressWarnings("NullAway.Init")
   private JournalServer server;
@@ -101,6 +105,9 @@ class VersionOrdersTest {
       ActorRef<R> nobody = (ActorRef<R>) kit.createTestProbe().ref();
       told.add((ReleaseCommand) message.apply(nobody));
       whenTold.run();
+      if (late) {
+        return new CompletableFuture<>();
+      }
       return answer == null
           ? CompletableFuture.failedFuture(new TimeoutException("silent"))
           : CompletableFuture.completedFuture((R) answer);
@@ -165,6 +172,24 @@ class VersionOrdersTest {
     assertThat(silent.reason()).isEqualTo(Outcome.Reason.UNAVAILABLE);
     assertThat(silent.message()).contains("'counter'", "4 attempts");
     assertThat(told).hasSize(4);
+  }
+
+  @Test
+  void order_rightAfterAWrite_checksTheJournalOnlyWhenItsAnswerIsLate() {
+    JournalProbe probe = new JournalProbe(journal, () -> 0);
+    EntityClient asking = new EntityClient(new Owner(), journal, probe::hasJustWritten);
+    Runnable order =
+        () -> asking.order(ReleaseActor.KEY, COUNTER.value(), ReleaseCommand.Describe::new);
+    probe.written(true);
+    server.close();
+
+    order.run();
+    late = true;
+    whenTold = () -> probe.written(false);
+    assertThatThrownBy(order::run).hasMessageContainingAll("may still take", "can't be reached");
+    assertThatThrownBy(order::run).hasMessageStartingWith("nothing was done");
+    assertThat(told).hasSize(2);
+    server = JournalServer.start(directory.resolve("journal"), 0);
   }
 
   @Test

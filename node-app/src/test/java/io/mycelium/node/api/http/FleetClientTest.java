@@ -16,12 +16,14 @@ import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.TaskJson;
+import io.mycelium.fleet.routes.TasksApi.Submitted;
 import io.mycelium.node.api.FakeFleet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +89,70 @@ final class FleetClientTest {
           .hasMessageContaining(wrong);
     }
     assertThat(client.task(ID)).isEmpty();
+  }
+
+  @Test
+  void delay_ofASubmission_keepsNoOtherRequestOut() {
+    CompletableFuture<Void> delayed = new CompletableFuture<>();
+    CompletableFuture<Void> due = new CompletableFuture<>();
+    fleet.delays(
+        () -> {
+          delayed.complete(null);
+          due.join();
+        });
+    CompletableFuture<Task> answer =
+        CompletableFuture.supplyAsync(() -> client.run(TASK, LIMIT), Thread::startVirtualThread);
+
+    assertThat(delayed).succeedsWithin(LIMIT);
+    assertThat(client.task(ID)).isEmpty();
+    due.complete(null);
+    assertThat(answer).succeedsWithin(LIMIT).matches(Task::hasSucceeded);
+  }
+
+  @Test
+  void submitAll_beyondTheLimitsOfOneRequest_answersForEachTask_alsoWhenRepeated() {
+    client.submit(TaskSubmission.of(new TaskId("t7"), "text-search", "index", new byte[0]));
+    List<TaskSubmission> tasks =
+        IntStream.range(0, 1_030)
+            .mapToObj(
+                i ->
+                    TaskSubmission.of(
+                        new TaskId("t" + i),
+                        "text-search",
+                        "search",
+                        new byte[i < 20 ? 60_000 : 0]))
+            .toList();
+
+    List<Submitted> answers = client.submitAll(tasks);
+
+    assertThat(answers)
+        .extracting(Submitted::id)
+        .isEqualTo(tasks.stream().map(task -> task.id().value()).toList());
+    assertThat(answers)
+        .filteredOn(answer -> !answer.wasAccepted())
+        .containsExactly(new Submitted("t7", "", "conflict", "task t7 exists with another body"));
+    assertThat(client.submitAll(tasks)).isEqualTo(answers);
+    assertThat(fleet.submitted()).hasSameSizeAs(tasks);
+  }
+
+  @Test
+  void batch_withAnInvalidTask_takesTheOthers_butAMalformedOneTakesNone() {
+    assertThatThrownBy(() -> batch("{\"id\":\"a\"},{\"idd\":\"b\"}")).hasMessageContaining("'idd'");
+    assertThatThrownBy(() -> batch("")).hasMessageContaining("has 0 tasks; send 1 to 1000");
+    assertThatThrownBy(() -> batch("{\"id\":\"a\"},".repeat(1_000) + "{}"))
+        .hasMessageContaining("has 1001 tasks");
+    assertThat(fleet.submitted()).isEmpty();
+
+    JsonNode answers = batch("{\"id\":\"no good\"},{\"id\":\"a\"}");
+
+    assertThat(answers.at("/tasks/0/code").asText()).isEqualTo("invalid");
+    assertThat(answers.at("/tasks/1/state").asText()).isEqualTo("succeeded");
+  }
+
+  private JsonNode batch(String tasks) {
+    return client
+        .api()
+        .postIdempotent("/v1/task-batches", "{\"tasks\":[%s]}".formatted(tasks).getBytes(UTF_8));
   }
 
   @Test

@@ -83,6 +83,13 @@ final class NamedNodeRoutesTest {
   }
 
   @Test
+  void batch_takesTheNamesOfNodes() {
+    call("POST", "/v1/task-batches", "{\"tasks\":[{\"id\":\"t\",\"node\":\"node-1\"}]}");
+
+    assertThat(fleet.submitted().getFirst().options()).containsEntry("node", ID);
+  }
+
+  @Test
   void eventFilter_keepsWhatConcernsTheNode_andTheIndex() {
     Resource own = new Resource("1", Map.of("entity", "Component|" + ID + "/a"));
     Resource placed = new Resource("2", Map.of("entity", "Task|t", "event", Map.of("node", ID)));

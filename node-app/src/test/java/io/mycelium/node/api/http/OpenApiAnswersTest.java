@@ -17,6 +17,7 @@ import io.mycelium.node.api.FleetRoles;
 import io.mycelium.node.api.MemoryControl;
 import io.mycelium.node.api.SecretControl;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -56,6 +57,7 @@ final class OpenApiAnswersTest {
       Map.of(
           "/v1/releases", "a statement",
           "/v1/residents", "{\"name\":\"agent\",\"on\":\"all\"}",
+          "/v1/task-batches", "{\"tasks\":[%s,{\"id\":\"\"}]}".formatted(TASK.formatted("t3")),
           "/v1/tasks", TASK.formatted("t2"),
           "/v1/components/{component}/policy", "{\"policy\":\"patch\"}",
           "/v1/components/{component}/pin", "{\"version\":\"1.0.0\"}",
@@ -222,7 +224,10 @@ final class OpenApiAnswersTest {
         Proxy.newProxyInstance(
             port.getClassLoader(),
             new Class<?>[] {port},
-            (proxy, method, arguments) -> new Outcome.Refused(reason, "on purpose")));
+            (proxy, method, arguments) ->
+                method.isDefault()
+                    ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                    : new Outcome.Refused(reason, "on purpose")));
   }
 
   private void called(HttpApi server, Operation each, Set<String> seen) throws Exception {

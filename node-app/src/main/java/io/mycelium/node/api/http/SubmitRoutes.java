@@ -1,0 +1,117 @@
+package io.mycelium.node.api.http;
+
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.operator.Durations;
+import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.TasksApi.BatchAnswer;
+import io.mycelium.fleet.routes.TasksApi.Submitted;
+import io.mycelium.fleet.routes.TasksApi.TaskBatch;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
+import io.mycelium.node.api.FleetCommands;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that submit tasks, one or many at a time. */
+final class SubmitRoutes {
+  /** The most tasks of all batches that this node submits at the same time. */
+  private static final int MAX_CONCURRENT = 64;
+
+  /** A batch begins no task after this time, so that its answer comes before a client gives up. */
+  private static final Duration BATCH_LIMIT = Duration.ofSeconds(20);
+
+  private final FleetCommands commands;
+  private final LongSupplier nanos;
+  private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
+
+  SubmitRoutes(FleetCommands commands, LongSupplier nanos) {
+    this.commands = commands;
+    this.nanos = nanos;
+  }
+
+  /** Submits the task of a request, after its delay; {@code answer} gets the accepted task. */
+  ApiResponse one(ApiRequest request, BiFunction<TaskId, Resource, ApiResponse> answer) {
+    TaskSubmission task =
+        TasksApi.SUBMIT_TASK
+            .request()
+            .read(request.body())
+            .submission()
+            .traced(request.traceparent());
+    Supplier<ApiResponse> submit =
+        () -> answer.apply(task.id(), commands.submit(task, request.who()).orThrow());
+    return commands
+        .delayOf(task)
+        .<ApiResponse>map(delay -> new ApiResponse.Later(delay, submit))
+        .orElseGet(submit);
+  }
+
+  /** Submits the tasks of a batch side by side. */
+  BatchAnswer many(ApiRequest request, TaskBatch batch) {
+    int size = batch.tasks().size();
+    if (size == 0 || size > TasksApi.MAX_BATCH_TASKS) {
+      throw new ApiException(
+          ApiError.INVALID,
+          "the field 'tasks' has %d tasks; send 1 to %d with each request"
+              .formatted(size, TasksApi.MAX_BATCH_TASKS));
+    }
+    long end = nanos.getAsLong() + BATCH_LIMIT.toNanos();
+    List<CompletableFuture<Submitted>> answers = new ArrayList<>();
+    for (TaskBody task : batch.tasks()) {
+      answers.add(
+          acquire(end - nanos.getAsLong())
+              ? CompletableFuture.supplyAsync(
+                      () -> submit(task, request), Thread::startVirtualThread)
+                  .whenComplete((_, _) -> permits.release())
+              : CompletableFuture.completedFuture(notBegun(task)));
+    }
+    return new BatchAnswer(answers.stream().map(CompletableFuture::join).toList());
+  }
+
+  private boolean acquire(long leftNanos) {
+    try {
+      return leftNanos > 0 && permits.tryAcquire(leftNanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private Submitted submit(TaskBody body, ApiRequest request) {
+    try {
+      TaskSubmission task = body.submission().traced(request.traceparent());
+      commands.delayOf(task).ifPresent(Runnable::run);
+      Resource accepted = commands.submit(task, request.who()).orThrow();
+      return new Submitted(body.id(), String.valueOf(accepted.facts().get("state")), null, null);
+    } catch (ApiException e) {
+      return refused(body, e.error(), e.getMessage());
+    } catch (IllegalArgumentException e) {
+      return refused(body, ApiError.INVALID, e.getMessage());
+    } catch (UnavailableException e) {
+      return refused(body, ApiError.UNAVAILABLE, e.getMessage());
+    }
+  }
+
+  private static Submitted notBegun(TaskBody task) {
+    return refused(
+        task,
+        ApiError.OVERLOADED,
+        "the node did not get to this task within %s; submit it again"
+            .formatted(Durations.text(BATCH_LIMIT)));
+  }
+
+  private static Submitted refused(TaskBody task, ApiError error, @Nullable String message) {
+    return new Submitted(task.id(), null, error.code(), message);
+  }
+}
