@@ -1,5 +1,6 @@
 package io.mycelium.persistence.h2;
 
+import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.NewEvent;
 import io.mycelium.persistence.StoredRow;
@@ -14,27 +15,27 @@ import java.util.Map;
 final class EventTable {
   private static final String COLUMNS =
       "ORDERING, PERSISTENCE_ID, SEQUENCE_NR, SERIALIZER, MANIFEST, PREVIOUS, DIGEST, ENCODED";
+  // H2 stops at a limit only if ORDER BY names all columns of the index; MAX reads every row.
   private static final String OF_ENTITY =
       "SELECT "
           + COLUMNS
           + " FROM JOURNAL.EVENTS WHERE PERSISTENCE_ID = ? AND SEQUENCE_NR BETWEEN ? AND ?"
-          + " ORDER BY SEQUENCE_NR LIMIT ?";
+          + " ORDER BY PERSISTENCE_ID, SEQUENCE_NR LIMIT ?";
   private static final String IN_ORDER =
       "SELECT "
           + COLUMNS
           + " FROM JOURNAL.EVENTS"
           + " WHERE ORDERING > ? AND LEFT(PERSISTENCE_ID, ?) = ? ORDER BY ORDERING LIMIT ?";
   private static final String HIGHEST =
-      "SELECT COALESCE((SELECT MAX(SEQUENCE_NR) FROM JOURNAL.EVENTS WHERE PERSISTENCE_ID = ?1),"
+      "SELECT COALESCE((SELECT SEQUENCE_NR FROM JOURNAL.EVENTS WHERE PERSISTENCE_ID = ?1"
+          + " ORDER BY PERSISTENCE_ID DESC, SEQUENCE_NR DESC LIMIT 1),"
           + " (SELECT SEQUENCE_NR FROM JOURNAL.STUBS WHERE PERSISTENCE_ID = ?1))";
-  private static final String IDS =
-      "SELECT DISTINCT PERSISTENCE_ID FROM JOURNAL.EVENTS"
-          + " WHERE PERSISTENCE_ID > ? AND LEFT(PERSISTENCE_ID, ?) = ?"
-          + " ORDER BY PERSISTENCE_ID LIMIT ?";
-  private static final String OPEN =
-      "SELECT PERSISTENCE_ID FROM JOURNAL.OPEN"
-          + " WHERE PERSISTENCE_ID > ? AND LEFT(PERSISTENCE_ID, ?) = ?"
-          + " ORDER BY PERSISTENCE_ID LIMIT ?";
+  private static final String IDS = "SELECT DISTINCT PERSISTENCE_ID FROM JOURNAL.EVENTS";
+  private static final String OPEN = "SELECT PERSISTENCE_ID FROM JOURNAL.OPEN";
+  private static final String ID_PAGE =
+      " WHERE PERSISTENCE_ID > ? AND PERSISTENCE_ID BETWEEN ? AND ? ORDER BY PERSISTENCE_ID LIMIT ?";
+  private static final String LAST_SUFFIX =
+      String.valueOf(Character.MAX_VALUE).repeat(Envelope.Content.MAX_ID_LENGTH);
 
   private EventTable() {}
 
@@ -101,18 +102,25 @@ final class EventTable {
   private static List<String> ids(
       JournalSession session, String query, String prefix, String after, int limit)
       throws SQLException {
-    PreparedStatement select = session.prepared(query);
-    select.setString(1, after);
-    select.setInt(2, prefix.length());
-    select.setString(3, prefix);
-    select.setInt(4, limit);
     List<String> ids = new ArrayList<>();
-    try (ResultSet result = select.executeQuery()) {
+    try (ResultSet result = idPage(session, query, prefix, after, limit).executeQuery()) {
       while (result.next()) {
         ids.add(result.getString(1));
       }
     }
     return ids;
+  }
+
+  /** The query, limited to a page of the ids with a prefix; it reads no other part of the index. */
+  static PreparedStatement idPage(
+      JournalSession session, String query, String prefix, String after, int limit)
+      throws SQLException {
+    PreparedStatement select = session.prepared(query + ID_PAGE);
+    select.setString(1, after);
+    select.setString(2, prefix);
+    select.setString(3, prefix + LAST_SUFFIX);
+    select.setInt(4, limit);
+    return select;
   }
 
   private static List<StoredRow> rows(PreparedStatement select) throws SQLException {

@@ -3,7 +3,6 @@ package io.mycelium.persistence.h2;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -29,8 +28,8 @@ final class JournalSession {
   }
 
   boolean answers() {
-    try (Statement statement = connection.createStatement()) {
-      return statement.execute("SELECT 1");
+    try {
+      return prepared("SELECT 1").execute();
     } catch (SQLException e) {
       return false;
     }

@@ -34,16 +34,7 @@ final class StubTable {
 
   static List<Stub> list(JournalSession session, String prefix, String after, int limit)
       throws SQLException {
-    PreparedStatement select =
-        session.prepared(
-            SELECT
-                + " WHERE PERSISTENCE_ID > ? AND LEFT(PERSISTENCE_ID, ?) = ?"
-                + " ORDER BY PERSISTENCE_ID LIMIT ?");
-    select.setString(1, after);
-    select.setInt(2, prefix.length());
-    select.setString(3, prefix);
-    select.setInt(4, limit);
-    return stubs(select);
+    return stubs(EventTable.idPage(session, SELECT, prefix, after, limit));
   }
 
   private static List<Stub> stubs(PreparedStatement select) throws SQLException {
