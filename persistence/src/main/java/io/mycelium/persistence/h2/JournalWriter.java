@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Appends to the journal. One thread takes all writes that wait, commits them in one transaction
- * and has them forced to disk; meanwhile the next ones gather.
+ * and has them forced to disk; meanwhile the next ones gather, under load for a little longer
+ * ({@link GroupWait}).
  */
 final class JournalWriter implements AutoCloseable {
   /** From how many bytes on a batch takes no further write: the server holds it whole. */
@@ -66,25 +68,34 @@ final class JournalWriter implements AutoCloseable {
   }
 
   private void writeUntilClosed() {
+    List<Write> batch = new ArrayList<>();
     try {
       while (!Thread.currentThread().isInterrupted()) {
-        List<Write> batch = new ArrayList<>();
-        batch.add(waiting.take());
-        long bytes = batch.getFirst().bytes();
-        while (batch.size() < settings.maxBatch() && bytes < MAX_BATCH_BYTES) {
-          Write next = waiting.poll();
-          if (next == null) {
-            break;
-          }
-          batch.add(next);
-          bytes += next.bytes();
-        }
+        int writesBefore = batch.size();
+        batch.clear();
+        gather(batch, writesBefore);
         // A write that nobody waits for may be repeated by its entity, so it must not be late.
         batch.removeIf(write -> write.deadline().isOver());
         write(batch);
       }
     } catch (InterruptedException closed) {
+      batch.forEach(JournalWriter::refuseAsClosed);
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void gather(List<Write> batch, int writesBefore) throws InterruptedException {
+    batch.add(waiting.take());
+    long start = System.nanoTime();
+    long bytes = batch.getFirst().bytes();
+    while (batch.size() < settings.maxBatch() && bytes < MAX_BATCH_BYTES) {
+      long wait = GroupWait.nanos(writesBefore, System.nanoTime() - start);
+      Write next = waiting.poll(wait, TimeUnit.NANOSECONDS);
+      if (next == null) {
+        return;
+      }
+      batch.add(next);
+      bytes += next.bytes();
     }
   }
 
@@ -129,7 +140,11 @@ final class JournalWriter implements AutoCloseable {
     thread.interrupt();
     sessions.close();
     for (Write write = waiting.poll(); write != null; write = waiting.poll()) {
-      write.deadline().fail(new JournalUnavailableException("journal client is closed"));
+      refuseAsClosed(write);
     }
+  }
+
+  private static void refuseAsClosed(Write write) {
+    write.deadline().fail(new JournalUnavailableException("journal client is closed"));
   }
 }
