@@ -9,7 +9,7 @@ import org.h2.mvstore.RandomAccessStore;
  *
  * <p>H2 writes each commit as a new chunk and frees a chunk only when none of its pages is current.
  * A step either rewrites the current pages of sparse chunks, or moves chunks from the end of the
- * file into gaps and truncates it.
+ * file into gaps and truncates it. Under load, new chunks fill the gaps, so none is moved.
  */
 final class Compaction {
   private static final double MAX_RATIO = 2.5;
@@ -18,6 +18,9 @@ final class Compaction {
   private static final int REWRITE_BYTES = 2 << 20;
   private static final long MOVE_BYTES = 16L << 20;
   private static final int MAX_FUTILE_STEPS = 20;
+
+  /** From this many versions between two steps on, the journal is under load. */
+  private static final int LOAD_VERSIONS = 8;
 
   private final MVStore store;
   private final RandomAccessStore file;
@@ -28,6 +31,7 @@ final class Compaction {
   private long leastOverhead = Long.MAX_VALUE;
 
   private int futileSteps;
+  private long versionAfterStep;
 
   /** The size at which steps no longer helped; they resume when the file outgrows it. */
   private long stuckAtBytes;
@@ -39,23 +43,33 @@ final class Compaction {
     this.directory = directory;
   }
 
-  /** Does one step, if the file is too large and there is room to work in. */
-  void step() {
+  /**
+   * Does one step, if the file is too large and there is room to work in.
+   *
+   * @return whether this step or anybody since the last one has written
+   */
+  boolean step() {
+    long before = versionAfterStep;
+    boolean underLoad = store.getCurrentVersion() - before >= LOAD_VERSIONS;
     long size = file.size();
     int fillPercent = file.getFillRate();
     long chunks = size * fillPercent / 100;
     long content = chunks * file.getChunksFillRate() / 100;
-    if (size <= MAX_RATIO * content + SLACK_BYTES) {
+    if ((underLoad ? chunks : size) <= MAX_RATIO * content + SLACK_BYTES) {
       restart(0);
     } else if (size > stuckAtBytes && directory.toFile().getFreeSpace() > 2 * MOVE_BYTES) {
-      if (fillPercent < MOVE_BELOW_PERCENT) {
-        file.compactMoveChunks(100, MOVE_BYTES, store);
-      } else {
+      if (underLoad || fillPercent >= MOVE_BELOW_PERCENT) {
         store.compact(100, REWRITE_BYTES);
+      } else {
+        file.compactMoveChunks(100, MOVE_BYTES, store);
       }
-      force.releaseOldVersions();
+      if (!underLoad) {
+        force.releaseOldVersions();
+      }
       count(size + chunks - 2 * content, size);
     }
+    versionAfterStep = store.getCurrentVersion();
+    return versionAfterStep != before;
   }
 
   private void count(long overhead, long size) {

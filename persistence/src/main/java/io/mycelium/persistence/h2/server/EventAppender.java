@@ -11,7 +11,9 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +53,11 @@ final class EventAppender implements AutoCloseable {
   void append(NewEvents events) throws SQLException {
     takeTurn();
     try {
+      Set<String> entities = new HashSet<>();
       for (NewEvent event : events.events()) {
-        archiver.requireNotArchived(event.row().persistenceId());
+        if (entities.add(event.row().persistenceId())) {
+          archiver.requireNotArchived(event.row().persistenceId());
+        }
         bind(event.row(), event.envelope());
         var _ = insert.executeUpdate();
       }

@@ -31,9 +31,12 @@ final class GroupForce {
     this.store = store;
   }
 
-  /** Takes over from H2 the decision when space may be reused. */
+  /** Takes over from H2 the decisions when to write and when space may be reused. */
   static GroupForce of(MVStore store) {
     GroupForce force = new GroupForce(store);
+    // 0 waits for H2's background threads to end, but would write at each SQL commit; -1 does not.
+    store.setAutoCommitDelay(0);
+    store.setAutoCommitDelay(-1);
     store.setVersionsToKeep(VERSIONS_KEPT);
     force.force();
     store.setRetentionTime(0);
@@ -49,8 +52,7 @@ final class GroupForce {
         long covered = asked.get();
         MVStore.TxCounter version = store.registerVersionUsage();
         store.commit();
-        // CHECKPOINT SYNC would force the file now, and lose what H2's background writer has taken
-        // over but not written yet. This waits for that writer first.
+        // Waits for any write under way, and makes H2 give up the file if the force fails.
         store.executeFilestoreOperation(store.getFileStore()::sync);
         pin(version);
         forced = covered;

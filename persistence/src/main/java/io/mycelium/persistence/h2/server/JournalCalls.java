@@ -3,27 +3,26 @@ package io.mycelium.persistence.h2.server;
 import io.mycelium.persistence.Stub;
 import io.mycelium.persistence.h2.NewEvents;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.h2.api.ErrorCode;
+import org.h2.engine.Database;
 import org.h2.message.DbException;
 
 /** What nodes may call, by aliases of the database. H2 finds static methods only. */
 public final class JournalCalls {
-  private static final Map<String, OpenJournal> SERVERS = new ConcurrentHashMap<>();
+  private static final Map<Database, OpenJournal> SERVERS = new ConcurrentHashMap<>();
 
   private JournalCalls() {}
 
-  static void register(String serverId, OpenJournal served) {
-    SERVERS.put(serverId, served);
+  static void register(Database database, OpenJournal served) {
+    SERVERS.put(database, served);
   }
 
-  static void unregister(String serverId) {
-    SERVERS.remove(serverId);
+  static void unregister(Database database) {
+    SERVERS.remove(database);
   }
 
   /** {@code CALL JOURNAL.FORCE()}: returns when everything committed so far is on disk. */
@@ -63,13 +62,10 @@ public final class JournalCalls {
   }
 
   private static OpenJournal called(Connection caller) throws SQLException {
-    try (Statement statement = caller.createStatement();
-        ResultSet id = statement.executeQuery("VALUES JOURNAL.SERVER_ID")) {
-      OpenJournal served = id.next() ? SERVERS.get(id.getString(1)) : null;
-      if (served == null) {
-        throw new SQLException("the journal server is stopping, nothing was stored");
-      }
-      return served;
+    OpenJournal served = SERVERS.get(OpenJournal.databaseOf(caller));
+    if (served == null) {
+      throw new SQLException("the journal server is stopping, nothing was stored");
     }
+    return served;
   }
 }

@@ -13,8 +13,10 @@ final class JournalDatabase {
 
   // Compaction replaces H2's own, which stalls writers whenever the file is not 90 % full.
   // H2's trace file would only repeat the errors that callers get.
+  // A commit rewrites every page that it touches, so pages are small. H2 reads those of any size.
   private static final String SETTINGS =
-      ";DB_CLOSE_DELAY=-1;DB_CLOSE_ON_EXIT=FALSE;AUTO_COMPACT_FILL_RATE=0;TRACE_LEVEL_FILE=0";
+      ";DB_CLOSE_DELAY=-1;DB_CLOSE_ON_EXIT=FALSE;AUTO_COMPACT_FILL_RATE=0;TRACE_LEVEL_FILE=0"
+          + ";PAGE_SIZE=2048";
 
   private JournalDatabase() {}
 

@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -17,13 +18,15 @@ import org.slf4j.LoggerFactory;
 final class JournalKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalKeeper.class);
   private static final long INTERVAL_MS = 250;
+  private static final long IDLE_INTERVAL_MS = 1_000;
 
   private final Path directory;
   private final Secrets secrets;
   private final Lock maintenance = new ReentrantLock();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("journal-keeper").factory());
+  private final CountDownLatch closing = new CountDownLatch(1);
   private volatile OpenJournal journal;
 
   /** INVARIANT: not null exactly while {@link #journal} is closed after a failure. */
@@ -38,9 +41,7 @@ final class JournalKeeper implements AutoCloseable {
   static JournalKeeper start(Path directory, Secrets secrets) throws SQLException {
     JournalKeeper keeper =
         new JournalKeeper(directory, secrets, OpenJournal.open(directory, secrets));
-    var _ =
-        keeper.thread.scheduleWithFixedDelay(
-            keeper::maintain, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
+    keeper.thread.execute(keeper::maintainUntilClosed);
     return keeper;
   }
 
@@ -59,24 +60,35 @@ final class JournalKeeper implements AutoCloseable {
     return maintenance;
   }
 
-  private void maintain() {
+  private void maintainUntilClosed() {
+    try {
+      boolean active = true;
+      while (!closing.await(active ? INTERVAL_MS : IDLE_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+        active = maintain();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns false if the journal works and nothing has been written since the last call. */
+  private boolean maintain() {
     if (!maintenance.tryLock()) {
-      return;
+      return true;
     }
     try {
       if (outage != null) {
         reopen();
       } else {
-        journal
-            .failure()
-            .or(() -> DiskSpace.exhausted(directory))
-            .ifPresentOrElse(this::giveUp, journal.compaction()::step);
+        journal.failure().or(() -> DiskSpace.exhausted(directory)).ifPresent(this::giveUp);
+        return outage != null || journal.compaction().step();
       }
     } catch (RuntimeException e) {
       LOG.warn("maintenance of the journal failed and will be repeated", e);
     } finally {
       maintenance.unlock();
     }
+    return true;
   }
 
   private void giveUp(String failure) {
@@ -103,7 +115,7 @@ final class JournalKeeper implements AutoCloseable {
   @Override
   public void close() {
     // No interrupt: it would close the file's channel in the middle of a write.
-    thread.shutdown();
+    closing.countDown();
     boolean interrupted = Thread.interrupted();
     thread.close();
     try {

@@ -67,15 +67,13 @@ final class JournalSchema {
   private JournalSchema() {}
 
   /** Creates what is missing, and sets what changes from run to run. */
-  static void prepare(Connection administrator, String serverId, Secrets secrets)
-      throws SQLException {
+  static void prepare(Connection administrator, Secrets secrets) throws SQLException {
     try (Statement statement = administrator.createStatement()) {
       for (String table : TABLES) {
         statement.execute(table);
       }
       statement.execute("SET DEFAULT_LOCK_TIMEOUT 10000");
-      statement.execute("DROP CONSTANT IF EXISTS JOURNAL.SERVER_ID");
-      statement.execute("CREATE CONSTANT JOURNAL.SERVER_ID VALUE '" + serverId + "'");
+
       for (String call : List.of("FORCE", "APPEND", "ARCHIVE")) {
         statement.execute("DROP ALIAS IF EXISTS JOURNAL." + call);
         statement.execute(

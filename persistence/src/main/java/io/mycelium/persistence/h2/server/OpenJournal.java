@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.UUID;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
@@ -13,7 +12,6 @@ import org.h2.mvstore.MVStore;
 /** The database from its opening until it is closed, or until a write to its file fails. */
 final class OpenJournal implements AutoCloseable {
   private final Path directory;
-  private final String serverId = UUID.randomUUID().toString();
   private final Connection administrator;
   private final Database database;
   private final MVStore store;
@@ -27,7 +25,7 @@ final class OpenJournal implements AutoCloseable {
     this.administrator = administrator;
     this.database = databaseOf(administrator);
     this.store = database.getStore().getMvStore();
-    JournalSchema.prepare(administrator, serverId, secrets);
+    JournalSchema.prepare(administrator, secrets);
     this.appender = new EventAppender(JournalDatabase.open(directory, secrets));
     this.force = GroupForce.of(store);
     this.compaction = new Compaction(store, force, directory);
@@ -40,7 +38,7 @@ final class OpenJournal implements AutoCloseable {
     Database database = databaseOf(administrator);
     try {
       OpenJournal journal = new OpenJournal(directory, secrets, administrator);
-      JournalCalls.register(journal.serverId, journal);
+      JournalCalls.register(database, journal);
       return journal;
     } catch (SQLException | RuntimeException e) {
       discard(database);
@@ -48,7 +46,7 @@ final class OpenJournal implements AutoCloseable {
     }
   }
 
-  private static Database databaseOf(Connection connection) throws SQLException {
+  static Database databaseOf(Connection connection) throws SQLException {
     return ((SessionLocal) connection.unwrap(JdbcConnection.class).getSession()).getDatabase();
   }
 
@@ -89,7 +87,7 @@ final class OpenJournal implements AutoCloseable {
 
   /** Closes the database without writing; only what was not forced yet can be lost. */
   void abandon() {
-    JournalCalls.unregister(serverId);
+    JournalCalls.unregister(database);
     discard(database);
   }
 

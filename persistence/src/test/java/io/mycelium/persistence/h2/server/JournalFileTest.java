@@ -78,7 +78,7 @@ class JournalFileTest {
 
   @Test
   void file_afterManySmallCommits_isCompactedToASmallMultipleOfItsContent() throws Exception {
-    int rows = 2_000;
+    int rows = 3_000;
     Path file = directory.resolve(JournalDatabase.DATA_FILE);
     try (OpenJournal journal = OpenJournal.open(directory, Secrets.in(directory));
         Connection connection = connect(directory)) {
@@ -89,9 +89,28 @@ class JournalFileTest {
       }
       assertThat(Files.size(file)).isGreaterThan(24L << 20);
       for (int step = 0; step < 40; step++) {
-        journal.compaction().step();
+        var _ = journal.compaction().step();
       }
       assertThat(Files.size(file)).isLessThan(12L << 20);
+    }
+    assertThat(count(directory)).isEqualTo(rows);
+  }
+
+  @Test
+  void file_underLoad_staysWithinASmallMultipleOfItsContent() throws Exception {
+    int rows = 3_000;
+    try (OpenJournal journal = OpenJournal.open(directory, Secrets.in(directory));
+        Connection connection = connect(directory)) {
+      MVStore store = storeOf(connection);
+      for (int row = 1; row <= rows; row++) {
+        insert(connection, row);
+        store.commit();
+        if (row % 50 == 0) {
+          journal.force().force();
+          assertThat(journal.compaction().step()).isTrue();
+        }
+      }
+      assertThat(Files.size(directory.resolve(JournalDatabase.DATA_FILE))).isLessThan(16L << 20);
     }
     assertThat(count(directory)).isEqualTo(rows);
   }
