@@ -44,6 +44,20 @@ public final class ArchivedJournal implements JournalReader {
     return archives.keySet().stream().map(folder::resolve).filter(Files::notExists).toList();
   }
 
+  /** A text that changes when tasks leave the store, and when an archive goes or comes back. */
+  public synchronized String revision() {
+    List<Path> missing = missing();
+    // Events are deleted after their archive is recorded, in the order in which their tasks ended.
+    List<Boolean> moved =
+        archives.values().stream()
+            .map(
+                span ->
+                    store.eventsAfter(span.last() - 1, 1).stream()
+                        .noneMatch(row -> row.ordering() == span.last()))
+            .toList();
+    return "%s %s %s".formatted(archives, moved, missing.stream().map(Path::getFileName).toList());
+  }
+
   @Override
   public List<StoredRow> events(String persistenceId, long from, long to, int limit) {
     List<StoredRow> stored = store.events(persistenceId, from, to, limit);

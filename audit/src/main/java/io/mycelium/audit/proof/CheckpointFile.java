@@ -1,5 +1,6 @@
 package io.mycelium.audit.proof;
 
+import io.mycelium.audit.saved.Thinning;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.distribution.cbor.CborReader;
@@ -40,7 +41,8 @@ public record CheckpointFile(Instant restored, long namesLength, List<Signed> ke
 
   /** The files in which a node keeps its checkpoints. */
   public static List<Path> filesOf(Path node) {
-    return List.of(node.resolve(NAME), node.resolve(EventNames.NAME));
+    return List.of(
+        node.resolve(NAME), node.resolve(EventNames.NAME), node.resolve(SignedTree.NAME));
   }
 
   /** The checkpoints in a node's directory; a damaged file is reported as an alarm. */
@@ -116,18 +118,8 @@ public record CheckpointFile(Instant restored, long namesLength, List<Signed> ke
     List<Signed> next = new ArrayList<>(kept);
     next.add(latest);
     if (next.size() > NodeCheckpoints.MAX_KEPT) {
-      int dropped = 1;
-      for (int i = 2; i < next.size() - 1; i++) {
-        dropped = gapByAge(next, i) < gapByAge(next, dropped) ? i : dropped;
-      }
-      next.remove(dropped);
+      next.remove(Thinning.dropped(next.stream().map(is -> is.checkpoint().size()).toList()));
     }
     return new CheckpointFile(restored, newNamesLength, next);
-  }
-
-  private static double gapByAge(List<Signed> all, int without) {
-    long gap = all.get(without + 1).checkpoint().size() - all.get(without - 1).checkpoint().size();
-    return (double) gap
-        / (all.getLast().checkpoint().size() - all.get(without).checkpoint().size());
   }
 }

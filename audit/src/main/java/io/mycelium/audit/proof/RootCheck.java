@@ -61,6 +61,10 @@ final class RootCheck {
     return tree.root();
   }
 
+  List<MerkleRange.Subtree> subtrees() {
+    return tree.subtrees();
+  }
+
   boolean isRefuted() {
     return refuted != null;
   }

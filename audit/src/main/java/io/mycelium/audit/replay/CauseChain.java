@@ -88,12 +88,16 @@ final class CauseChain {
   String ofTask(String id) {
     Set<InstanceId> instances = new LinkedHashSet<>();
     List<Loss> losses = new ArrayList<>();
+    List<Recorded<?, ?>> first = new ArrayList<>();
     TaskState state =
         history.replay(
             Kind.TASK,
             id,
             time,
             recorded -> {
+              if (first.isEmpty()) {
+                first.add(recorded);
+              }
               add(recorded, Sentences.ofTask(id, recorded))
                   .putAll(files(recorded.event()).fields());
               if (recorded.before().after(recorded.event()) instanceof TaskState.Attempting now) {
@@ -109,10 +113,10 @@ final class CauseChain {
       throw Lookup.missing(ResourceKind.TASKS, id, time);
     }
     addResident(task.order().task());
+    ReplayPoint point = history.pointBefore(first.getFirst());
     for (InstanceId instance : instances) {
       InstanceTrail trail = new InstanceTrail(task.order().task());
-      addAll(
-          instance, trail.entries(history.replay(Kind.INSTANCE, instance.toString(), time, trail)));
+      addAll(instance, trail.entries(history.instance(point, instance, time, trail)));
     }
     addLosses(losses);
     addReleases();
@@ -162,7 +166,7 @@ final class CauseChain {
   /** Collects the steps of an instance, and returns its state in a sentence. */
   String ofInstance(InstanceId id) {
     InstanceTrail trail = new InstanceTrail(null);
-    ComponentState state = history.replay(Kind.INSTANCE, id.toString(), time, trail);
+    ComponentState state = history.instance(history.pointAt(time), id, time, trail);
     if (state.equals(ComponentState.EMPTY)) {
       throw Lookup.missing(ResourceKind.INSTANCES, id.toString(), time);
     }

@@ -10,6 +10,7 @@ import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.ComponentState;
+import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.node.NodeState;
@@ -28,13 +29,17 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.jspecify.annotations.Nullable;
 
 /** The event log as one query reads it: in pages, with checked chains, reporting progress. */
 final class History {
@@ -43,6 +48,8 @@ final class History {
 
   private final JournalReader journal;
   private final LongConsumer progress;
+  private final @Nullable ReplayPoints points;
+  private final Map<Instant, ReplayPoint> loaded = new HashMap<>();
   private long read;
 
   /** A type of entity with its own codec and fold. */
@@ -74,7 +81,8 @@ final class History {
     }
   }
 
-  History(JournalReader journal, LongConsumer progress) {
+  History(JournalReader journal, @Nullable ReplayPoints points, LongConsumer progress) {
+    this.points = points;
     this.journal = journal;
     this.progress = progress;
   }
@@ -105,9 +113,53 @@ final class History {
   /** The same, showing each event up to that time to a visitor. */
   <E, S extends Folding<E, S>> S replay(
       Kind<E, S> kind, String id, Instant time, Consumer<Recorded<E, S>> visitor) {
-    AtomicReference<S> state = new AtomicReference<>(kind.empty());
+    return replay(kind, Audited.empty(kind.prefix() + id, kind.empty()), time, visitor);
+  }
+
+  /** The newest saved point that has no event after a time; without one, the start of the log. */
+  ReplayPoint pointAt(Instant time) {
+    return loaded.computeIfAbsent(
+        time, _ -> point(name -> !Instant.ofEpochMilli(name.latestMs()).isAfter(time)));
+  }
+
+  /** The same for a point that comes before an event, both in the feed and in time. */
+  ReplayPoint pointBefore(Recorded<?, ?> event) {
+    return point(
+        name -> name.index() < event.index() && name.latestMs() < event.time().toEpochMilli());
+  }
+
+  private ReplayPoint point(Predicate<ReplayPoints.Name> test) {
+    return points == null ? new ReplayPoint() : points.newest(test);
+  }
+
+  /** An instance at a time. Of the events up to the point, the visitor sees those of its trail. */
+  ComponentState instance(
+      ReplayPoint point,
+      InstanceId id,
+      Instant time,
+      Consumer<Recorded<ComponentEvent, ComponentState>> visitor) {
+    ReplayPoint.Instance saved = point.instance(Kind.INSTANCE.prefix() + id).orElse(null);
+    if (saved == null) {
+      return replay(Kind.INSTANCE, id.toString(), time, visitor);
+    }
+    saved.trail().kept().forEach(visitor);
+    return replay(Kind.INSTANCE, Audited.at(saved.last(), saved.state()), time, visitor);
+  }
+
+  /** The time of an entity's first event, unless that is after a time. */
+  @Nullable Instant created(Kind<?, ?> kind, String id, Instant time) {
+    return journal.envelopes(kind.prefix() + id, 1, 1, 1).stream()
+        .map(first -> first.time().wall())
+        .filter(created -> !created.isAfter(time))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private <E, S extends Folding<E, S>> S replay(
+      Kind<E, S> kind, Audited<S> from, Instant time, Consumer<Recorded<E, S>> visitor) {
+    AtomicReference<S> state = new AtomicReference<>(from.state());
     chain(
-        kind.prefix() + id,
+        from,
         time,
         (index, envelope) -> {
           E event = kind.events().decode(envelope.payload());
@@ -120,7 +172,12 @@ final class History {
 
   /** Visits the envelopes of one entity up to a time, each with its index in the feed. */
   void chain(String persistenceId, Instant time, BiConsumer<Long, Envelope> visitor) {
-    Audited<String> last = Audited.empty(persistenceId, "");
+    chain(Audited.empty(persistenceId, ""), time, visitor);
+  }
+
+  private void chain(Audited<?> from, Instant time, BiConsumer<Long, Envelope> visitor) {
+    String persistenceId = from.persistenceId();
+    Audited<?> last = from;
     List<StoredRow> page;
     do {
       page = counted(journal.events(persistenceId, last.sequenceNr() + 1, Long.MAX_VALUE, PAGE));
@@ -131,16 +188,19 @@ final class History {
           return;
         }
         visitor.accept(row.ordering(), next);
-        last =
-            new Audited<>(
-                persistenceId, "", next.sequenceNr(), next.digest(), next.writer(), next.time());
+        last = Audited.at(next, "");
       }
     } while (page.size() == PAGE);
   }
 
   /** Visits the envelopes of all entities with an id prefix, in the order of the feed. */
   void feed(String prefix, Consumer<Envelope> visitor) {
-    long after = 0;
+    feed(prefix, 0, visitor);
+  }
+
+  /** The same for those after an index. */
+  void feed(String prefix, long index, Consumer<Envelope> visitor) {
+    long after = index;
     List<StoredRow> page;
     do {
       page = counted(journal.eventsAfter(after, prefix, PAGE));

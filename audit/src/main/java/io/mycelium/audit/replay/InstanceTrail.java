@@ -8,12 +8,15 @@ import io.mycelium.actors.instance.Slot;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.History.Recorded;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +89,16 @@ final class InstanceTrail implements Consumer<Recorded<ComponentEvent, Component
           .forEach(bundle -> select(0, bundle.version()));
     }
     return List.copyOf(selected.values());
+  }
+
+  /** The events that the trail holds, in their order; a new trail that gets them holds the same. */
+  List<Recorded<ComponentEvent, ComponentState>> kept() {
+    return Stream.of(bundles.values(), slots.values(), List.of(grants))
+        .<Map<?, Entry>>flatMap(Collection::stream)
+        .flatMap(entries -> entries.values().stream())
+        .map(Entry::recorded)
+        .sorted(Comparator.comparingLong(Recorded::index))
+        .toList();
   }
 
   /** The slots that have not ended, or else the last one. */

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Answers audit queries by replaying a journal: that of a running fleet, or an exported one. */
 public final class JournalAudit implements FleetAudit {
@@ -36,6 +37,7 @@ public final class JournalAudit implements FleetAudit {
 
   private final JournalReader journal;
   private final Supplier<ReleaseLog> known;
+  private final @Nullable ReplayPoints points;
   private final Semaphore running = new Semaphore(MAX_RUNNING);
 
   /**
@@ -46,6 +48,13 @@ public final class JournalAudit implements FleetAudit {
    *     ReleaseLog.rootedIn(root)}
    */
   public JournalAudit(JournalReader journal, Supplier<ReleaseLog> known) {
+    this(journal, known, null);
+  }
+
+  /** The same; its replays begin at saved points of that journal where they can. */
+  public JournalAudit(
+      JournalReader journal, Supplier<ReleaseLog> known, @Nullable ReplayPoints points) {
+    this.points = points;
     this.journal = journal;
     this.known = known;
   }
@@ -59,7 +68,7 @@ public final class JournalAudit implements FleetAudit {
               .formatted(MAX_RUNNING));
     }
     try {
-      History history = new History(journal, progress);
+      History history = new History(journal, points, progress);
       Set<String> notes = new LinkedHashSet<>();
       ApiRecord answer =
           switch (query) {

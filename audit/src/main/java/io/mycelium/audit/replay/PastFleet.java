@@ -1,6 +1,5 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.InstanceId;
@@ -10,7 +9,6 @@ import io.mycelium.api.NodeId;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.views.RecordedViews;
 import io.mycelium.distribution.release.ReleaseLog;
-import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.routes.InstanceFacts;
@@ -26,17 +24,11 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The nodes, instances, tasks and releases at one time. */
 final class PastFleet {
   /** The most tasks in one answer. */
   static final int MAX_TASKS = 10_000;
-
-  private static final Set<String> ENDS = Set.of("task.succeeded", "task.failed", "task.cancelled");
 
   private final History history;
   private final ReleaseLog known;
@@ -79,15 +71,7 @@ final class PastFleet {
   private List<Resource> nodes() {
     notes.add("A node counts as up until its loss is recorded. Addresses are not recorded.");
     List<Resource> nodes = new ArrayList<>();
-    members()
-        .forEach(
-            (id, node) ->
-                nodes.add(
-                    shown(
-                        Kind.NODE,
-                        id.value(),
-                        state -> RecordedViews.node(id, node, state),
-                        created -> new NodeFacts.Origin(null, created))));
+    members().forEach((id, node) -> nodes.add(node(id, node)));
     return nodes;
   }
 
@@ -105,55 +89,32 @@ final class PastFleet {
         .toList();
   }
 
+  private Resource node(NodeId id, FleetState.Node node) {
+    return RecordedViews.node(id, node, history.at(Kind.NODE, id.value(), time))
+        .with(new NodeFacts.Origin(null, history.created(Kind.NODE, id.value(), time)));
+  }
+
   private Resource instance(InstanceId id) {
-    return shown(
-        Kind.INSTANCE,
-        id.toString(),
-        state -> RecordedViews.instance(id, state),
-        InstanceFacts.Origin::new);
+    return RecordedViews.instance(id, history.instance(history.pointAt(time), id, time, _ -> {}))
+        .with(new InstanceFacts.Origin(history.created(Kind.INSTANCE, id.toString(), time)));
   }
 
-  /** The view of an entity, with the time of its first event. */
-  private <E, S extends Folding<E, S>> Resource shown(
-      Kind<E, S> kind,
-      String id,
-      Function<S, Resource> view,
-      Function<@Nullable Instant, ApiRecord> origin) {
-    AtomicReference<@Nullable Instant> created = new AtomicReference<>();
-    S state = history.replay(kind, id, time, each -> created.compareAndSet(null, each.time()));
-    return view.apply(state).with(origin.apply(created.get()));
-  }
-
-  /** The tasks in the order of their submission; those that ended first make room. */
   private List<String> taskIds() {
-    Set<String> listed = new LinkedHashSet<>();
-    SequencedSet<String> ended = new LinkedHashSet<>();
-    AtomicLong submitted = new AtomicLong();
+    ReplayPoint point = history.pointAt(time);
+    TaskWindow tasks = point.tasks();
     history.feed(
         Kind.TASK.prefix(),
+        point.index(),
         envelope -> {
-          if (envelope.time().wall().isAfter(time)) {
-            return;
-          }
-          String id = envelope.persistenceId().substring(Kind.TASK.prefix().length());
-          if (envelope.sequenceNr() == 1) {
-            submitted.incrementAndGet();
-            listed.add(id);
-          } else if (ENDS.contains(envelope.payload().type())) {
-            ended.add(id);
-          } else if (envelope.payload().type().equals("task.retried")) {
-            ended.remove(id);
-            listed.add(id);
-          }
-          while (listed.size() > MAX_TASKS && !ended.isEmpty()) {
-            listed.remove(ended.removeFirst());
+          if (!envelope.time().wall().isAfter(time)) {
+            tasks.add(envelope);
           }
         });
-    List<String> ids = listed.stream().limit(MAX_TASKS).toList();
-    if (submitted.get() > ids.size()) {
+    List<String> ids = tasks.ids();
+    if (tasks.submitted() > ids.size()) {
       notes.add(
           "%d of %d tasks are listed: open ones, then those that ended last. Ask for others by name."
-              .formatted(ids.size(), submitted.get()));
+              .formatted(ids.size(), tasks.submitted()));
     }
     return ids;
   }
@@ -163,6 +124,7 @@ final class PastFleet {
     SequencedSet<String> ids = new LinkedHashSet<>();
     history.feed(
         Kind.TASK.prefix(),
+        history.pointAt(from).index(),
         envelope -> {
           Instant at = envelope.time().wall();
           if (at.isAfter(from) && !at.isAfter(time)) {

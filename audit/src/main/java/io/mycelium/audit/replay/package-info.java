@@ -5,6 +5,8 @@
  * it gives the same answers on a node and over an exported file. States come from the entities' own
  * folds, and each hash chain is checked while it is folded. No class keeps events in memory: lists
  * that grow with the log have a limit, and the answer's notes say when it was reached.
+ *
+ * <p>On a node, the list of tasks and the instances are replayed from a saved {@code ReplayPoint}.
  */
 @NullMarked
 package io.mycelium.audit.replay;

@@ -2,6 +2,7 @@ package io.mycelium.audit.views;
 
 import io.mycelium.actors.fleet.FleetReply;
 import io.mycelium.actors.fleet.FleetState;
+import io.mycelium.actors.instance.Attempts;
 import io.mycelium.actors.instance.ComponentDescription;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
@@ -83,5 +84,21 @@ public final class RecordedViews {
   /** The releases of a log; {@code times} says when each statement was appended. */
   public static List<Resource> releases(ReleaseLog log, Map<Long, Instant> times) {
     return ReleaseView.releases(log, log, times);
+  }
+
+  /** Leaves out what no view shows, which is most of a busy instance's state. */
+  public static ComponentState withoutAttempts(ComponentState state, boolean withLeases) {
+    return new ComponentState(
+        state.incarnation(),
+        state.lost(),
+        state.generation(),
+        state.bundles(),
+        state.slots(),
+        withLeases ? state.leases() : List.of(),
+        Attempts.NONE,
+        withLeases ? state.voided() : List.of(),
+        List.of(),
+        state.conducts(),
+        state.deferrals());
   }
 }

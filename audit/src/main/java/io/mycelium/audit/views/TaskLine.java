@@ -2,6 +2,8 @@ package io.mycelium.audit.views;
 
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.audit.saved.SavedInput;
+import io.mycelium.audit.saved.SavedOutput;
 import java.util.List;
 import java.util.Set;
 
@@ -27,7 +29,45 @@ public record TaskLine(
       long timeMs,
       String kind,
       List<String> components,
-      String operation) {}
+      String operation) {
+    /** Reads what {@link #write} wrote. */
+    public static Submission read(SavedInput in) {
+      String[] components = new String[in.count()];
+      for (int i = 0; i < components.length; i++) {
+        components[i] = in.sharedText();
+      }
+      return new Submission(
+          in.text(),
+          in.number(),
+          in.number(),
+          in.sharedText(),
+          List.of(components),
+          in.sharedText());
+    }
+
+    /** Writes this submission. */
+    public void write(SavedOutput out) {
+      out.each(components, out::sharedText).text(task).number(index).number(timeMs);
+      out.sharedText(kind).sharedText(operation);
+    }
+  }
+
+  /** Reads what {@link #write} wrote. */
+  public static TaskLine read(SavedInput in, Submission submission) {
+    return new TaskLine(
+        submission,
+        in.sharedText(),
+        in.number(),
+        in.sharedText(),
+        in.sharedText(),
+        submission.timeMs() + in.number());
+  }
+
+  /** Writes this line without its submission. */
+  public void write(SavedOutput out) {
+    out.sharedText(state).number(attempt).sharedText(node).sharedText(reason);
+    out.number(changedMs - submission.timeMs());
+  }
 
   public static TaskLine of(TaskEvent.Submitted event, long index, long timeMs) {
     List<String> components =

@@ -56,6 +56,16 @@ public record NodeFolders(Path root) {
     return root.resolve("tasks.cache");
   }
 
+  /** A copy of the index of the time slider, which can be rebuilt from the event log. */
+  public Path timeline() {
+    return root.resolve("timeline.cache");
+  }
+
+  /** The points at which audit queries begin, which can be rebuilt from the event log. */
+  public Path replayPoints() {
+    return root.resolve("audit.cache");
+  }
+
   /** The logs of the attempts that ran on the node. */
   public Path attemptLogs() {
     return root.resolve("attempt-logs");

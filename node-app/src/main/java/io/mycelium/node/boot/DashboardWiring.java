@@ -1,6 +1,8 @@
 package io.mycelium.node.boot;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.saved.SavedFile;
+import io.mycelium.audit.saved.ViewSaver;
 import io.mycelium.node.api.actors.DeclaredTables;
 import io.mycelium.node.api.actors.JournalViews;
 import io.mycelium.node.api.actors.TaskBoard;
@@ -11,6 +13,7 @@ import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.api.http.ViewRoutes;
 import io.mycelium.node.dashboard.LoginRoutes;
 import io.mycelium.node.dashboard.Logins;
+import io.mycelium.persistence.JournalReader;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -36,10 +39,19 @@ final class DashboardWiring {
     return remote.tokens().with(login);
   }
 
-  /** Returns the routes. */
-  List<Route> start(ProofWiring proof, TaskBoard tasks) {
+  /** Starts to save the views of the journal, and returns the routes. */
+  List<Route> start(JournalReader journal, ProofWiring proof, TaskBoard tasks) {
+    SavedFile copy = new SavedFile(context.folders().timeline(), proof.journal(), proof::basis);
     Timeline timeline =
-        new Timeline(proof.journal(), proof.audit(), InstantSource.system(), Timeline.CAPACITY);
+        new Timeline(proof.audit(), InstantSource.system(), Timeline.CAPACITY, copy);
+    Runtime jvm = Runtime.getRuntime();
+    context.repeatBlocking(
+        "saving the views of the log",
+        ViewSaver.INTERVAL,
+        new ViewSaver(
+            journal::lastIndex,
+            () -> jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory(),
+            List.of(tasks, proof.points(), timeline)));
     context.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), timeline::dropIfIdle);
     Supplier<List<String>> up =
         () -> context.reach().get().reachable().stream().map(NodeId::value).toList();

@@ -95,7 +95,7 @@ final class LiveNode implements AutoCloseable {
     DashboardWiring dashboard = new DashboardWiring(context, remote);
     routes.addAll(
         NamedNodeRoutes.over(
-            dashboard.start(proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
+            dashboard.start(journal, proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files().routes());
     routes.addAll(

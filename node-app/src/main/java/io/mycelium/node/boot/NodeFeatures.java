@@ -133,6 +133,7 @@ final class NodeFeatures implements AutoCloseable {
             journal,
             ViewSettings.from(context.system().settings().config()),
             context.folders().taskList(),
+            proof::basis,
             InstantSource.system()),
         context.spores(),
         peers.opinions(),

@@ -11,6 +11,8 @@ import io.mycelium.audit.proof.NodeKey;
 import io.mycelium.audit.proof.Witnesses;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.audit.replay.JournalAudit;
+import io.mycelium.audit.replay.ReplayPoints;
+import io.mycelium.audit.saved.ViewSaver;
 import io.mycelium.distribution.cbor.CborException;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
@@ -45,6 +47,7 @@ final class ProofWiring implements Witnesses, AutoCloseable {
   private final LastVerification remembered;
   private final ArchivedJournal archived;
   private final CheckpointSigner signer;
+  private final ReplayPoints points;
   private final ScheduledExecutorService rounds =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("checkpoints").factory());
@@ -55,6 +58,9 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     this.context = context;
     this.signer = new CheckpointSigner(journal, context.folders().root(), key, clock);
     this.archived = new ArchivedJournal(journal, setup.archives());
+    this.points =
+        new ReplayPoints(
+            context.folders().replayPoints(), archived, this::basis, ViewSaver.MIN_UNSAVED);
     this.proof = new JournalProof(journal, setup.archives(), setup.trust(), key, this, clock);
     Path verification = setup.keptPort().root().resolve(LastVerification.FILE);
     this.remembered = new LastVerification(proof, verification, clock);
@@ -76,9 +82,19 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     return archived;
   }
 
+  /** What saved views depend on besides the events. An alarm makes the earlier ones unusable. */
+  String basis() {
+    return archived.revision() + signer.checkpoints().alarm();
+  }
+
+  /** The points at which {@link #audit} begins its replays. */
+  ReplayPoints points() {
+    return points;
+  }
+
   /** Replays the log with its archives; the notes of an answer name those that are missing. */
   FleetAudit audit() {
-    FleetAudit audit = new JournalAudit(archived, context.registry()::verified);
+    FleetAudit audit = new JournalAudit(archived, context.registry()::verified, points);
     return (query, progress) -> {
       Map<String, Object> answer = new LinkedHashMap<>(audit.answer(query, progress));
       Stream<String> missing =
@@ -167,6 +183,7 @@ final class ProofWiring implements Witnesses, AutoCloseable {
   private void round() {
     try {
       signer.sign();
+      signer.recheck();
     } catch (JournalUnavailableException e) {
       LOG.debug("no checkpoint while the journal is unreachable", e);
     } catch (IOException | RuntimeException e) {

@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,6 +62,24 @@ final class ArchiveTest {
 
   private Path archiveAll() throws IOException {
     return archive(log.now(), _ -> {}).files().getFirst();
+  }
+
+  @Test
+  void revision_changesWithEachStageOfAnArchive_andNotWithEvents() throws IOException {
+    try (var all = new ArchivedJournal(h2.store().reader(), folder.resolve("archive"))) {
+      Set<String> seen = new HashSet<>(Set.of(all.revision()));
+      log.begin("c");
+      assertThat(seen).contains(all.revision());
+
+      Path file = archive(log.now(), _ -> seen.add(all.revision())).files().getFirst();
+      String moved = all.revision();
+      Path away = Files.move(file, folder.resolve("away"));
+
+      // Before, while the tasks leave the store, and after that.
+      assertThat(seen).hasSize(3).contains(moved).doesNotContain(all.revision());
+      Files.move(away, file);
+      assertThat(all.revision()).isEqualTo(moved);
+    }
   }
 
   @Test

@@ -10,19 +10,25 @@ import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.node.api.actors.Timeline;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The replay of {@code audit at} is the oracle of the index. */
 final class TimelineTest {
   private static final int TASKS = 20;
 
+  @TempDir private Path directory;
   private final WrittenLog log = new WrittenLog();
   private final List<Instant> replayed = new ArrayList<>();
 
@@ -87,19 +93,40 @@ final class TimelineTest {
     assertThat(replayed).containsExactly(second(4));
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {50, Timeline.CAPACITY})
+  void at_fromASavedCopy_equalsTheIndexOfTheWholeLog(long capacity) {
+    Timeline whole = timeline(capacity);
+    var _ = at(whole, 45, ListQuery.ALL);
+    timeline(capacity).save();
+    log.at(46);
+    log.task("t2", new TaskEvent.Retried(1, Cause.of("bob", "retry")));
+    log.load("counter", "t2");
+    log.use("counter", "t2");
+    Timeline restarted = timeline(capacity);
+
+    var _ = log.rowsRead();
+    var _ = at(restarted, 46, ListQuery.ALL);
+
+    assertThat(log.rowsRead()).isLessThan(TASKS);
+    for (int second = 0; second <= 47; second++) {
+      assertThat(at(restarted, second, ListQuery.ALL)).isEqualTo(at(whole, second, ListQuery.ALL));
+    }
+  }
+
   private static ListQuery search(String cursor) {
     return new ListQuery("", "", "", null, null, true, 3, cursor, " T1");
   }
 
   private Timeline timeline(long capacity) {
     return new Timeline(
-        log,
         (query, _) -> {
           replayed.add(((AuditQuery.At) query).time());
           return log.ask(query);
         },
         () -> second(50),
-        capacity);
+        capacity,
+        new SavedFile(directory.resolve("timeline.cache"), log, () -> ""));
   }
 
   private static JsonNode at(Timeline timeline, int second, ListQuery query) {

@@ -43,6 +43,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** An event log in memory that a test writes event by event, as the entities would. */
 final class WrittenLog implements JournalReader {
@@ -62,6 +63,7 @@ final class WrittenLog implements JournalReader {
   private final Map<String, Audited<String>> heads = new HashMap<>();
   private final Map<String, Long> generations = new HashMap<>();
   private Instant now = START;
+  private long read;
 
   WrittenLog() {
     NodeKind kind = NodeKind.RHIZOMORPH;
@@ -74,7 +76,23 @@ final class WrittenLog implements JournalReader {
   }
 
   Map<String, Object> ask(AuditQuery query) {
-    return new JournalAudit(this, () -> RELEASES).answer(query, _ -> {});
+    return ask(query, null);
+  }
+
+  Map<String, Object> ask(AuditQuery query, @Nullable ReplayPoints points) {
+    return new JournalAudit(this, () -> RELEASES, points).answer(query, _ -> {});
+  }
+
+  /** The number of rows that were read since the last call. */
+  long rowsRead() {
+    long rows = read;
+    read = 0;
+    return rows;
+  }
+
+  private List<StoredRow> counted(List<StoredRow> rows) {
+    read += rows.size();
+    return rows;
   }
 
   /** Later events happen at this second. */
@@ -203,18 +221,20 @@ final class WrittenLog implements JournalReader {
 
   @Override
   public List<StoredRow> events(String persistenceId, long from, long to, int limit) {
-    return entities.getOrDefault(persistenceId, List.of()).stream()
-        .filter(row -> row.sequenceNr() >= from && row.sequenceNr() <= to)
-        .limit(limit)
-        .toList();
+    return counted(
+        entities.getOrDefault(persistenceId, List.of()).stream()
+            .filter(row -> row.sequenceNr() >= from && row.sequenceNr() <= to)
+            .limit(limit)
+            .toList());
   }
 
   @Override
   public List<StoredRow> eventsAfter(long ordering, String idPrefix, int limit) {
-    return feed.subList((int) ordering, feed.size()).stream()
-        .filter(row -> row.persistenceId().startsWith(idPrefix))
-        .limit(limit)
-        .toList();
+    return counted(
+        feed.subList((int) Math.min(ordering, feed.size()), feed.size()).stream()
+            .filter(row -> row.persistenceId().startsWith(idPrefix))
+            .limit(limit)
+            .toList());
   }
 
   @Override

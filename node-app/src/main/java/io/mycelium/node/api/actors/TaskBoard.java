@@ -3,6 +3,8 @@ package io.mycelium.node.api.actors;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.audit.saved.SavedFile;
+import io.mycelium.audit.saved.SavedView;
 import io.mycelium.audit.views.TaskLine;
 import io.mycelium.fleet.api.ListQuery;
 import io.mycelium.machine.settings.ViewSettings;
@@ -11,21 +13,23 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.StoredRow;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The projection of the journal that serves the task list. Each query first reads the events since
- * the previous query, so a node that gets no queries does no work.
+ * The projection of the journal that serves the task list. The first query loads its saved copy,
+ * and each reads the events since the previous one, so a node that gets no queries holds no list.
  */
-public final class TaskBoard {
-  /** The cache is written again after this many events. */
-  static final int SAVE_EVERY = 50_000;
+public final class TaskBoard implements SavedView {
+  /** A query saves the list if it is this many events ahead of its copy. */
+  private static final int SAVE_EVERY = 50_000;
+
+  private static final int BYTES_OF_TASK = 300;
 
   private static final String PREFIX = TaskActor.KEY.name() + "|";
 
@@ -34,27 +38,35 @@ public final class TaskBoard {
 
   private final JournalReader journal;
   private final ViewSettings settings;
-  private final TaskCache cache;
+  private final SavedFile file;
   private final InstantSource clock;
-  private final TaskIndex index = new TaskIndex();
-  private boolean opened;
-  private long readUpTo;
+  private TaskIndex index = new TaskIndex();
+
+  /** Null while the list is not in memory. */
+  private SavedFile.@Nullable Position position;
+
   private long unsaved;
 
-  /** A projection of this journal, which may keep a copy of itself in {@code cacheFile}. */
+  /** A projection of this journal; see {@link SavedFile} for its copy and the basis. */
   public TaskBoard(
-      JournalReader journal, ViewSettings settings, Path cacheFile, InstantSource clock) {
+      JournalReader journal,
+      ViewSettings settings,
+      Path copy,
+      Supplier<String> basis,
+      InstantSource clock) {
     this.journal = journal;
     this.settings = settings;
-    this.cache = new TaskCache(cacheFile);
+    this.file = new SavedFile(copy, journal, () -> settings + basis.get());
     this.clock = clock;
   }
 
   synchronized TaskIndex.Page page(ListQuery query) {
     return EntityClient.reading(
         () -> {
-          open();
-          catchUp();
+          SavedFile.Position end = catchUp();
+          if (unsaved >= SAVE_EVERY && file.isCurrent(end)) {
+            write(end);
+          }
           return index.page(query);
         });
   }
@@ -76,47 +88,75 @@ public final class TaskBoard {
     return EntityClient.reading(() -> replay(task, Long.MAX_VALUE));
   }
 
-  private void open() {
-    if (!opened) {
-      cache
-          .read()
-          .filter(saved -> saved.settings().equals(settings.toString()) && isOfThisLog(saved))
-          .ifPresent(
-              saved -> {
-                saved.lines().forEach(index::put);
-                readUpTo = saved.index();
-              });
-      opened = true;
+  @Override
+  public long savedIndex() {
+    return file.index();
+  }
+
+  @Override
+  public long heapBytes() {
+    return (long) settings.maxFinished() * BYTES_OF_TASK + TaskIndex.MAX_REASON_CHARS;
+  }
+
+  @Override
+  public synchronized void save() {
+    boolean inUse = position != null;
+    if (position != null && !file.isCurrent(position)) {
+      drop();
+    }
+    try {
+      write(catchUp());
+    } finally {
+      if (!inUse) {
+        drop();
+      }
     }
   }
 
-  private boolean isOfThisLog(TaskCache.Saved saved) {
-    return journal.eventsAfter(saved.index() - 1, 1).stream()
-        .anyMatch(
-            row -> row.ordering() == saved.index() && Arrays.equals(row.digest(), saved.digest()));
+  private void write(SavedFile.Position end) {
+    file.write(end, index::write);
+    unsaved = 0;
   }
 
-  private void catchUp() {
+  private void drop() {
+    index = new TaskIndex();
+    position = null;
+    unsaved = 0;
+  }
+
+  private SavedFile.Position open() {
+    if (position != null && file.isInLog(position)) {
+      return position;
+    }
+    drop();
+    Optional<SavedFile.Saved<TaskIndex>> saved = file.read(TaskIndex::read);
+    saved.ifPresent(is -> index = is.content());
+    return saved.map(SavedFile.Saved::position).orElseGet(file::start);
+  }
+
+  private SavedFile.Position catchUp() {
+    SavedFile.Position end = open();
     long endedSinceMs =
         settings.keepFinished().isZero() ? 0 : clock.millis() - settings.keepFinished().toMillis();
-    StoredRow last = null;
     FeedScan scan;
     do {
-      scan = FeedScan.of(journal, readUpTo, PREFIX, PAGE);
+      scan = FeedScan.of(journal, end.index(), PREFIX, PAGE);
       for (StoredRow row : scan.rows()) {
         fold(row);
-        last = row;
-        readUpTo = row.ordering();
+        end = end.after(row);
+        position = end;
         unsaved++;
       }
-      readUpTo = scan.position();
       index.trim(settings.maxFinished(), endedSinceMs);
     } while (scan.rows().size() == PAGE);
-    if (last != null && unsaved >= SAVE_EVERY) {
-      cache.write(
-          new TaskCache.Saved(settings.toString(), last.ordering(), last.digest(), index.all()));
-      unsaved = 0;
+    // Passes the events of other entities, so that they are not searched again.
+    if (scan.position() > end.index()) {
+      for (StoredRow row : journal.eventsAfter(scan.position() - 1, 1)) {
+        end = row.ordering() == scan.position() ? end.after(row) : end;
+      }
     }
+    position = end;
+    return end;
   }
 
   private void fold(StoredRow row) {

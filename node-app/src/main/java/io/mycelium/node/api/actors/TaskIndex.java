@@ -1,5 +1,7 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.audit.saved.SavedInput;
+import io.mycelium.audit.saved.SavedOutput;
 import io.mycelium.audit.views.TaskLine;
 import io.mycelium.fleet.api.ListQuery;
 import java.time.Instant;
@@ -144,5 +146,20 @@ final class TaskIndex {
       }
     }
     return kept;
+  }
+
+  void write(SavedOutput out) {
+    out.each(
+        all(),
+        line -> {
+          line.submission().write(out);
+          line.write(out);
+        });
+  }
+
+  static TaskIndex read(SavedInput in) {
+    TaskIndex index = new TaskIndex();
+    in.each(() -> index.put(TaskLine.read(in, TaskLine.Submission.read(in))));
+    return index;
   }
 }

@@ -3,6 +3,8 @@ package io.mycelium.node.api.actors;
 import io.mycelium.actors.event.EventFormatException;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
+import io.mycelium.audit.saved.SavedFile;
+import io.mycelium.audit.saved.SavedView;
 import io.mycelium.audit.views.TaskLine;
 import io.mycelium.audit.views.TaskView;
 import io.mycelium.fleet.api.AuditException;
@@ -21,17 +23,20 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory index of the fleet's past states. Each query first reads the new events, so a node
- * that gets no queries has no index. Times before the index's horizon are replayed instead.
+ * An in-memory index of the fleet's past states. The first query loads its saved copy, and each
+ * reads the new events, so a node that gets no queries holds no index. Times before the index's
+ * horizon are replayed instead.
  */
-public final class Timeline {
+public final class Timeline implements SavedView {
   /** Enough for 100,000 tasks with their leases. */
   public static final long CAPACITY = 750_000;
 
@@ -41,6 +46,7 @@ public final class Timeline {
   /** A query that has indexed events for this long returns its progress instead of a state. */
   private static final Duration TURN = Duration.ofSeconds(1);
 
+  private static final int BYTES_OF_EVENT = 80;
   private static final int PAGE = 500;
   private static final int DEFAULT_LIMIT = 100;
 
@@ -48,18 +54,22 @@ public final class Timeline {
   private final FleetAudit audit;
   private final InstantSource clock;
   private final long capacity;
+  private final SavedFile file;
 
   /** Fair, so that every caller gets a turn while the index is built. */
   private final ReentrantLock lock = new ReentrantLock(true);
 
   private TimelineIndex index;
-  private long readUpTo;
-  private long events;
+
+  /** Null while the index is not in memory. */
+  private SavedFile.@Nullable Position position;
+
   private long askedAtMs;
 
-  /** A timeline of this journal, which {@code audit} replays. */
-  public Timeline(JournalReader journal, FleetAudit audit, InstantSource clock, long capacity) {
-    this.journal = journal;
+  /** A timeline of the file's journal, which {@code audit} replays. */
+  public Timeline(FleetAudit audit, InstantSource clock, long capacity, SavedFile file) {
+    this.journal = file.journal();
+    this.file = file;
     this.audit = audit;
     this.clock = clock;
     this.capacity = capacity;
@@ -77,8 +87,9 @@ public final class Timeline {
     Map<String, Object> answer = new LinkedHashMap<>();
     lock.lock();
     try {
+      askedAtMs = clock.millis();
       if (!EntityClient.reading(this::catchUp)) {
-        return new TimelineView.Indexing(events).fields();
+        return new TimelineView.Indexing(index.events()).fields();
       }
       boolean tooOld = time.toEpochMilli() < index.horizonMs();
       answer.putAll(
@@ -105,10 +116,8 @@ public final class Timeline {
   public void dropIfIdle() {
     if (lock.tryLock()) {
       try {
-        if (events > 0 && clock.millis() - askedAtMs >= IDLE.toMillis()) {
-          index = emptyIndex(journal, capacity);
-          readUpTo = 0;
-          events = 0;
+        if (position != null && clock.millis() - askedAtMs >= IDLE.toMillis()) {
+          drop();
         }
       } finally {
         lock.unlock();
@@ -116,20 +125,74 @@ public final class Timeline {
     }
   }
 
+  @Override
+  public long savedIndex() {
+    return file.index();
+  }
+
+  @Override
+  public long heapBytes() {
+    return capacity * BYTES_OF_EVENT;
+  }
+
+  @Override
+  public void save() {
+    try {
+      boolean saved;
+      do {
+        saved = saveAtEnd();
+      } while (!saved);
+    } finally {
+      dropIfIdle();
+    }
+  }
+
+  /** Takes one turn, so that queries are answered in between; returns whether it has saved. */
+  private boolean saveAtEnd() {
+    lock.lock();
+    try {
+      if (position != null && !file.isCurrent(position)) {
+        drop();
+      }
+      boolean atEnd = catchUp();
+      if (atEnd) {
+        file.write(Objects.requireNonNull(position), index::write);
+      }
+      return atEnd;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void drop() {
+    index = emptyIndex(journal, capacity);
+    position = null;
+  }
+
+  private SavedFile.Position open() {
+    if (position != null && file.isInLog(position)) {
+      return position;
+    }
+    drop();
+    Optional<SavedFile.Saved<TimelineIndex>> saved = file.read(emptyIndex(journal, capacity)::read);
+    saved.ifPresent(is -> index = is.content());
+    return saved.map(SavedFile.Saved::position).orElseGet(file::start);
+  }
+
   /** Indexes new events for about {@link #TURN} at most; returns whether it reached the end. */
   private boolean catchUp() {
-    askedAtMs = clock.millis();
+    SavedFile.Position end = open();
+    position = end;
+    long begunMs = clock.millis();
     List<StoredRow> rows;
     do {
-      rows = journal.eventsAfter(readUpTo, PAGE);
+      rows = journal.eventsAfter(end.index(), PAGE);
       for (StoredRow row : rows) {
-        if (row.isSealed()) {
-          index.add(row);
-        }
-        readUpTo = row.ordering();
-        events++;
+        index.add(row);
+        end = end.after(row);
+        position = end;
       }
-    } while (rows.size() == PAGE && clock.millis() - askedAtMs < TURN.toMillis());
+    } while (rows.size() == PAGE && clock.millis() - begunMs < TURN.toMillis());
     return rows.size() < PAGE;
   }
 

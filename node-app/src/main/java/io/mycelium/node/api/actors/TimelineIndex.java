@@ -1,10 +1,10 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.fleet.FleetEvent;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
-import io.mycelium.actors.instance.Attempts;
 import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
@@ -13,6 +13,8 @@ import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
+import io.mycelium.audit.saved.SavedInput;
+import io.mycelium.audit.saved.SavedOutput;
 import io.mycelium.audit.views.RecordedViews;
 import io.mycelium.audit.views.TaskLine;
 import io.mycelium.fleet.api.Resource;
@@ -32,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +48,12 @@ final class TimelineIndex {
   private static final int MAX_LOSSES = 100;
   private static final int BUCKETS = 120;
 
+  private static final EventCodec<FleetState> FLEET = EventCodec.of(FleetState.class);
+  private static final EventCodec<NodeState> NODE = EventCodec.of(NodeState.class);
+  private static final EventCodec<ComponentState> INSTANCE = EventCodec.of(ComponentState.class);
+
   private final long segmentWeight;
   private final Function<StoredRow, Optional<TaskLine>> replay;
-  private final Track<FleetState> fleet = new Track<>(0, FleetState.EMPTY);
   private final Map<String, Track<NodeState>> nodes = new HashMap<>();
   private final Map<String, ComponentState> instanceStates = new HashMap<>();
   private final Map<String, Track<Held>> instances = new HashMap<>();
@@ -55,9 +61,11 @@ final class TimelineIndex {
   private final NavigableMap<Long, Track<TaskLine>> tasksInOrder = new TreeMap<>();
   private final Deque<NodeLoss> losses = new ArrayDeque<>();
   private final Deque<Long> segmentEndsMs = new ArrayDeque<>();
+  private Track<FleetState> fleet = new Track<>(0, FleetState.EMPTY);
   private long weight;
   private long beginsMs = Long.MAX_VALUE;
   private long horizonMs;
+  private long events;
 
   /** The state of an instance without its leases, which many steps share, and their number. */
   private record Held(ComponentState shape, int leases) {}
@@ -74,6 +82,10 @@ final class TimelineIndex {
   }
 
   void add(StoredRow row) {
+    events++;
+    if (!row.isSealed()) {
+      return;
+    }
     Envelope envelope = row.envelope();
     long timeMs = envelope.time().wallMs();
     beginsMs = Math.min(beginsMs, timeMs);
@@ -126,31 +138,15 @@ final class TimelineIndex {
         instanceStates
             .getOrDefault(id, ComponentState.EMPTY)
             .after(ComponentActor.EVENTS.decode(envelope.payload()));
-    instanceStates.put(id, withoutAttempts(state, true));
+    instanceStates.put(id, RecordedViews.withoutAttempts(state, true));
     Track<Held> track =
         instances.computeIfAbsent(id, _ -> new Track<>(0, new Held(ComponentState.EMPTY, 0)));
-    ComponentState shape = withoutAttempts(state, false);
+    ComponentState shape = RecordedViews.withoutAttempts(state, false);
     boolean same = shape.equals(track.last().shape());
     track.add(
         envelope.time().wallMs(),
         new Held(same ? track.last().shape() : shape, state.leases().size()));
     weight += same ? 1 : 6;
-  }
-
-  /** Leaves out what no view shows, which is most of a busy instance's state. */
-  private static ComponentState withoutAttempts(ComponentState state, boolean withLeases) {
-    return new ComponentState(
-        state.incarnation(),
-        state.lost(),
-        state.generation(),
-        state.bundles(),
-        state.slots(),
-        withLeases ? state.leases() : List.of(),
-        Attempts.NONE,
-        withLeases ? state.voided() : List.of(),
-        List.of(),
-        state.conducts(),
-        state.deferrals());
   }
 
   private void addFleet(Envelope envelope) {
@@ -177,6 +173,11 @@ final class TimelineIndex {
     return Stream.<Collection<? extends Track<?>>>of(
             List.of(fleet), nodes.values(), instances.values(), tasksInOrder.values())
         .flatMap(Collection::stream);
+  }
+
+  /** The number of the events that were added. */
+  long events() {
+    return events;
   }
 
   /** The earliest time that the index answers for; 0 while it has forgotten nothing. */
@@ -238,5 +239,53 @@ final class TimelineIndex {
 
   private static <V> V at(@Nullable Track<V> track, long timeMs, V otherwise) {
     return track == null ? otherwise : Objects.requireNonNullElse(track.at(timeMs), otherwise);
+  }
+
+  void write(SavedOutput out) {
+    out.number(events).number(weight).number(beginsMs).number(horizonMs);
+    out.each(segmentEndsMs, out::number);
+    out.each(losses, loss -> out.text(loss.node()).number(loss.time().toEpochMilli()));
+    fleet.write(out, state -> out.state(FLEET, state));
+    out.each(
+        nodes.entrySet(),
+        node -> node.getValue().write(out.text(node.getKey()), state -> out.state(NODE, state)));
+    out.each(instanceStates.entrySet(), is -> out.text(is.getKey()).state(INSTANCE, is.getValue()));
+    out.each(
+        instances.entrySet(),
+        is ->
+            is.getValue()
+                .write(
+                    out.text(is.getKey()),
+                    held -> out.state(INSTANCE, held.shape()).number(held.leases())));
+    out.each(
+        tasksInOrder.values(),
+        task -> {
+          task.last().submission().write(out);
+          task.write(out, line -> line.write(out));
+        });
+  }
+
+  /** Fills this empty index with what {@link #write} wrote, and returns it. */
+  TimelineIndex read(SavedInput in) {
+    events = in.number();
+    weight = in.number();
+    beginsMs = in.number();
+    horizonMs = in.number();
+    in.each(() -> segmentEndsMs.add(in.number()));
+    in.each(() -> losses.add(new NodeLoss(in.text(), Instant.ofEpochMilli(in.number()))));
+    fleet = Track.read(in, () -> in.state(FLEET, FleetState.class));
+    in.each(() -> nodes.put(in.text(), Track.read(in, () -> in.state(NODE, NodeState.class))));
+    in.each(() -> instanceStates.put(in.text(), in.state(INSTANCE, ComponentState.class)));
+    Supplier<Held> held =
+        () -> new Held(in.state(INSTANCE, ComponentState.class), (int) in.number());
+    in.each(() -> instances.put(in.text(), Track.read(in, held)));
+    in.each(
+        () -> {
+          TaskLine.Submission submission = TaskLine.Submission.read(in);
+          Track<TaskLine> track = Track.read(in, () -> TaskLine.read(in, submission));
+          tasks.put(submission.task(), track);
+          tasksInOrder.put(submission.index(), track);
+        });
+    return this;
   }
 }

@@ -1,8 +1,12 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.audit.saved.SavedInput;
+import io.mycelium.audit.saved.SavedOutput;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The values that one entity had, each from a time on. Never empty; not thread-safe. */
@@ -59,5 +63,24 @@ final class Track<V> {
   private int indexAt(long timeMs) {
     int found = Arrays.binarySearch(timesMs, 0, values.size(), timeMs);
     return found >= 0 ? found : -found - 2;
+  }
+
+  void write(SavedOutput out, Consumer<V> writer) {
+    out.number(values.size());
+    for (int i = 0; i < values.size(); i++) {
+      out.number(timesMs[i] - (i == 0 ? 0 : timesMs[i - 1]));
+      writer.accept(values.get(i));
+    }
+  }
+
+  static <V> Track<V> read(SavedInput in, Supplier<V> reader) {
+    int size = in.count();
+    long timeMs = in.number();
+    Track<V> track = new Track<>(timeMs, reader.get());
+    for (int i = 1; i < size; i++) {
+      timeMs += in.number();
+      track.add(timeMs, reader.get());
+    }
+    return track;
   }
 }

@@ -15,6 +15,7 @@ import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.saved.SavedFile;
 import io.mycelium.audit.views.TaskLine;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ListQuery;
@@ -131,25 +132,40 @@ final class TaskBoardTest {
 
   @Test
   void page_afterARestart_usesOnlyACacheOfThisLogAndTheseSettings() throws IOException {
-    StoredRow third = store.reader().eventsAfter(0, 3).getLast();
+    Path file = directory.resolve("tasks.cache");
+    board(ALL).save();
+    write("a", new TaskEvent.Retried(1, CAUSE));
+    place("d", "red", ONE);
+    List<TaskLine> restarted = board(ALL).page(ListQuery.ALL).lines();
+    Files.delete(file);
+    assertThat(restarted).hasSize(4).isEqualTo(board(ALL).page(ListQuery.ALL).lines());
+
     // A line that the log does not have shows that the cache was used.
-    TaskLine cached =
+    TaskIndex cached = new TaskIndex();
+    cached.put(
         new TaskLine(
-            new TaskLine.Submission("x", 1, 1, "k", List.of("red"), "run"), "failed", 1, "", "", 1);
-    TaskCache cache = new TaskCache(directory.resolve("tasks.cache"));
+            new TaskLine.Submission("x", 1, 1, "k", List.of("red"), "run"),
+            "failed",
+            1,
+            "",
+            "",
+            1));
+    SavedFile cache = new SavedFile(file, store.reader(), ALL::toString);
+    SavedFile.Position end = cache.start().after(store.reader().eventsAfter(0, 100).getLast());
+    cache.write(end, cached::write);
+
+    assertThat(names(board(ALL), ListQuery.ALL)).containsExactly("x");
+    assertThat(names(board(new ViewSettings(99, Duration.ZERO)), ListQuery.ALL)).startsWith("a");
+
+    byte[] whole = Files.readAllBytes(file);
+    // The last four bytes are the checksum.
+    whole[whole.length - 6] ^= 1;
+    Files.write(file, whole);
+    assertThat(names(board(ALL), ListQuery.ALL)).containsExactly("a", "b", "c", "d");
 
     cache.write(
-        new TaskCache.Saved(ALL.toString(), third.ordering(), third.digest(), List.of(cached)));
-    assertThat(names(board(ALL), ListQuery.ALL)).containsExactly("x", "b", "c");
-    assertThat(names(board(new ViewSettings(99, Duration.ZERO)), ListQuery.ALL)).startsWith("a");
-    byte[] whole = Files.readAllBytes(cache.file());
-    // The last bytes are the checksum and the length.
-    whole[whole.length - 6] ^= 1;
-    Files.write(cache.file(), whole);
-    assertThat(names(board(ALL), ListQuery.ALL)).containsExactly("a", "b", "c");
-    cache.write(
-        new TaskCache.Saved(ALL.toString(), third.ordering(), new byte[32], List.of(cached)));
-    assertThat(names(board(ALL), ListQuery.ALL)).containsExactly("a", "b", "c");
+        new SavedFile.Position(end.basis(), end.index(), Digest.of(new byte[0])), cached::write);
+    assertThat(names(board(ALL), ListQuery.ALL)).containsExactly("a", "b", "c", "d");
   }
 
   @Test
@@ -167,7 +183,8 @@ final class TaskBoardTest {
 
   private TaskBoard board(ViewSettings settings) {
     InstantSource clock = () -> Instant.ofEpochMilli(nowMs);
-    return new TaskBoard(store.reader(), settings, directory.resolve("tasks.cache"), clock);
+    return new TaskBoard(
+        store.reader(), settings, directory.resolve("tasks.cache"), () -> "", clock);
   }
 
   private static List<String> names(TaskBoard board, ListQuery query) {

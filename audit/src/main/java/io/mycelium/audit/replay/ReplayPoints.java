@@ -1,0 +1,128 @@
+package io.mycelium.audit.replay;
+
+import io.mycelium.audit.saved.SavedFile;
+import io.mycelium.audit.saved.SavedView;
+import io.mycelium.audit.saved.Thinning;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.StoredRow;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The saved points at which a replay can begin, one file each. Their gaps grow with their age, so
+ * the work of a query depends on how far back it asks, not on the length of the log.
+ */
+public final class ReplayPoints implements SavedView {
+  static final int MAX_POINTS = 24;
+
+  private static final Pattern NAME = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
+  private static final int PAGE = 250;
+
+  private final Path folder;
+  private final JournalReader journal;
+  private final Supplier<String> basis;
+  private final int spacing;
+
+  /** The name of a file, by which a point is chosen without reading it. */
+  record Name(long index, long latestMs) {
+    static Name of(ReplayPoint point) {
+      return new Name(point.index(), point.latestMs());
+    }
+  }
+
+  /**
+   * The points of a journal.
+   *
+   * @param basis see {@link SavedFile}
+   * @param spacing the distance between the indexes of two new points
+   */
+  public ReplayPoints(Path folder, JournalReader journal, Supplier<String> basis, int spacing) {
+    this.folder = folder;
+    this.journal = journal;
+    this.basis = basis;
+    this.spacing = spacing;
+  }
+
+  /** The newest usable point whose name passes a test; without one, the start of the log. */
+  ReplayPoint newest(Predicate<Name> test) {
+    return saved(test).map(SavedFile.Saved::content).orElseGet(ReplayPoint::new);
+  }
+
+  private Optional<SavedFile.Saved<ReplayPoint>> saved(Predicate<Name> test) {
+    for (Name name : names().reversed()) {
+      if (test.test(name)) {
+        Optional<SavedFile.Saved<ReplayPoint>> saved = file(name).read(ReplayPoint::read);
+        if (saved.filter(is -> Name.of(is.content()).equals(name)).isPresent()) {
+          return saved;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public long savedIndex() {
+    return names().reversed().stream().mapToLong(name -> file(name).index()).findFirst().orElse(0);
+  }
+
+  @Override
+  public long heapBytes() {
+    return 32 << 20;
+  }
+
+  @Override
+  public void save() {
+    names().stream().map(this::file).filter(file -> file.index() == 0).forEach(SavedFile::delete);
+    Optional<SavedFile.Saved<ReplayPoint>> saved = saved(_ -> true);
+    ReplayPoint point = saved.map(SavedFile.Saved::content).orElseGet(ReplayPoint::new);
+    SavedFile.Position position =
+        saved.map(SavedFile.Saved::position).orElseGet(file(Name.of(point))::start);
+    List<StoredRow> page;
+    do {
+      page = journal.eventsAfter(point.index(), PAGE);
+      for (StoredRow row : page) {
+        point.add(row);
+        if (point.index() - position.index() >= spacing) {
+          position = position.after(row);
+          file(Name.of(point)).write(position, point::write);
+          thinOut();
+        }
+      }
+    } while (page.size() == PAGE);
+  }
+
+  private void thinOut() {
+    List<Name> names = names();
+    if (names.size() > MAX_POINTS) {
+      file(names.get(Thinning.dropped(names.stream().map(Name::index).toList()))).delete();
+    }
+  }
+
+  /** The oldest first. */
+  private List<Name> names() {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .map(file -> NAME.matcher(file.getFileName().toString()))
+          .filter(Matcher::matches)
+          .map(name -> new Name(Long.parseLong(name.group(1)), Long.parseLong(name.group(2))))
+          .sorted(Comparator.comparingLong(Name::index))
+          .toList();
+    } catch (IOException | UncheckedIOException e) {
+      return List.of();
+    }
+  }
+
+  private SavedFile file(Name name) {
+    return new SavedFile(folder.resolve(name.index() + "-" + name.latestMs()), journal, basis);
+  }
+}

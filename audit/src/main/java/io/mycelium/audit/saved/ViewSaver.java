@@ -1,0 +1,82 @@
+package io.mycelium.audit.saved;
+
+import io.mycelium.persistence.JournalUnavailableException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves the views that are far behind the log, one after the other. It waits for a pause in the
+ * load, so that it takes no processor time from a burst. One thread at a time may run it.
+ */
+public final class ViewSaver implements Runnable {
+  /** The time between two rounds. */
+  public static final Duration INTERVAL = Duration.ofSeconds(30);
+
+  /** A view is saved once it lacks this many events. */
+  public static final int MIN_UNSAVED = 10_000;
+
+  /** A view that lacks this many events is saved under any load. */
+  static final int MAX_UNSAVED = 1_000_000;
+
+  /** More new events than this in one round are a high load. */
+  static final int BUSY_EVENTS = 15_000;
+
+  /** The rounds without a high load that make a pause. */
+  static final int PAUSE_ROUNDS = 4;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ViewSaver.class);
+
+  private final LongSupplier lastIndex;
+  private final LongSupplier freeHeapBytes;
+  private final List<SavedView> views;
+
+  /** The end of the log when a view was last not saved; it waits for new events, as if it was. */
+  private final Map<SavedView, Long> failedAt = new HashMap<>();
+
+  private long previous = -1;
+  private int roundsToWait;
+
+  /** A saver of these views, which follow a log whose end {@code lastIndex} gives. */
+  public ViewSaver(LongSupplier lastIndex, LongSupplier freeHeapBytes, List<SavedView> views) {
+    this.lastIndex = lastIndex;
+    this.freeHeapBytes = freeHeapBytes;
+    this.views = List.copyOf(views);
+  }
+
+  @Override
+  public void run() {
+    long last = lastIndex.getAsLong();
+    long before = previous;
+    previous = last;
+    if (before < 0) {
+      return;
+    }
+    roundsToWait = last - before > BUSY_EVENTS ? PAUSE_ROUNDS : Math.max(0, roundsToWait - 1);
+    long due = roundsToWait > 0 ? MAX_UNSAVED : MIN_UNSAVED;
+    for (SavedView view : views) {
+      if (last - failedAt.getOrDefault(view, 0L) >= due
+          && last - view.savedIndex() >= due
+          && freeHeapBytes.getAsLong() >= 2 * view.heapBytes()) {
+        save(view, last);
+      }
+    }
+  }
+
+  private void save(SavedView view, long last) {
+    try {
+      view.save();
+    } catch (JournalUnavailableException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      LOG.warn("{} was not saved: {}", view.getClass().getSimpleName(), e.toString());
+    }
+    if (last - view.savedIndex() >= MIN_UNSAVED) {
+      failedAt.put(view, last);
+    }
+  }
+}
