@@ -77,7 +77,7 @@ final class TaskListCosts {
     }
   }
 
-  private static ApiClient client(TemporaryFleet fleet) {
+  static ApiClient client(TemporaryFleet fleet) {
     String address = WardenState.read(fleet.data()).orElseThrow().nodes().getFirst().http();
     String token = FleetDirectory.open(fleet.data()).orElseThrow().client().token();
     return new ApiClient(URI.create(address), token, Duration.ofMinutes(10));
