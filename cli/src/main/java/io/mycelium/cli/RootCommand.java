@@ -76,6 +76,7 @@ import picocli.CommandLine.TypeConversionException;
     versionProvider = RootCommand.Versions.class)
 public final class RootCommand implements Callable<Integer> {
   private static final Set<String> HELP = Set.of("-h", "--help");
+  private static final Set<String> VERSION = Set.of("-V", "--version");
 
   private static final List<Class<?>> VERBS =
       List.of(
@@ -129,7 +130,7 @@ public final class RootCommand implements Callable<Integer> {
 
   /** The same with other sources of passphrases. */
   static CommandLine commandLine(PrivateKeys keys) {
-    return withDeclared(commandLine(keys, VERBS), DeclaredVerbs.bundled());
+    return withDeclared(commandLine(keys, VERBS, ""), DeclaredVerbs.bundled());
   }
 
   /** Adds the declared verbs that are not taken, and sets up all commands alike. */
@@ -149,9 +150,10 @@ public final class RootCommand implements Callable<Integer> {
     return setUp(line);
   }
 
-  private static CommandLine commandLine(PrivateKeys keys, List<Class<?>> verbs) {
+  private static CommandLine commandLine(PrivateKeys keys, List<Class<?>> verbs, String called) {
     CommandLine line = new CommandLine(new RootCommand(), new Commands(keys));
     verbs.forEach(line::addSubcommand);
+    line.getSubcommands().values().forEach(verb -> MethodCommands.addTo(verb, called));
     return setUp(line);
   }
 
@@ -172,8 +174,8 @@ public final class RootCommand implements Callable<Integer> {
    * The command line with one verb alone, because reading the options of all takes longer than most
    * verbs do. Nothing for a word that is no verb, and for the verb that describes the others.
    */
-  public static Optional<CommandLine> commandLineOf(String verb) {
-    return commandLineOf(PrivateKeys.ofProcess(), verb);
+  public static Optional<CommandLine> commandLineOf(String... arguments) {
+    return commandLineOf(PrivateKeys.ofProcess(), arguments);
   }
 
   /** As much of the command line as these arguments need. */
@@ -187,39 +189,40 @@ public final class RootCommand implements Callable<Integer> {
   }
 
   /** The same with further built-in commands, which are only made if they may be needed. */
-  public static CommandLine commandLineFor(Supplier<List<Object>> more, String... arguments) {
+  public static CommandLine commandLineFor(Supplier<List<CommandLine>> more, String... arguments) {
     return commandLineFor(PrivateKeys.ofProcess(), more, arguments);
   }
 
   private static CommandLine commandLineFor(
-      PrivateKeys keys, Supplier<List<Object>> more, String... arguments) {
+      PrivateKeys keys, Supplier<List<CommandLine>> more, String... arguments) {
     String verb = arguments.length == 0 ? "" : arguments[0];
-    Optional<CommandLine> alone = commandLineOf(keys, verb);
+    Optional<CommandLine> alone = commandLineOf(keys, arguments);
     if (alone.isPresent()) {
       return alone.get();
     }
     boolean isBundled = BundledExtensions.ownerOf(verb).isPresent();
-    CommandLine line = commandLine(keys, isBundled ? List.of() : VERBS);
-    if (!isBundled) {
-      more.get().forEach(line::addSubcommand);
-    }
+    List<CommandLine> further = isBundled ? List.of() : more.get();
+    boolean isCompletion = verb.equals("generate-completion");
     boolean isHelp =
-        verb.isEmpty()
-            || verb.equals("generate-completion")
-            || Stream.of(arguments).anyMatch(HELP::contains);
-    boolean isBuiltIn =
-        line.getSubcommands().containsKey(verb) && !verb.equals("generate-completion");
-    if (isBuiltIn || (verb.startsWith("-") && !isHelp)) {
-      return withDeclared(line, DeclaredVerbs.bundled());
+        verb.isEmpty() || isCompletion || Stream.of(arguments).anyMatch(HELP::contains);
+    for (CommandLine command : further) {
+      if (command.getCommandName().equals(verb)) {
+        return setUp(commandLine(keys, List.of(), "").addSubcommand(command));
+      }
     }
-    FleetOptions fleet = fleetOf(arguments);
-    DeclaredVerbs declared = isHelp ? DeclaredVerbs.ofPrompt(fleet) : DeclaredVerbs.of(fleet);
-    boolean isKnown = withDeclared(line, declared).getSubcommands().containsKey(verb);
-    declared
-        .problem()
-        .filter(_ -> !isKnown && !isHelp)
-        .ifPresent(problem -> noteAfterUsage(line, problem));
-    return line;
+    DeclaredVerbs declared =
+        isHelp
+            ? DeclaredVerbs.ofPrompt(fleetOf(arguments))
+            : verb.startsWith("-") ? DeclaredVerbs.bundled() : DeclaredVerbs.of(fleetOf(arguments));
+    CommandLine line = withDeclared(commandLine(keys, List.of(), ""), declared.only(verb));
+    if (line.getSubcommands().containsKey(verb) && !isCompletion) {
+      return line;
+    }
+    CommandLine all = commandLine(keys, VERBS, "");
+    further.forEach(all::addSubcommand);
+    var _ = withDeclared(all, declared);
+    declared.problem().filter(_ -> !isHelp).ifPresent(problem -> noteAfterUsage(all, problem));
+    return all;
   }
 
   /** The fleet that the arguments name. Wrong ones are reported when the command is parsed. */
@@ -249,12 +252,17 @@ public final class RootCommand implements Callable<Integer> {
         });
   }
 
-  private static Optional<CommandLine> commandLineOf(PrivateKeys keys, String verb) {
+  private static Optional<CommandLine> commandLineOf(PrivateKeys keys, String... arguments) {
+    String verb = arguments.length == 0 ? "" : arguments[0];
+    String called = arguments.length < 2 ? "" : arguments[1];
+    if (arguments.length == 1 && VERSION.contains(verb)) {
+      return Optional.of(commandLine(keys, List.of(), ""));
+    }
     return VERBS.stream()
         .filter(type -> !type.equals(AutoComplete.GenerateCompletion.class))
         .filter(type -> type.getAnnotation(Command.class).name().equals(verb))
         .findFirst()
-        .map(type -> commandLine(keys, List.of(type)));
+        .map(type -> commandLine(keys, List.of(type), called));
   }
 
   private static Duration duration(String text) {

@@ -53,7 +53,7 @@ public final class Verbs {
     StringWriter output = new StringWriter();
     StringWriter errors = new StringWriter();
     int code =
-        RootCommand.commandLineOf(verb.getFirst())
+        RootCommand.commandLineOf(verb.toArray(String[]::new))
             .orElseGet(program)
             .setOut(new PrintWriter(output, true))
             .setErr(new PrintWriter(errors, true))

@@ -59,10 +59,11 @@ class BundleCommandTest {
         new PrivateKeys(
             environment::get,
             question -> answers.isEmpty() ? null : answers.remove().toCharArray());
-    CommandLine line = RootCommand.commandLineFor(keys, String.valueOf(arguments[0]));
+    String[] words = List.of(arguments).stream().map(String::valueOf).toArray(String[]::new);
+    CommandLine line = RootCommand.commandLineFor(keys, words);
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
-    return line.execute(List.of(arguments).stream().map(String::valueOf).toArray(String[]::new));
+    return line.execute(words);
   }
 
   private Path key(String name) {

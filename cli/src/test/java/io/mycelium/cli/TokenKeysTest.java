@@ -52,12 +52,12 @@ class TokenKeysTest {
   private int run(Object... arguments) {
     out = new StringWriter();
     err = new StringWriter();
+    String[] words = List.of(arguments).stream().map(String::valueOf).toArray(String[]::new);
     CommandLine line =
-        RootCommand.commandLineFor(
-            new PrivateKeys(environment::get, question -> null), String.valueOf(arguments[0]));
+        RootCommand.commandLineFor(new PrivateKeys(environment::get, question -> null), words);
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
-    return line.execute(List.of(arguments).stream().map(String::valueOf).toArray(String[]::new));
+    return line.execute(words);
   }
 
   private Path folder() throws IOException {

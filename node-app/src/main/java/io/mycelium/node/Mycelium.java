@@ -66,21 +66,21 @@ public final class Mycelium {
     return line;
   }
 
-  private static List<Object> moreCommands() {
+  private static List<CommandLine> moreCommands() {
     List<CommandLine> provided = new ArrayList<>();
     for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
       provided.addAll(provider.commands(RootCommand::commandLine));
     }
-    List<Object> commands =
+    List<CommandLine> commands =
         new ArrayList<>(
             List.of(
-                new DevCommand(RootCommand::commandLine),
-                new DemoCommand(RootCommand::commandLine),
-                new StartupCacheCommand(RootCommand::commandLine)));
+                new CommandLine(new DevCommand(RootCommand::commandLine)),
+                new CommandLine(new DemoCommand(RootCommand::commandLine)),
+                new CommandLine(new StartupCacheCommand(RootCommand::commandLine))));
     commands.addAll(provided);
     if (provided.stream()
         .noneMatch(each -> each.getCommandName().equals(MissingBenchCommand.NAME))) {
-      commands.add(new MissingBenchCommand());
+      commands.add(new CommandLine(new MissingBenchCommand()));
     }
     return commands;
   }

@@ -3,6 +3,7 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -15,6 +16,21 @@ final class MyceliumTest {
     assertThat(line.getSubcommands().values())
         .allMatch(CommandLine::isCaseInsensitiveEnumValuesAllowed);
     assertThat(line.isExpandAtFiles()).isFalse();
+  }
+
+  @Test
+  void subcommand_isReadAlone_andAMisspeltOneWithAllOthers() {
+    assertThat(subcommands("keys", "generate")).containsOnlyKeys("generate");
+    assertThat(subcommands("keys", "genreate")).containsKeys("generate", "show", "revoke");
+    assertThat(Mycelium.commandLineFor("--version").getSubcommands()).isEmpty();
+    assertThat(Mycelium.commandLineFor("vm", "--help").getSubcommands()).containsOnlyKeys("vm");
+  }
+
+  private static Map<String, CommandLine> subcommands(String verb, String word) {
+    return Mycelium.commandLineFor(verb, word).getCommandSpec().subcommands().values().stream()
+        .findFirst()
+        .orElseThrow()
+        .getSubcommands();
   }
 
   @Test

@@ -74,6 +74,12 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
     return new DeclaredVerbs(BundledExtensions.all(), Optional.of(problem));
   }
 
+  /** Those that have this verb. */
+  public DeclaredVerbs only(String verb) {
+    return new DeclaredVerbs(
+        extensions.stream().filter(each -> each.verb().equals(verb)).toList(), problem);
+  }
+
   /** Empty for an extension that only a later version reads. */
   private static Optional<Extension> read(JsonNode item) {
     try {

@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The verbs by which people decide together whose keys count. */
+@Command(addMethodSubcommands = false)
 public abstract sealed class KeyStatementsCommand permits KeysCommand {
   private static final String THRESHOLD = "--threshold";
 

@@ -50,6 +50,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The verbs of {@code release} that copy releases as they are; they need no key. */
+@Command(addMethodSubcommands = false)
 public abstract sealed class ReleaseCopiesCommand permits ReleaseRulesCommand {
   private static final String WHICH = "Only the bundles of these components.";
 

@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
 /** A client of the certificate routes of {@code security-services}. */
 @Command(
     name = "certificate",
+    addMethodSubcommands = false,
     description = "Issues, renews and revokes short-lived certificates for workloads.",
     mixinStandardHelpOptions = true)
 public final class CertificateCommand implements Runnable {

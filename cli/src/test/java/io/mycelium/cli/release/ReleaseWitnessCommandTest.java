@@ -224,9 +224,10 @@ final class ReleaseWitnessCommandTest {
   }
 
   private int run(Object... arguments) {
-    CommandLine line = RootCommand.commandLineFor(String.valueOf(arguments[0]));
+    String[] words = List.of(arguments).stream().map(String::valueOf).toArray(String[]::new);
+    CommandLine line = RootCommand.commandLineFor(words);
     line.setOut(new PrintWriter(new StringWriter(), true));
     line.setErr(new PrintWriter(err, true));
-    return line.execute(List.of(arguments).stream().map(String::valueOf).toArray(String[]::new));
+    return line.execute(words);
   }
 }

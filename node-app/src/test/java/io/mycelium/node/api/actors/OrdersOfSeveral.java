@@ -97,10 +97,11 @@ abstract class OrdersOfSeveral {
   int run(Object... arguments) {
     out = new StringWriter();
     err = new StringWriter();
-    CommandLine line = RootCommand.commandLineFor(String.valueOf(arguments[0]));
+    String[] words = List.of(arguments).stream().map(String::valueOf).toArray(String[]::new);
+    CommandLine line = RootCommand.commandLineFor(words);
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
-    return line.execute(List.of(arguments).stream().map(String::valueOf).toArray(String[]::new));
+    return line.execute(words);
   }
 
   String done(Object... arguments) {
