@@ -28,7 +28,7 @@ final class BareCassandra implements BareStore {
     this.cql = new Cql(settings, Duration.ofSeconds(30));
   }
 
-  static BareStore start(Path home, Path folder) throws IOException, InterruptedException {
+  static BareCassandra start(Path home, Path folder) throws IOException, InterruptedException {
     Path log = folder.resolve("log");
     Process server =
         new ProcessBuilder(
@@ -64,6 +64,10 @@ final class BareCassandra implements BareStore {
     store.cql.rows(
         "CREATE TABLE IF NOT EXISTS mycelium.bare (id text, sequence_nr bigint, encoded blob, PRIMARY KEY (id, sequence_nr))");
     return store;
+  }
+
+  long pid() {
+    return server.pid();
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
@@ -47,12 +48,18 @@ final class BenchNode {
 
   /** Signs what was prepared with a new key, and publishes it. */
   static void publish(TemporaryFleet fleet, String component, Path prepared) {
-    String key = fleet.file("publisher.key").toString();
-    String bundle = fleet.file(component + ".bundle").toString();
-    fleet.run("keys", "generate", fleet.file("publisher").toString());
-    fleet.run("bundle", "create", prepared.toString(), "--key", key, "-o", bundle);
-    fleet.run("release", "delegate", component, fleet.file("publisher.pub").toString());
-    fleet.run("release", "publish", bundle, "--key", key);
+    publish(verb -> fleet.run(verb.toArray(String[]::new)), fleet.file(""), component, prepared);
+  }
+
+  /** The same on any fleet; the key and the bundle are written to the folder {@code work}. */
+  static void publish(Consumer<List<String>> run, Path work, String component, Path prepared) {
+    String publisher = work.resolve("publisher").toString();
+    String key = publisher + ".key";
+    String bundle = work.resolve(component + ".bundle").toString();
+    run.accept(List.of("keys", "generate", publisher));
+    run.accept(List.of("bundle", "create", prepared.toString(), "--key", key, "-o", bundle));
+    run.accept(List.of("release", "delegate", component, publisher + ".pub"));
+    run.accept(List.of("release", "publish", bundle, "--key", key));
   }
 
   /** Measures; the node must be down before and is down afterwards. */
@@ -90,7 +97,8 @@ final class BenchNode {
     return parse(last);
   }
 
-  private static List<Row> parse(String rows) {
+  /** Reads the rows that another process has printed. */
+  static List<Row> parse(String rows) {
     try {
       return Json.MAPPER.readValue(rows, new TypeReference<List<Row>>() {});
     } catch (JsonProcessingException e) {

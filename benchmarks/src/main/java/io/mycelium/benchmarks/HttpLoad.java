@@ -1,179 +1,137 @@
 package io.mycelium.benchmarks;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
-import io.mycelium.fleet.api.Json;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/**
- * Concurrent clients of the HTTP API, spread evenly over the nodes. They use blocking connections,
- * which take the least processor time from the fleet on the same machine.
- */
+/** Concurrent HTTP clients, spread evenly over the servers. Each waits for its last answer. */
 final class HttpLoad {
-  /** The JDK keeps this many connections to one address alive. */
-  private static final int CLIENTS_PER_NODE = 5;
+  private static final int CLIENTS = 32;
+  private static final int PROGRESS_SECONDS = 5;
 
-  private static final Duration POLL = Duration.ofMillis(50);
-  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-  private static final Duration LIMIT = Duration.ofMinutes(5);
-  private static final int PROGRESS_EVERY = 2_000;
-  private static final int OVERLOADED = 429;
-
-  private final List<URI> nodes;
-  private final String token;
-  private final PrintWriter progress;
-  private final int clients;
+  private final List<URI> servers;
+  private final Consumer<String> progress;
   private final AtomicInteger bursts = new AtomicInteger();
 
-  HttpLoad(List<URI> nodes, String token, PrintWriter progress) {
-    this.nodes = List.copyOf(nodes);
-    this.token = token;
+  HttpLoad(List<URI> servers, Consumer<String> progress) {
+    this.servers = List.copyOf(servers);
     this.progress = progress;
-    this.clients = CLIENTS_PER_NODE * nodes.size();
   }
 
-  /** Tasks a second, from the first submission until each task was read back as succeeded. */
-  double tasks(String step, int count) {
-    String prefix = "burst-%d-".formatted(bursts.incrementAndGet());
-    AtomicInteger submitted = new AtomicInteger();
-    return rate(
-        step + ": tasks",
-        count,
-        client -> {
-          for (int i = client; i < count; i += clients) {
-            Map<String, String> task =
-                Map.of(
-                    "id",
-                    prefix + i,
-                    "component",
-                    EmptyBundle.COMPONENT,
-                    "operation",
-                    EmptyBundle.OPERATION);
-            request(client, "/v1/tasks", Json.write(task));
-            int done = submitted.incrementAndGet();
-            if (done % PROGRESS_EVERY == 0) {
-              say("%s: %d of %d tasks submitted".formatted(step, done, count));
-            }
-          }
-          for (int i = client; i < count; i += clients) {
-            awaitSuccess(client, prefix + i);
-          }
-        });
+  /** The work of one client that is counted and timed. */
+  @FunctionalInterface
+  interface Call {
+    /**
+     * Returns when the work has succeeded.
+     *
+     * @param client a name that no other client of any burst has
+     * @param number counts this client's calls from 0
+     */
+    void run(HttpConnection connection, String client, int number);
   }
 
-  /** Commands a second that store one event each: every client changes a policy of its own. */
-  double commands(String step, int count) {
-    int burst = bursts.incrementAndGet();
-    return rate(
-        step + ": commands",
-        count,
-        client -> {
-          String path = "/v1/components/bench-%d-%d/policy".formatted(burst, client);
-          for (int i = client; i < count; i += clients) {
-            String policy = i / clients % 2 == 0 ? "patch" : "minor";
-            request(client, path, Json.write(Map.of("policy", policy)));
-          }
-        });
+  /** The calls a second of a burst, and the time of each call. */
+  record Burst(double rate, Samples millis) {}
+
+  /** So many calls from all clients together. */
+  Burst count(String step, Call call, int count) {
+    return run("%s (%d)".formatted(step, count), call, CLIENTS, times(count));
   }
 
-  private double rate(String what, int count, IntConsumer client) {
+  /** So many calls, one after the other. */
+  Burst alone(String step, Call call, int count) {
+    return run("%s (%d)".formatted(step, count), call, 1, times(count));
+  }
+
+  /** Calls from all clients, which start no further ones after this time. */
+  Burst during(String step, Call call, Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    String name = "%s (%d s)".formatted(step, time.toSeconds());
+    return run(name, call, CLIENTS, () -> System.nanoTime() - end < 0);
+  }
+
+  private static BooleanSupplier times(int count) {
+    AtomicInteger left = new AtomicInteger(count);
+    return () -> left.getAndDecrement() > 0;
+  }
+
+  private Burst run(String step, Call call, int clients, BooleanSupplier goesOn) {
+    Clients burst = new Clients(call, goesOn);
     long begun = System.nanoTime();
-    try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
+    List<Double> millis = new ArrayList<>();
+    try (ExecutorService threads = Executors.newFixedThreadPool(clients);
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+      var _ =
+          timer.scheduleAtFixedRate(
+              () -> progress.accept(step + ": " + burst.progress()),
+              PROGRESS_SECONDS,
+              PROGRESS_SECONDS,
+              TimeUnit.SECONDS);
       IntStream.range(0, clients)
-          .mapToObj(number -> CompletableFuture.runAsync(() -> client.accept(number), threads))
+          .mapToObj(number -> CompletableFuture.supplyAsync(burst.client(number), threads))
           .toList()
-          .forEach(CompletableFuture::join);
+          .forEach(client -> millis.addAll(client.join()));
     } catch (CompletionException e) {
-      throw new RunFailedException("%s: %s".formatted(what, e.getMessage()), e);
+      throw new RunFailedException("%s: %s".formatted(step, e.getMessage()), e);
     }
-    double rate = count * 1e9 / (System.nanoTime() - begun);
-    say("%s: %d at %d a second".formatted(what, count, Math.round(rate)));
-    return rate;
+    double rate = millis.size() * 1e9 / (System.nanoTime() - begun);
+    progress.accept("%s: all %d at %d a second".formatted(step, millis.size(), Math.round(rate)));
+    return new Burst(rate, Samples.of(millis));
   }
 
-  private void awaitSuccess(int client, String task) {
-    long begun = System.nanoTime();
-    while (true) {
-      byte[] answer = request(client, "/v1/tasks/" + task, "");
-      String state = Json.readObject(answer, "the answer").at("/facts/state").asText();
-      if (state.equals("succeeded")) {
-        return;
-      }
-      if (Set.of("failed", "cancelled").contains(state) || isOverdue(begun)) {
-        throw new RunFailedException("a task did not succeed: " + new String(answer, UTF_8));
-      }
-      pause(POLL);
-    }
-  }
+  /** The clients of one burst, which all stop when one has failed. */
+  private final class Clients {
+    private final int burst = bursts.incrementAndGet();
+    private final Call call;
+    private final BooleanSupplier goesOn;
+    private final AtomicInteger done = new AtomicInteger();
+    private final AtomicInteger reported = new AtomicInteger();
+    private volatile boolean failed;
 
-  /** A POST of the body, or a GET if it is empty; repeated while the fleet is overloaded. */
-  private byte[] request(int client, String path, String body) {
-    URI address = nodes.get(client % nodes.size()).resolve(path);
-    long begun = System.nanoTime();
-    try {
-      while (true) {
-        HttpURLConnection http = send(address, body);
-        int status = http.getResponseCode();
-        boolean done = status == HttpURLConnection.HTTP_OK;
-        try (InputStream in = done ? http.getInputStream() : http.getErrorStream()) {
-          byte[] answer = in == null ? new byte[0] : in.readAllBytes();
-          if (done) {
-            return answer;
-          }
-          if (status != OVERLOADED || isOverdue(begun)) {
-            throw new RunFailedException(
-                "%s answered %d: %s".formatted(address, status, new String(answer, UTF_8)));
-          }
+    Clients(Call call, BooleanSupplier goesOn) {
+      this.call = call;
+      this.goesOn = goesOn;
+    }
+
+    Supplier<List<Double>> client(int number) {
+      return () -> calls(servers.get(number % servers.size()), "bench-" + burst + "-" + number);
+    }
+
+    private List<Double> calls(URI server, String client) {
+      List<Double> millis = new ArrayList<>();
+      try (HttpConnection connection = new HttpConnection(server)) {
+        while (!failed && goesOn.getAsBoolean()) {
+          long begun = System.nanoTime();
+          call.run(connection, client, millis.size());
+          millis.add((System.nanoTime() - begun) / 1e6);
+          done.incrementAndGet();
         }
-        pause(RETRY_AFTER);
-      }
-    } catch (IOException e) {
-      throw new RunFailedException("%s does not answer: %s".formatted(address, e), e);
-    }
-  }
-
-  private HttpURLConnection send(URI address, String body) throws IOException {
-    HttpURLConnection http = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
-    http.setReadTimeout(Math.toIntExact(LIMIT.toMillis()));
-    http.setRequestProperty("Authorization", "Bearer " + token);
-    if (!body.isEmpty()) {
-      http.setRequestProperty("Content-Type", "application/json");
-      http.setDoOutput(true);
-      try (OutputStream out = http.getOutputStream()) {
-        out.write(body.getBytes(UTF_8));
+        return millis;
+      } catch (RuntimeException e) {
+        failed = true;
+        throw e;
       }
     }
-    return http;
-  }
 
-  private static boolean isOverdue(long begunNanos) {
-    return System.nanoTime() - begunNanos > LIMIT.toNanos();
-  }
-
-  private void say(String line) {
-    progress.println(line);
-    progress.flush();
+    String progress() {
+      int now = done.get();
+      return "%d done, %d a second"
+          .formatted(now, (now - reported.getAndSet(now)) / PROGRESS_SECONDS);
+    }
   }
 
   /** Waits; an interrupt ends the run. */

@@ -1,6 +1,7 @@
 package io.mycelium.benchmarks;
 
 import io.mycelium.distribution.FileTree;
+import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -74,7 +75,7 @@ final class JoinBench implements Callable<Integer> {
     try (BareStore store =
             BareCassandra.start(
                 options.home(), Files.createDirectory(folder.resolve("cassandra")));
-        LoopbackMachines machines = new LoopbackMachines(folder)) {
+        LoopbackMachines machines = new LoopbackMachines(folder, OwnProgram::command)) {
       machines.found(
           CassandraSettings.read(store.connectionFile()).orElseThrow().address().toString());
       List<Row> rows = new ArrayList<>();

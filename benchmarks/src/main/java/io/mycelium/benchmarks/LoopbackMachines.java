@@ -10,22 +10,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A fleet of machines that each have a loopback address, a directory and a warden. */
+/** Machines on loopback that each have a directory and a warden. */
 final class LoopbackMachines implements AutoCloseable {
   private static final String SUBNET = "127.74.80.";
   private static final Duration END_LIMIT = Duration.ofSeconds(30);
 
   private final Path folder;
+  private final UnaryOperator<List<String>> program;
   private final List<Path> directories = new CopyOnWriteArrayList<>();
   private final Thread ending = Thread.ofPlatform().unstarted(this::kill);
 
-  LoopbackMachines(Path folder) {
+  /** {@code program} gives the command that runs Mycelium with some arguments. */
+  LoopbackMachines(Path folder, UnaryOperator<List<String>> program) {
     this.folder = folder;
+    this.program = program;
     // Ctrl-C must not leave a fleet behind.
     Runtime.getRuntime().addShutdownHook(ending);
   }
@@ -45,22 +48,34 @@ final class LoopbackMachines implements AutoCloseable {
     return Duration.ofNanos(System.nanoTime() - begun);
   }
 
+  /** Starts a fleet of its own without an advertised address; returns its directory. */
+  Path local(String... flags) throws IOException, InterruptedException {
+    return detached(Stream.concat(Stream.of("up"), Stream.of(flags)));
+  }
+
   private Path token() {
     return folder.resolve("token");
   }
 
   private void start(String... command) throws IOException, InterruptedException {
-    Path data = folder.resolve("machine-" + (size() + 1));
-    directories.add(data);
-    List<String> arguments = new ArrayList<>(List.of(command));
-    arguments.addAll(
-        List.of("--advertise", SUBNET + size(), "--data", data.toString(), "--detach"));
-    String _ = run(arguments);
+    Path _ =
+        detached(
+            Stream.concat(Stream.of(command), Stream.of("--advertise", SUBNET + (size() + 1))));
   }
 
-  private String run(List<String> arguments) throws IOException, InterruptedException {
+  private Path detached(Stream<String> command) throws IOException, InterruptedException {
+    Path data = folder.resolve("machine-" + (size() + 1));
+    directories.add(data);
+    String _ =
+        run(Stream.concat(command, Stream.of("--data", data.toString(), "--detach")).toList());
+    return data;
+  }
+
+  /** Runs a command, which must succeed; returns its output. */
+  String run(List<String> arguments) throws IOException, InterruptedException {
     Path errors = folder.resolve("errors");
-    ProcessBuilder builder = OwnProgram.process(OwnProgram.command(arguments));
+    ProcessBuilder builder = OwnProgram.process(program.apply(arguments));
+    builder.environment().put("MYCELIUM_SKIP_BUILD", "1");
     // The user's own fleet must stay out of this.
     builder.environment().remove("MYCELIUM_URL");
     builder.environment().put("MYCELIUM_CONFIG", folder.resolve("config").toString());
@@ -94,8 +109,8 @@ final class LoopbackMachines implements AutoCloseable {
     return directories.stream().flatMap(data -> WardenState.read(data).stream());
   }
 
-  // Wardens first, since they restart their nodes.
-  private void kill() {
+  /** Kills all machines: wardens first, since they restart their nodes. */
+  void kill() {
     List<WardenState> running =
         directories.stream()
             .flatMap(data -> WardenClient.find(data).stream())
@@ -107,6 +122,7 @@ final class LoopbackMachines implements AutoCloseable {
           .toList()
           .forEach(ProcessHandle::destroyForcibly);
     }
+    running.forEach(state -> state.process().awaitEnd(END_LIMIT));
     running.stream()
         .flatMap(state -> state.nodes().stream())
         .forEach(node -> node.process().awaitEnd(END_LIMIT));

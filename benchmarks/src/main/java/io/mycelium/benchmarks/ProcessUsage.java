@@ -4,7 +4,6 @@ import io.mycelium.cli.startup.RunFailedException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -14,13 +13,15 @@ import java.util.List;
  * @param proportionalBytes resident memory, with each shared page divided among its users
  * @param compilerSeconds the part of the processor time that the JIT compiler's threads have used
  * @param writtenBytes to sockets and files, with TLS and without TCP headers
+ * @param storedBytes the bytes of files that it has changed on a disk
  */
 record ProcessUsage(
     double residentBytes,
     double proportionalBytes,
     double processorSeconds,
     double compilerSeconds,
-    double writtenBytes) {
+    double writtenBytes,
+    double storedBytes) {
   private static final int KIB = 1024;
 
   /** The mean of these processes. */
@@ -30,6 +31,7 @@ record ProcessUsage(
     double processor = 0;
     double compiler = 0;
     double written = 0;
+    double stored = 0;
     for (long pid : pids) {
       Path process = Path.of("/proc", Long.toString(pid));
       processor +=
@@ -42,6 +44,7 @@ record ProcessUsage(
       resident += KIB * field(process.resolve("smaps_rollup"), "Rss:");
       proportional += KIB * field(process.resolve("smaps_rollup"), "Pss:");
       written += field(process.resolve("io"), "wchar:");
+      stored += field(process.resolve("io"), "write_bytes:");
     }
     int count = pids.size();
     return new ProcessUsage(
@@ -49,7 +52,8 @@ record ProcessUsage(
         proportional / count,
         processor / count,
         compiler / count,
-        written / count);
+        written / count,
+        stored / count);
   }
 
   private static long compilerNanos(Path process) throws IOException {
@@ -62,12 +66,12 @@ record ProcessUsage(
     return nanos;
   }
 
-  private static long nanosIfCompiler(Path thread) throws IOException {
+  private static long nanosIfCompiler(Path thread) {
     try {
       return Files.readString(thread.resolve("comm")).contains("CompilerThre")
           ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
           : 0;
-    } catch (NoSuchFileException ended) {
+    } catch (IOException ended) {
       return 0;
     }
   }

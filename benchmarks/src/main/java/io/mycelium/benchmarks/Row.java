@@ -101,6 +101,11 @@ public record Row(
     return new Row(bench, metric, unit, value, baseline, ratio, null, true);
   }
 
+  /** The same figure, named as one of this part of its bench. */
+  Row of(String part) {
+    return new Row(bench, part + ": " + metric, unit, value, baseline, ratio, limit, holds);
+  }
+
   /**
    * Two figures of one unit.
    *

@@ -1,18 +1,25 @@
 package io.mycelium.benchmarks;
 
-import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
-import io.mycelium.cli.startup.TemporaryFleet;
-import io.mycelium.machine.identity.FleetDirectory;
-import io.mycelium.machine.warden.WardenState;
+import io.mycelium.distribution.FileTree;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.URI;
-import java.time.Duration;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,45 +28,61 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** How many empty tasks a fleet finishes a second through HTTP, and what an idle node costs. */
+/** Empty tasks a second through HTTP and their costs, idle costs, and the time of commands. */
 @Command(
     name = "throughput",
-    description = "Measures empty tasks a second on three nodes, and idle processor time.",
+    description =
+        "Measures empty tasks a second, their costs, idle nodes and the time of commands. Needs Linux.",
     mixinStandardHelpOptions = true)
 final class ThroughputBench implements Callable<Integer> {
-  private static final String BENCH = "throughput";
-  private static final int NODES = 3;
-  private static final int LARGE_FACTOR = 10;
-  private static final int COMMANDS_FACTOR = 3;
-  private static final int MAX_TASKS = 100_000;
-  private static final int MAX_IDLE_SECONDS = 3_600;
-  private static final double MAX_COMMANDS_PER_TASK = 8;
-  private static final double MAX_IDLE_PERCENT = 1;
+  static final String BENCH = "throughput";
 
-  /** The rates count as the same while a task of the large burst takes at most this much longer. */
-  private static final double MAX_SLOWDOWN = 1.1;
+  /** 1.5 times Restate's rate, as a share of its time for a task. */
+  private static final double MAX_TIME_BY_RESTATE = 1 / 1.5;
+
+  private static final double MAX_TIME_BY_ONE_NODE = 2;
+
+  /** What can be measured, in the order of a run. */
+  private enum Part {
+    COMMANDS,
+    ONE_NODE,
+    RESTATE,
+    THREE_NODES,
+    CASSANDRA;
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
 
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
 
   @Mixin private final BenchOptions options = new BenchOptions();
+  @Mixin private final ThroughputSizes sizes = new ThroughputSizes();
 
   @Option(
-      names = "--tasks",
-      paramLabel = "N",
+      names = "--part",
+      split = ",",
+      paramLabel = "NAME",
       description =
-          "Tasks of the small burst; the large one has ten times as many (default: ${DEFAULT-VALUE}).",
-      defaultValue = "1000")
-  private int tasks;
+          "commands, one-node, restate, three-nodes or cassandra, which needs JDK 17 (default: all).")
+  private List<String> named = List.of();
 
   @Option(
-      names = "--idle",
-      paramLabel = "SECONDS",
+      names = "--restate",
+      paramLabel = "DIR",
       description =
-          "How long the idle nodes settle, and then are measured (default: ${DEFAULT-VALUE}).",
-      defaultValue = "20")
-  private int idleSeconds;
+          "The folder in which npm has installed Restate (default: build/restate of the checkout).")
+  private @Nullable Path restateFolder;
+
+  @Option(
+      names = "--launcher",
+      paramLabel = "FILE",
+      description =
+          "bin/mycelium of an installation to measure (default: the checkout's launcher).")
+  private @Nullable Path launcher;
 
   private final Supplier<CommandLine> program;
 
@@ -69,101 +92,125 @@ final class ThroughputBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    require("--tasks", tasks, MAX_TASKS);
-    require("--idle", idleSeconds, MAX_IDLE_SECONDS);
-    return options.run(this::measure);
-  }
-
-  private void require(String option, int value, int max) {
-    if (value < 1 || value > max) {
+    sizes.check();
+    Set<Part> parts = EnumSet.allOf(Part.class);
+    if (!named.isEmpty()) {
+      parts.retainAll(named.stream().map(this::part).toList());
+    }
+    if (launcher != null && !(Files.isRegularFile(launcher) && Files.isExecutable(launcher))) {
       throw new ParameterException(
-          spec.commandLine(), "%s %d is not within 1 to %d".formatted(option, value, max));
+          spec.commandLine(),
+          "--launcher %s is not a program; name bin/mycelium of an installation"
+              .formatted(launcher));
     }
+    return options.run((rounds, progress) -> measure(parts, rounds, progress));
   }
 
-  private List<Row> measure(int rounds, PrintWriter progress)
+  private Part part(String name) {
+    List<String> labels = Arrays.stream(Part.values()).map(Part::label).toList();
+    int index = labels.indexOf(name.toLowerCase(Locale.ROOT));
+    if (index < 0) {
+      throw new ParameterException(
+          spec.commandLine(), "--part is '%s'; use %s".formatted(name, String.join(", ", labels)));
+    }
+    return Part.values()[index];
+  }
+
+  private List<Row> measure(Set<Part> parts, int rounds, PrintWriter progress)
       throws IOException, InterruptedException {
-    EmptyBundle bundle = EmptyBundle.in(options.home());
-    try (TemporaryFleet fleet = new TemporaryFleet(program, NODES, "")) {
-      BenchNode.publish(fleet, EmptyBundle.COMPONENT, bundle.folder());
-      List<WardenState.NodeState> nodes = WardenState.read(fleet.data()).orElseThrow().nodes();
-      List<URI> addresses = nodes.stream().map(node -> URI.create(node.http())).toList();
-      String token = FleetDirectory.open(fleet.data()).orElseThrow().client().token();
-      progress.printf("leaving the fleet idle for %d s%n", 2 * idleSeconds);
-      progress.flush();
-      // First, because a burst leaves minutes of compilation and passivation behind.
-      Row idle = idle(nodes);
-      List<Row> rows = new ArrayList<>(rates(new HttpLoad(addresses, token, progress), rounds));
-      rows.add(idle);
-      return rows;
+    checkMachine(progress);
+    List<Row> rows = new ArrayList<>();
+    Optional<String> missing =
+        parts.contains(Part.RESTATE) ? restate().missing() : Optional.empty();
+    if (missing.isPresent()) {
+      if (!named.isEmpty() || restateFolder != null) {
+        throw new RunFailedException(missing.get());
+      }
+      say(progress, missing.get());
+      parts.remove(Part.RESTATE);
+      rows.add(Row.information(BENCH, "restate: not measured", "left out", 1));
+    }
+    Map<Part, List<Row>> measured = new EnumMap<>(Part.class);
+    for (Part part : parts) {
+      List<Row> own = measure(part, rounds, line -> say(progress, part.label() + ": " + line));
+      measured.put(part, own);
+      boolean hasTargets = part == Part.COMMANDS || part == Part.ONE_NODE;
+      List<Row> shown =
+          own.stream()
+              .map(row -> (hasTargets ? row : row.forInformation()).of(part.label()))
+              .toList();
+      rows.addAll(shown);
+      if (measured.size() < parts.size()) {
+        // The next part takes minutes, and may fail.
+        say(progress, Rows.table(shown));
+      }
+    }
+    rows.addAll(compared(measured, Part.ONE_NODE, Part.RESTATE, MAX_TIME_BY_RESTATE));
+    rows.addAll(compared(measured, Part.THREE_NODES, Part.ONE_NODE, MAX_TIME_BY_ONE_NODE));
+    return rows;
+  }
+
+  private static void checkMachine(PrintWriter progress) throws IOException {
+    if (!Files.exists(Path.of("/proc/self/io"))) {
+      throw new RunFailedException("this benchmark reads /proc/PID/io; run it on Linux");
+    }
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    if (Files.getFileStore(temporary).type().equals("tmpfs")) {
+      say(
+          progress,
+          "%s is in memory, where writes cost nothing; name a folder on a disk with JDK_JAVA_OPTIONS=-Djava.io.tmpdir=/var/tmp"
+              .formatted(temporary));
     }
   }
 
-  private List<Row> rates(HttpLoad load, int rounds) {
-    var _ = load.commands("warm-up", tasks);
-    var _ = load.tasks("warm-up", tasks);
-    List<Double> commands = new ArrayList<>();
-    List<Double> small = new ArrayList<>();
-    List<Double> large = new ArrayList<>();
-    for (int round = 1; round <= rounds; round++) {
-      String name = "round %d of %d".formatted(round, rounds);
-      small.add(load.tasks(name, tasks));
-      large.add(load.tasks(name, LARGE_FACTOR * tasks));
-      commands.add(load.commands(name, COMMANDS_FACTOR * tasks));
+  private List<Row> measure(Part part, int rounds, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    FleetThroughput fleet = new FleetThroughput(program, options.home(), sizes, rounds, progress);
+    Path folder = Files.createTempDirectory("mycelium-bench");
+    try (LoopbackMachines machines = new LoopbackMachines(folder, this::launched)) {
+      return switch (part) {
+        case COMMANDS -> CommandTimes.rows(machines, rounds, progress);
+        case ONE_NODE -> fleet.onH2(machines, 1);
+        case RESTATE -> restate().measure(folder, sizes, rounds, progress);
+        case THREE_NODES -> fleet.onH2(machines, 3);
+        case CASSANDRA -> fleet.onCassandra(machines, folder);
+      };
+    } finally {
+      FileTree.delete(folder);
     }
-    return rows(
-        Samples.of(commands).median(), Samples.of(small).median(), Samples.of(large).median());
   }
 
-  private List<Row> rows(double commands, double small, double large) {
-    String few = "%d tasks".formatted(tasks);
-    String many = "%d tasks".formatted(LARGE_FACTOR * tasks);
-    return List.of(
-        Row.information(BENCH, "persisted commands", "1/s", commands),
-        Row.information(BENCH, "finished, " + few, "1/s", small),
-        Row.information(BENCH, "finished, " + many, "1/s", large),
-        times(
-            "time per task of %s, by a command".formatted(few),
-            small,
-            commands,
-            MAX_COMMANDS_PER_TASK),
-        times(
-            "time per task of %s, by a command".formatted(many),
-            large,
-            commands,
-            MAX_COMMANDS_PER_TASK),
-        times(
-            "time per task of %s, by that of %s".formatted(many, few), large, small, MAX_SLOWDOWN));
+  private List<String> launched(List<String> arguments) {
+    Path file = launcher == null ? options.home().resolve("mycelium") : launcher;
+    return Stream.concat(Stream.of(file.toAbsolutePath().toString()), arguments.stream()).toList();
   }
 
-  private static Row times(String metric, double rate, double baselineRate, double limit) {
-    return Row.limitedRatio(
-        BENCH, metric, new Row.Compared("ms", 1_000 / rate, 1_000 / baselineRate), limit);
+  private RestateInstallation restate() {
+    return new RestateInstallation(
+        restateFolder == null ? options.home().resolve("build/restate") : restateFolder);
   }
 
-  private Row idle(List<WardenState.NodeState> nodes) {
-    Duration window = Duration.ofSeconds(idleSeconds);
-    HttpLoad.pause(window);
-    long begun = System.nanoTime();
-    long before = processorNanos(nodes);
-    HttpLoad.pause(window);
-    double percent = 100.0 * (processorNanos(nodes) - before) / (System.nanoTime() - begun);
-    return Row.limited(
-        BENCH,
-        "processor time of an idle node",
-        "% of one",
-        percent / nodes.size(),
-        MAX_IDLE_PERCENT);
+  /** A row for each burst, if both parts have run. */
+  private List<Row> compared(
+      Map<Part, List<Row>> measured, Part part, Part baseline, double limit) {
+    List<Row> own = measured.get(part);
+    List<Row> other = measured.get(baseline);
+    if (own == null || other == null) {
+      return List.of();
+    }
+    List<Row> rows = new ArrayList<>();
+    for (int tasks : sizes.bursts()) {
+      String metric = "time per task of %d tasks, by %s".formatted(tasks, baseline.label());
+      double rate = ThroughputRun.rate(own, tasks);
+      rows.add(
+          ThroughputRun.times(metric, rate, ThroughputRun.rate(other, tasks), limit)
+              .of(part.label()));
+    }
+    return rows;
   }
 
-  private static long processorNanos(List<WardenState.NodeState> nodes) {
-    return nodes.stream()
-        .mapToLong(
-            node ->
-                ProcessHandle.of(node.pid())
-                    .flatMap(process -> process.info().totalCpuDuration())
-                    .orElseThrow(() -> new RunFailedException(node.name() + " has ended"))
-                    .toNanos())
-        .sum();
+  private static void say(PrintWriter progress, String line) {
+    progress.println(line);
+    progress.flush();
   }
 }

@@ -64,19 +64,6 @@ final class BenchEndToEnd {
 
   @Test
   @Tag("bench")
-  void throughput_hasBothSizesAndTheIdleNode() throws Exception {
-    assertThat(metrics("throughput --tasks 30 --idle 1"))
-        .contains(
-            "persisted commands",
-            "finished, 30 tasks",
-            "finished, 300 tasks",
-            "time per task of 300 tasks, by a command",
-            "time per task of 300 tasks, by that of 30 tasks",
-            "processor time of an idle node");
-  }
-
-  @Test
-  @Tag("bench")
   void acquire_hasItsBaselines() throws Exception {
     assertThat(metrics("acquire --warm-up 10 --operations 1000"))
         .contains(

@@ -27,7 +27,7 @@ final class BenchRun {
   /** Differences and counts, which need not be positive. */
   private static final String ANY_SIGN =
       ".*growth of .*|.*interquartile range|load of the machine .*|threads for all"
-          + "|(heap|metaspace) for each.*|bytes that came twice.*|.*fetched again.*|.*bad chunks.*";
+          + "|.*, part of the warden|(heap|metaspace) for each.*|bytes that came twice.*|.*fetched again.*|.*bad chunks.*";
 
   private final Path temp;
   private final Map<String, String> environment = new HashMap<>();

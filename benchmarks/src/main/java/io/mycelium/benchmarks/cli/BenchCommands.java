@@ -2,6 +2,7 @@ package io.mycelium.benchmarks.cli;
 
 import io.mycelium.benchmarks.BenchCommand;
 import io.mycelium.benchmarks.BenchNodeCommand;
+import io.mycelium.benchmarks.RestateCommand;
 import io.mycelium.benchmarks.swarm.BenchPeerCommand;
 import io.mycelium.benchmarks.swarm.SwarmBench;
 import io.mycelium.cli.CommandProvider;
@@ -16,6 +17,7 @@ public final class BenchCommands implements CommandProvider {
     return List.of(
         BenchCommand.commandLine(program).addSubcommand(new SwarmBench()),
         new CommandLine(new BenchNodeCommand()),
-        new CommandLine(new BenchPeerCommand()));
+        new CommandLine(new BenchPeerCommand()),
+        new CommandLine(new RestateCommand()));
   }
 }
