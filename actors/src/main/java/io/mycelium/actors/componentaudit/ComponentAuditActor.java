@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
@@ -25,6 +26,9 @@ public final class ComponentAuditActor
   public static final EventCodec<Recorded> EVENTS = EventCodec.of(Recorded.class);
 
   private static final EventCodec<Count> STATES = EventCodec.of(Count.class);
+
+  /** The most events that share a write, which then has at most 256 KiB of their data. */
+  private static final int MAX_BATCH = 16;
 
   /** The commands of the entity. */
   public sealed interface Command extends WireMessage {
@@ -55,7 +59,10 @@ public final class ComponentAuditActor
 
   /** Creates the entity with this id. */
   public static Behavior<Command> create(String id, InstantSource clock) {
-    return new ComponentAuditActor(id, clock);
+    return Behaviors.setup(
+        _ ->
+            new ComponentAuditActor(id, clock)
+                .batching(Command.class, Command.Append.class::isInstance, MAX_BATCH));
   }
 
   @Override

@@ -9,9 +9,12 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
@@ -25,6 +28,7 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The base class of entities, which wraps every event in a hash-chained {@link Envelope}. A
@@ -59,6 +63,10 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
   private long writer;
 
   private boolean archived;
+  private @Nullable CommandBatches<C> batches;
+
+  /** The commands that have joined the current write, until it is stored. */
+  private List<C> joined = List.of();
 
   /** Creates an entity that restarts with backoff while its journal is unavailable. */
   protected AuditedEntity(PersistenceId id, EventCodec<E> events, InstantSource clock) {
@@ -75,18 +83,6 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
 
   /** Decides which events and effects the command has in this state. */
   protected abstract Decision<E, S> decide(S state, C command);
-
-  /**
-   * The commands that wait right behind this one and share its write. Each is decided in the state
-   * that those before it leave, but before their actions, which all follow the write. Their
-   * decisions must proceed and continue.
-   */
-  protected List<C> joinedWith(C command) {
-    return List.of();
-  }
-
-  /** Called when the events of a command and of those joined with it are stored. */
-  protected void stored() {}
 
   /** The cause that is recorded with the events of this command. */
   protected abstract Cause causeOf(C command);
@@ -137,6 +133,28 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
     return this;
   }
 
+  /**
+   * Lets waiting commands share one write. Each is decided in the state that those before it leave,
+   * but before their actions, which all follow the write.
+   *
+   * @param joinable the commands that may; their decisions must proceed and continue, and must send
+   *     nothing that depends on the state except through an action
+   * @param maxCommands the most commands of a write; at most twice {@link #snapshotEvery}
+   * @return the behavior to start instead of this entity
+   */
+  protected final Behavior<C> batching(
+      Class<C> type, Predicate<? super C> joinable, int maxCommands) {
+    CommandBatches<C> gathering = new CommandBatches<>(type, joinable, maxCommands);
+    batches = gathering;
+    return Behaviors.intercept(() -> gathering, this.<Object>unsafeCast()).narrow();
+  }
+
+  /**
+   * Called after a recovery with each command that had joined the write that failed. Its events may
+   * or may not be stored, and none of its actions has run.
+   */
+  protected void unanswered(C command) {}
+
   /** The writer number, which fences earlier recoveries of the entity; 0 before recovery. */
   protected final long writer() {
     return writer;
@@ -186,6 +204,11 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
               clock.merge(audited.time());
               timerStarts.forEach(Runnable::run);
               recovered(audited.state());
+              if (batches != null) {
+                batches.close();
+              }
+              joined.forEach(this::unanswered);
+              joined = List.of();
             })
         .onSignal(PreRestart.class, (audited, signal) -> restarting())
         .onSignal(PostStop.class, (audited, signal) -> stopped(audited.state()))
@@ -229,12 +252,13 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
     sealed.clear();
     List<Runnable> actions = new ArrayList<>();
     Audited<S> last = seal(audited, command, decision, actions);
-    for (C joined : joinedWith(command)) {
-      if (!(decide(last.state(), joined) instanceof Decision.Proceed<E, S> next)
+    joined = batches == null ? List.of() : batches.take(command);
+    for (C other : joined) {
+      if (!(decide(last.state(), other) instanceof Decision.Proceed<E, S> next)
           || next.next() != Decision.Next.CONTINUE) {
-        throw new IllegalStateException(joined.getClass().getName() + " can't share a write");
+        throw new IllegalStateException(other.getClass().getName() + " can't share a write");
       }
-      last = seal(last, joined, next, actions);
+      last = seal(last, other, next, actions);
     }
     EffectBuilder<Envelope, Audited<S>> write =
         sealed.isEmpty()
@@ -243,7 +267,7 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
     EffectBuilder<Envelope, Audited<S>> effect =
         write.thenRun(
             () -> {
-              stored();
+              joined = List.of();
               actions.forEach(Runnable::run);
             });
     return switch (decision.next()) {

@@ -18,7 +18,6 @@ final class Backlog extends BehaviorInterceptor<ComponentCommand, ComponentComma
   static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
   private final LongSupplier nanos;
-  private final LeaseBatches batches = new LeaseBatches();
   private final Map<ComponentCommand, Long> sinceNanos = new HashMap<>();
 
   Backlog(LongSupplier nanos) {
@@ -31,17 +30,10 @@ final class Backlog extends BehaviorInterceptor<ComponentCommand, ComponentComma
       TypedActorContext<ComponentCommand> context,
       ComponentCommand command,
       ReceiveTarget<ComponentCommand> target) {
-    return admits(command) && !batches.joins(command)
-        ? target.apply(context, command)
-        : Behaviors.same();
+    return admits(command) ? target.apply(context, command) : Behaviors.same();
   }
 
-  /** The waiting lease commands. */
-  LeaseBatches batches() {
-    return batches;
-  }
-
-  /** Whether the command is kept for the entity. */
+  /** Whether the command is passed on to the entity. */
   boolean admits(ComponentCommand command) {
     if (!isPeriodic(command)) {
       return true;

@@ -4,7 +4,6 @@ import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
 import io.mycelium.actors.event.EventCodec;
-import io.mycelium.actors.event.FirstWriteFailure;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import java.util.List;
@@ -45,7 +44,10 @@ public final class ComponentActor
           .withUpcast("component.state", 3, ComponentStateForms::withPassingFailures);
 
   /** A busy instance's snapshot is as large as 300 events; the journal reads 500 at a time. */
-  static final int SNAPSHOT_EVERY = 500;
+  private static final int SNAPSHOT_EVERY = 500;
+
+  /** The most lease commands that share a write. */
+  private static final int MAX_BATCH = 256;
 
   private final InstanceId id;
   private final ComponentSettings settings;
@@ -103,12 +105,20 @@ public final class ComponentActor
             Behaviors.withTimers(
                 timers -> {
                   ComponentActor entity = new ComponentActor(id, settings, ports, context, shard);
+                  var _ =
+                      entity.repeating(
+                          timers, new ComponentCommand.Sweep(), settings.sweepInterval());
                   return Behaviors.intercept(
                       () -> entity.backlog,
-                      FirstWriteFailure.around(
-                          entity.repeating(
-                              timers, new ComponentCommand.Sweep(), settings.sweepInterval())));
+                      entity.batching(
+                          ComponentCommand.class, ComponentActor::isAboutALease, MAX_BATCH));
                 }));
+  }
+
+  private static boolean isAboutALease(ComponentCommand command) {
+    return command instanceof ComponentCommand.Acquire
+        || command instanceof ComponentCommand.Release
+        || command instanceof ComponentCommand.Renew;
   }
 
   @Override
@@ -131,14 +141,12 @@ public final class ComponentActor
     return SNAPSHOT_EVERY;
   }
 
+  /**
+   * Lease commands are safe to repeat, and a lost release would keep its lease until it expires.
+   */
   @Override
-  protected List<ComponentCommand> joinedWith(ComponentCommand command) {
-    return backlog.batches().take(command);
-  }
-
-  @Override
-  protected void stored() {
-    backlog.batches().stored();
+  protected void unanswered(ComponentCommand command) {
+    self.tell(command);
   }
 
   @Override
@@ -166,7 +174,6 @@ public final class ComponentActor
   protected void recovered(ComponentState state) {
     reconciled = false;
     backlog.clear();
-    backlog.batches().recovered().forEach(self::tell);
     effects.tellVoided(state);
     effects.startWatching(state);
     if (state.registered()) {

@@ -34,6 +34,9 @@ public final class KeyValueActor
   static final EventCodec<KeyValueEvent> EVENTS = EventCodec.of(KeyValueEvent.class);
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
 
+  /** The most commands that share a write, which then has at most 512 KiB of values. */
+  private static final int MAX_BATCH = 16;
+
   private final LongSupplier nanos;
   private final Map<Watcher, Watching> watchers = new HashMap<>();
 
@@ -59,9 +62,16 @@ public final class KeyValueActor
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers ->
-                    new KeyValueActor(store, clock, nanos)
-                        .repeating(timers, new KeyValueCommand.Sweep(), SWEEP_INTERVAL)));
+                timers -> {
+                  KeyValueActor entity = new KeyValueActor(store, clock, nanos);
+                  var _ = entity.repeating(timers, new KeyValueCommand.Sweep(), SWEEP_INTERVAL);
+                  return entity.batching(
+                      KeyValueCommand.class, KeyValueActor::isAboutAKey, MAX_BATCH);
+                }));
+  }
+
+  private static boolean isAboutAKey(KeyValueCommand command) {
+    return command instanceof KeyValueCommand.Write || command instanceof KeyValueCommand.Get;
   }
 
   @Override

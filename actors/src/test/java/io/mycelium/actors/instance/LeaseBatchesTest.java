@@ -5,21 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.HeldWrites;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.persistence.testkit.JournalOperation;
-import org.apache.pekko.persistence.testkit.ProcessingResult;
-import org.apache.pekko.persistence.testkit.ProcessingSuccess;
-import org.apache.pekko.persistence.testkit.StorageFailure;
-import org.apache.pekko.persistence.testkit.WriteEvents;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,8 +21,7 @@ class LeaseBatchesTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
 
   private final LiveInstance instance = new LiveInstance(ACTORS);
-  private final BlockingQueue<List<Object>> writes = new LinkedBlockingQueue<>();
-  private final BlockingQueue<ProcessingResult> outcomes = new LinkedBlockingQueue<>();
+  private final HeldWrites writes;
   private final Lease first;
   private final ActorRef<ComponentCommand> entity;
 
@@ -42,23 +31,7 @@ class LeaseBatchesTest {
     instance.works();
     first = instance.granted();
     entity = instance.hands.orders(AgentCommand.Hold.class).getFirst().replyTo().unsafeUpcast();
-    instance.journal().withPolicy(this::heldUp);
-  }
-
-  private ProcessingResult heldUp(String id, JournalOperation operation) {
-    if (!(operation instanceof WriteEvents write)) {
-      return ProcessingSuccess.getInstance();
-    }
-    writes.add(write.getBatch());
-    return next(outcomes);
-  }
-
-  private static <T> T next(BlockingQueue<T> queue) {
-    try {
-      return Objects.requireNonNull(queue.poll(10, TimeUnit.SECONDS));
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+    writes = new HeldWrites(instance.journal());
   }
 
   @AfterEach
@@ -74,11 +47,11 @@ class LeaseBatchesTest {
   /** Sends the commands during the write of another lease, and returns the write after that. */
   private List<Object> duringAWrite(List<ComponentCommand> commands) {
     entity.tell(instance.request("second", 1, ""));
-    var _ = next(writes);
+    var _ = writes.next();
     commands.forEach(entity::tell);
-    outcomes.add(ProcessingSuccess.getInstance());
+    writes.store();
     assertThat(instance.granted().task().value()).isEqualTo("second");
-    return next(writes);
+    return writes.next();
   }
 
   private ComponentCommand release() {
@@ -108,7 +81,7 @@ class LeaseBatchesTest {
     assertThat(instance.hands.holds()).containsExactly(1, 2);
     assertThat(instance.lost).isEmpty();
 
-    outcomes.add(ProcessingSuccess.getInstance());
+    writes.store();
 
     assertThat(List.of(instance.granted(), instance.granted()))
         .extracting(Lease::attempt)
@@ -120,7 +93,8 @@ class LeaseBatchesTest {
     List<Object> write =
         duringAWrite(
             List.of(release(), new ComponentCommand.Lost(1), instance.request("a", 1, "")));
-    outcomes.addAll(Collections.nCopies(2, ProcessingSuccess.getInstance()));
+    writes.store();
+    writes.store();
 
     assertThat(described(write)).containsExactly("component.lease-released bob first");
     assertThat(instance.refused().kind()).isEqualTo(LeaseReply.Kind.NODE_ENDED);
@@ -137,7 +111,7 @@ class LeaseBatchesTest {
       instance.journal().persistForRecovery(((Envelope) write.getFirst()).persistenceId(), write);
     }
 
-    outcomes.add(StorageFailure.create());
+    writes.fail();
 
     // The recovered entity first asks its node what is loaded.
     instance.replies.expectMessageClass(LeaseReply.Preparing.class);
@@ -148,20 +122,5 @@ class LeaseBatchesTest {
     assertThat(instance.state().leases())
         .extracting(lease -> lease.task().value())
         .isEqualTo(stored ? List.of("second", "a", "b") : List.of("second", "b"));
-  }
-
-  @Test
-  void batch_isBoundedAndEndsWhenItIsTaken() {
-    LeaseBatches batches = new LeaseBatches();
-    List<ComponentCommand> passed =
-        IntStream.range(0, 2 * LeaseBatches.MAX_COMMANDS + 2)
-            .mapToObj(number -> instance.request("t" + number, 1, ""))
-            .filter(command -> !batches.joins(command))
-            .toList();
-
-    assertThat(passed).hasSize(3);
-    assertThat(batches.take(passed.get(2))).hasSize(1);
-    assertThat(batches.take(passed.get(0))).hasSize(LeaseBatches.MAX_COMMANDS - 1);
-    assertThat(batches.joins(release())).isFalse();
   }
 }
