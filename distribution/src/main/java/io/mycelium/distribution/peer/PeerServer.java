@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -55,7 +56,7 @@ public final class PeerServer implements AutoCloseable {
   private final ScheduledExecutorService sweeper =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("peer-server-sweeper").factory());
-  private final ScheduledFuture<?> sweeping;
+  private final AtomicBoolean sweepDue = new AtomicBoolean();
   private final LongSupplier nanos;
 
   private volatile @Nullable NodeChannels channels;
@@ -99,8 +100,6 @@ public final class PeerServer implements AutoCloseable {
       throw new UncheckedIOException("cannot listen on " + address + ": " + e.getMessage(), e);
     }
     Thread.ofVirtual().name("peer-server-accept").start(this::accept);
-    sweeping =
-        sweeper.scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
   }
 
   /** The address that the server listens on. */
@@ -147,6 +146,7 @@ public final class PeerServer implements AutoCloseable {
     }
     PeerConnection connection = new PeerConnection(channel, from, environment);
     connections.add(connection);
+    sweepSoon();
     try {
       environment.settings().start("peer-" + from.getHostAddress(), connection);
     } catch (IOException e) {
@@ -175,7 +175,20 @@ public final class PeerServer implements AutoCloseable {
     }
   }
 
+  /** The timer runs only while there are connections. */
+  private void sweepSoon() {
+    if (!connections.isEmpty() && sweepDue.compareAndSet(false, true)) {
+      try {
+        var _ = sweeper.schedule(this::sweep, SWEEP_MS, TimeUnit.MILLISECONDS);
+      } catch (RejectedExecutionException closed) {
+        connections.forEach(PeerConnection::end);
+      }
+    }
+  }
+
   private void sweep() {
+    sweepDue.set(false);
+    sweepSoon();
     long now = nanos.getAsLong();
     connections.stream().filter(each -> each.isOverdue(now)).forEach(PeerConnection::end);
   }
@@ -188,7 +201,6 @@ public final class PeerServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.warn("cannot close the listener: {}", e.toString());
     }
-    sweeping.cancel(true);
     sweeper.shutdownNow();
     connections.forEach(PeerConnection::end);
   }
