@@ -80,6 +80,9 @@ public final class FleetShards extends ShardCoordinator.AbstractShardAllocationS
   @Override
   public Future<Set<String>> rebalance(
       Map<ActorRef, IndexedSeq<String>> current, Set<String> inProgress) {
+    if (current.size() < 2) {
+      return Future$.MODULE$.successful(Set.of());
+    }
     Map<String, ActorRef> regions = regionsByNode(current.keySet());
     if (regions.size() < current.size()) {
       // One is of a member that is gone, or of an earlier start of a node: it can't answer.

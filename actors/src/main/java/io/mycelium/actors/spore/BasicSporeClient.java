@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -70,6 +71,7 @@ public final class BasicSporeClient {
 
   private final Ports ports;
   private final ReplicatorMessageAdapter<Command, CardBucket> cardKeys;
+  private final ActorRef<Replicator.Command> replicator;
   private final Map<Key<CardBucket>, CardBucket> buckets = new HashMap<>();
   private CardFacts facts;
   private long incarnation;
@@ -79,7 +81,11 @@ public final class BasicSporeClient {
   private boolean first;
 
   private BasicSporeClient(
-      Ports ports, CardFacts facts, ReplicatorMessageAdapter<Command, CardBucket> cardKeys) {
+      Ports ports,
+      CardFacts facts,
+      ReplicatorMessageAdapter<Command, CardBucket> cardKeys,
+      ActorRef<Replicator.Command> replicator) {
+    this.replicator = replicator;
     this.ports = ports;
     this.facts = facts;
     this.cardKeys = cardKeys;
@@ -91,7 +97,15 @@ public final class BasicSporeClient {
         Behaviors.withTimers(
             timers ->
                 DistributedData.<Command, CardBucket>withReplicatorMessageAdapter(
-                    cards -> new BasicSporeClient(ports, facts, cards).start(timers)));
+                    cards ->
+                        Behaviors.setup(
+                            context ->
+                                new BasicSporeClient(
+                                        ports,
+                                        facts,
+                                        cards,
+                                        DistributedData.get(context.getSystem()).replicator())
+                                    .start(timers))));
     return Behaviors.supervise(client)
         .onFailure(SupervisorStrategy.restartWithBackoff(RESTART_MIN, RESTART_MAX, RESTART_JITTER));
   }
@@ -127,7 +141,8 @@ public final class BasicSporeClient {
           show();
         }
       }
-      case Tick tick -> write();
+      // A tick may come a little early, and the card must not wait for another.
+      case Tick tick -> write(ports.pace().shortest().dividedBy(8));
       case Written done -> {}
     }
     return Behaviors.same();
@@ -142,6 +157,10 @@ public final class BasicSporeClient {
   }
 
   private void write() {
+    write(Duration.ZERO);
+  }
+
+  private void write(Duration early) {
     // The clock alone, also after it was set back: the counter says which card is the newer one,
     // and
     // a time that has not come yet counts nowhere.
@@ -149,7 +168,7 @@ public final class BasicSporeClient {
     boolean changed = !facts.equals(written);
     // By the monotonic clock: one that is set back must not silence the node until it has caught
     // up.
-    Duration since = Duration.ofNanos(ports.nanos().getAsLong() - writtenNanos);
+    Duration since = Duration.ofNanos(ports.nanos().getAsLong() - writtenNanos).plus(early);
     if (incarnation == 0
         || (written != null && !first && !ports.pace().isDue(since, changed, isWitness()))) {
       return;
@@ -169,6 +188,7 @@ public final class BasicSporeClient {
                 replyTo,
                 bucket -> bucket.with(card)),
         answer -> new Written());
+    replicator.tell(Replicator.flushChanges());
   }
 
   private boolean isWitness() {

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 /** Connects the slots of one node with the same components on other nodes, and with its API. */
 public final class StreamExchange implements AutoCloseable {
   /** How often {@link #sweep} should run; timeouts are this precise. */
-  public static final Duration SWEEP_EVERY = Duration.ofMillis(250);
+  public static final Duration SWEEP_EVERY = Duration.ofMillis(200);
 
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(5);
   private static final int MAX_NAME_LENGTH = 256;

@@ -25,6 +25,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.pattern.Patterns;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,9 @@ public final class LeaseKeeper {
 
   private long ticks;
   private boolean unwritten;
+
+  /** What the file has. */
+  private @Nullable NodeLease written;
 
   private LeaseKeeper(
       ActorSystem<?> system, NodeId node, LeaseFiles files, LongSupplier runningNanos) {
@@ -155,9 +159,15 @@ public final class LeaseKeeper {
                     lease.component(),
                     lease.generation(),
                     contact.machineNanos() + time.toNanos())));
+    NodeLease lease =
+        new NodeLease(node.value(), ProcessHandle.current().pid(), untilNanos, continuing);
+    if (written != null && LeaseRules.standsFor(written, lease)) {
+      return;
+    }
     try {
-      files.write(
-          new NodeLease(node.value(), ProcessHandle.current().pid(), untilNanos, continuing));
+      written = null;
+      files.write(lease);
+      written = lease;
       unwritten = false;
     } catch (IOException e) {
       if (!unwritten) {

@@ -1,6 +1,7 @@
 package io.mycelium.machine.lease;
 
 import com.typesafe.config.Config;
+import io.mycelium.runtime.confinement.NodeLease;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -10,7 +11,22 @@ final class LeaseRules {
   /** The time between the expiry of a lease and the earliest removal of its node. */
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
+  /** Less than the second between two probes, so that each answered probe is stored at once. */
+  private static final Duration MAX_UNSTORED = Duration.ofMillis(900);
+
+  /** The same deadline differs by so much, because it comes from readings of two clocks. */
+  private static final Duration JITTER = Duration.ofMillis(1);
+
   private LeaseRules() {}
+
+  /** Whether a stored lease need not be replaced: it ends a little sooner, and lists no attempt. */
+  static boolean standsFor(NodeLease stored, NodeLease now) {
+    long longer = now.untilNanos() - stored.untilNanos();
+    return stored.continuing().isEmpty()
+        && now.continuing().isEmpty()
+        && longer > -JITTER.toNanos()
+        && longer < MAX_UNSTORED.toNanos();
+  }
 
   /** The cluster removes a silent member after failure detection and the resolver's wait. */
   static Duration length(Config config) {

@@ -22,11 +22,17 @@ import org.slf4j.LoggerFactory;
  * frozen JVM without such processes runs nothing, and is left alone. Not thread-safe.
  */
 public final class LeaseWatch {
+  /** The longest time between two checks while no lease is near its end. */
+  public static final Duration CALM_INTERVAL = Duration.ofSeconds(1);
+
   private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
   private static final Duration KILL_LIMIT = Duration.ofSeconds(1);
 
   /** After a warden pause this long, nodes get as long to renew: they may have paused too. */
   private static final Duration PAUSE = Duration.ofSeconds(3);
+
+  /** An interval, a pause within it and the time to renew all end before such a lease does. */
+  private static final Duration FAR_FROM_END = CALM_INTERVAL.plus(PAUSE.multipliedBy(2));
 
   private final LongSupplier nanos;
 
@@ -44,19 +50,22 @@ public final class LeaseWatch {
   }
 
   /**
-   * Enforces the leases of one node; to be called several times a second.
+   * Enforces the leases of one node.
    *
    * @param pid the process id of the node's JVM; 0 if it has none
    * @param kill kills that JVM
+   * @return whether the next call may wait for {@link #CALM_INTERVAL}; if not, several calls a
+   *     second are needed
    */
-  public void enforce(Path directory, long pid, Runnable kill) {
+  public boolean enforce(Path directory, long pid, Runnable kill) {
     long now = nanos.getAsLong();
     if (now - lookedNanos > PAUSE.toNanos()) {
       resumedNanos = now;
     }
     lookedNanos = now;
     LeaseFiles files = files(directory);
-    for (NodeLease lease : files.read()) {
+    List<NodeLease> leases = files.read();
+    for (NodeLease lease : leases) {
       boolean expired = lease.hasExpired(now) && now - resumedNanos >= PAUSE.toNanos();
       if (lease.pid() != pid) {
         if (expired || ProcessHandle.of(lease.pid()).isEmpty()) {
@@ -70,6 +79,11 @@ public final class LeaseWatch {
         kill.run();
       }
     }
+    return leases.isEmpty()
+        ? pid == 0
+        : leases.stream()
+            .allMatch(
+                lease -> lease.pid() == pid && !lease.hasExpired(now + FAR_FROM_END.toNanos()));
   }
 
   private void endOverdue(LeaseFiles files, NodeLease lease, long now) {

@@ -70,6 +70,10 @@ final class NodeProcess {
     }
   }
 
+  boolean isAdopted() {
+    return child == null;
+  }
+
   /** Whether an adopted process has ended; the system tells only a parent by itself. */
   boolean isGone() {
     return child == null && mark.running().isEmpty();

@@ -36,7 +36,9 @@ public final class Warden implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Warden.class);
   private static final long STEADY_NANOS = Duration.ofSeconds(60).toNanos();
-  private static final long TICK_MS = 100;
+
+  /** Between two reviews while something is awaited that causes no event. */
+  private static final Duration POLL = Duration.ofMillis(100);
 
   /** How long to wait for an already running node to connect; it retries at least every 2 s. */
   private static final long CONNECT_WAIT_NANOS =
@@ -123,7 +125,7 @@ public final class Warden implements AutoCloseable {
     before.stream().filter(each -> nodes.containsKey(each.name())).forEach(this::resume);
     control.start();
     loop.later(this::publish);
-    loop.every(TICK_MS, this::tick);
+    loop.review(this::review);
   }
 
   /** Waits until the warden has been stopped and all its nodes have exited. */
@@ -152,10 +154,8 @@ public final class Warden implements AutoCloseable {
             .noneMatch(now -> now != null && now.artery().equals(address));
   }
 
-  private void tick() {
-    if (stopping) {
-      return;
-    }
+  /** Does what is due, and returns the time until the next review. */
+  private Duration review() {
     if (unpublished) {
       publish();
     }
@@ -166,9 +166,12 @@ public final class Warden implements AutoCloseable {
                 ended(name, process, "an unknown exit code (adopted process)");
               }
             });
-    nodes.forEach(
-        (name, node) ->
-            leases.enforce(plan.fleet().node(name), node.process().pid(), () -> kill(name)));
+    boolean calm = true;
+    for (NodeStatus node : nodes.values()) {
+      String name = node.name();
+      calm &= leases.enforce(plan.fleet().node(name), node.process().pid(), () -> kill(name));
+      calm &= node.ready() != null || node.phase() == Phase.HELD;
+    }
     for (StartPlan.Start start : StartPlan.next(nodes.values(), nanos.getAsLong(), MAX_STARTING)) {
       try {
         if (!mayConnect(start.name())) {
@@ -179,6 +182,9 @@ public final class Warden implements AutoCloseable {
         refused(start.name(), new ControlLine.Refused(OperatorWords.of(e)));
       }
     }
+    return calm && !unpublished && processes.values().stream().noneMatch(NodeProcess::isAdopted)
+        ? LeaseWatch.CALM_INTERVAL
+        : POLL;
   }
 
   /**
@@ -440,7 +446,7 @@ public final class Warden implements AutoCloseable {
     loop.now(
         () -> {
           stopping = true;
-          loop.stopPeriodic();
+          loop.stopReviews();
           nodes.values().stream()
               .map(NodeStatus::ready)
               .flatMap(ready -> ready == null ? Stream.empty() : Stream.of(ready.node()))

@@ -1,12 +1,14 @@
 package io.mycelium.machine.warden;
 
 import io.mycelium.fleet.operator.WardenException;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,28 +16,59 @@ import org.slf4j.LoggerFactory;
 /** The one thread on which a warden decides. */
 final class WardenLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WardenLoop.class);
+  private static final Duration AFTER_ERROR = Duration.ofMillis(100);
 
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("warden").factory());
-  private @Nullable Future<?> periodic;
+  private @Nullable Supplier<Duration> review;
+  private @Nullable Future<?> nextReview;
 
-  /** Does something again and again. */
-  synchronized void every(long periodMs, Runnable action) {
-    periodic =
-        thread.scheduleWithFixedDelay(() -> guarded(action), 0, periodMs, TimeUnit.MILLISECONDS);
+  /** Runs this now, after each other action, and when the time that it has returned is over. */
+  synchronized void review(Supplier<Duration> action) {
+    review = action;
+    reviewAfter(Duration.ZERO);
   }
 
-  /** Ends what is done again and again. */
-  synchronized void stopPeriodic() {
-    if (periodic != null) {
-      periodic.cancel(false);
+  /** Ends the reviews. */
+  synchronized void stopReviews() {
+    review = null;
+    reviewAfter(Duration.ZERO);
+  }
+
+  private synchronized void reviewAfter(Duration time) {
+    if (nextReview != null) {
+      nextReview.cancel(false);
     }
+    Supplier<Duration> action = review;
+    if (action != null) {
+      nextReview = thread.schedule(() -> runReview(action), time.toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void runReview(Supplier<Duration> action) {
+    Duration pause = AFTER_ERROR;
+    try {
+      pause = action.get();
+    } catch (RuntimeException e) {
+      LOG.error("the warden continues after an error", e);
+    }
+    reviewAfter(pause);
+  }
+
+  private Runnable thenReview(Runnable action) {
+    return () -> {
+      try {
+        action.run();
+      } finally {
+        reviewAfter(Duration.ZERO);
+      }
+    };
   }
 
   /** Does something some time. */
   void later(Runnable action) {
     try {
-      thread.execute(() -> guarded(action));
+      thread.execute(() -> guarded(thenReview(action)));
     } catch (RejectedExecutionException e) {
       LOG.debug("the warden has ended", e);
     }
@@ -44,7 +77,7 @@ final class WardenLoop implements AutoCloseable {
   /** Does something now, and passes its refusal on. */
   void now(Runnable action) {
     try {
-      thread.submit(action).get();
+      thread.submit(thenReview(action)).get();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof WardenException refused) {
         throw refused;
@@ -70,7 +103,7 @@ final class WardenLoop implements AutoCloseable {
   /** Ends when all that was begun is done. */
   @Override
   public void close() {
-    stopPeriodic();
+    stopReviews();
     thread.close();
   }
 }

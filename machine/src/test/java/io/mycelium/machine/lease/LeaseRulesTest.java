@@ -2,7 +2,10 @@ package io.mycelium.machine.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.TaskId;
 import io.mycelium.cluster.ClusterProfile;
+import io.mycelium.runtime.confinement.NodeLease;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -36,5 +39,20 @@ class LeaseRulesTest {
         .isEqualTo(Duration.ofSeconds(10));
     assertThat(LeaseRules.length(ClusterProfile.WAN.member("127.0.0.1", 0, "a")))
         .isEqualTo(Duration.ofSeconds(28));
+  }
+
+  @Test
+  void storedLease_isKept_onlyIfItEndsALittleSooner_andNoAttemptContinues() {
+    var attempt = new NodeLease.Continuing(new TaskId("t"), 1, new ComponentId("vm"), 1, 0);
+
+    assertThat(LeaseRules.standsFor(lease(5_000), lease(5_750))).isTrue();
+    assertThat(LeaseRules.standsFor(lease(5_000), lease(6_000))).isFalse();
+    assertThat(LeaseRules.standsFor(lease(5_000), lease(4_990))).isFalse();
+    assertThat(LeaseRules.standsFor(lease(5_000), lease(5_000, attempt))).isFalse();
+    assertThat(LeaseRules.standsFor(lease(5_000, attempt), lease(5_000))).isFalse();
+  }
+
+  private static NodeLease lease(long untilMs, NodeLease.Continuing... continuing) {
+    return new NodeLease("node", 1, untilMs * 1_000_000, List.of(continuing));
   }
 }

@@ -34,6 +34,7 @@ class LeaseWatchTest {
   private final List<Process> programs = new ArrayList<>();
 
   @TempDir Path directory;
+  private boolean calm;
 
   @AfterEach
   void endPrograms() {
@@ -65,7 +66,7 @@ class LeaseWatchTest {
   private void runUntil(long second, long pid) {
     while (now.get() < second * SECOND) {
       now.addAndGet(SECOND);
-      watch.enforce(directory, pid, kills::incrementAndGet);
+      calm = watch.enforce(directory, pid, kills::incrementAndGet);
     }
   }
 
@@ -81,6 +82,22 @@ class LeaseWatchTest {
     assertThat(kills).hasValue(0);
     runUntil(20, JVM);
     assertThat(kills).hasValue(1);
+  }
+
+  @Test
+  void checks_areRare_onlyWhileTheOwnLeaseIsFarFromItsEnd() throws IOException {
+    runUntil(1, JVM);
+    assertThat(calm).isFalse();
+
+    files().write(lease(10));
+    runUntil(2, JVM);
+    assertThat(calm).isTrue();
+    runUntil(3, JVM);
+    assertThat(calm).isFalse();
+
+    files().write(lease(60, continuing("t", 50)));
+    runUntil(4, 0);
+    assertThat(calm).isFalse();
   }
 
   @Test
