@@ -112,6 +112,9 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
     return archived;
   }
 
+  /** Called for each event that is replayed or about to be stored; must have no effect outside. */
+  protected void applied(Envelope event, S after) {}
+
   /** Called once after each recovery, before the first command. */
   protected void recovered(S state) {}
 
@@ -178,9 +181,12 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
         return Audited.at(envelope, kept.get());
       }
       Sealed<S> next = sealed.poll();
-      return next != null && next.envelope().equals(envelope) && next.before().equals(audited)
-          ? next.after()
-          : audited.after(envelope, events, this::after);
+      Audited<S> after =
+          next != null && next.envelope().equals(envelope) && next.before().equals(audited)
+              ? next.after()
+              : audited.after(envelope, events, this::after);
+      applied(envelope, after.state());
+      return after;
     };
   }
 

@@ -3,6 +3,7 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.event.Payload;
 import io.mycelium.actors.instance.Lease;
@@ -59,6 +60,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final TaskAlarms alarms;
   private final QueueClient queue;
   private final AwaitingEnd awaiting = new AwaitingEnd();
+  private final TaskPast past = new TaskPast();
 
   /** The older attempts whose stale outcome is already stored; a task has few attempts. */
   private final Set<Long> refused = new HashSet<>();
@@ -107,6 +109,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   @Override
   protected TaskState after(TaskState state, TaskEvent event) {
     return state.after(event);
+  }
+
+  @Override
+  protected void applied(Envelope event, TaskState after) {
+    past.applied(event, after);
   }
 
   @Override
@@ -212,24 +219,14 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   private TaskReply described(TaskState state) {
-    return TaskDescriptions.describe(task, state, memory, queue.view());
+    return past.addTo(TaskDescriptions.describe(task, state, memory, queue.view()));
   }
 
   private Decision<TaskEvent, TaskState> cancel(TaskState state, TaskCommand.Cancel command) {
-    return switch (state) {
-      case TaskState.Absent ignored ->
-          Decision.reply(command.replyTo()::tell, new TaskReply.Unknown(task));
-      case TaskState.Ended ended ->
-          Decision.reply(
-              command.replyTo()::tell,
-              new Refused(
-                  task,
-                  TaskReply.Reason.ENDED,
-                  "task %s has ended: %s".formatted(task, ended.outcome())));
-      case TaskState.Open open ->
-          carry(state, TaskDecisions.cancel(open, command.cause().principal()))
-              .thenReply(command.replyTo()::tell, this::accepted);
-    };
+    return state instanceof TaskState.Open open
+        ? carry(state, TaskDecisions.cancel(open, command.cause().principal()))
+            .thenReply(command.replyTo()::tell, this::accepted)
+        : Decision.reply(command.replyTo()::tell, TaskDescriptions.notOpen(task, state));
   }
 
   private Decision<TaskEvent, TaskState> fromInstance(TaskState state, LeaseReply reply) {

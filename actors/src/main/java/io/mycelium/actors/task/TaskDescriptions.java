@@ -52,6 +52,14 @@ final class TaskDescriptions {
     return new TaskReply.Accepted(task, phase(state, memory), attempt);
   }
 
+  /** The reply to a request that needs an open task. */
+  static TaskReply notOpen(TaskId task, TaskState state) {
+    return state instanceof TaskState.Ended ended
+        ? new TaskReply.Refused(
+            task, TaskReply.Reason.ENDED, "task %s has ended: %s".formatted(task, ended.outcome()))
+        : new TaskReply.Unknown(task);
+  }
+
   static Phase phase(TaskState state, AttemptProgress memory) {
     return switch (state) {
       case TaskState.Absent ignored -> Phase.SUBMITTED;

@@ -36,6 +36,7 @@ public sealed interface TaskReply extends WireMessage {
    * @param outputs the output files of an ended task
    * @param logs the stored logs of ended attempts
    * @param version the release that an ended task ran last; null if it did not run
+   * @param past null if the task is archived, and from a node of an earlier build
    */
   record Description(
       TaskId task,
@@ -52,7 +53,8 @@ public sealed interface TaskReply extends WireMessage {
       String status,
       List<TaskFile> outputs,
       List<TaskEvent.LogKept> logs,
-      @Nullable Version version)
+      @Nullable Version version,
+      @Nullable Past past)
       implements TaskReply {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Description {
@@ -91,6 +93,7 @@ public sealed interface TaskReply extends WireMessage {
           "",
           List.of(),
           List.of(),
+          null,
           null);
     }
 
@@ -112,9 +115,38 @@ public sealed interface TaskReply extends WireMessage {
           status,
           ended == null ? List.of() : ended.outputs(),
           state.order().logs(),
-          ended == null ? null : ended.version());
+          ended == null ? null : ended.version(),
+          past);
+    }
+
+    Description with(Past known) {
+      return new Description(
+          task,
+          body,
+          phase,
+          attempt,
+          node,
+          detail,
+          fraction,
+          nodes,
+          log,
+          linesBefore,
+          result,
+          status,
+          outputs,
+          logs,
+          version,
+          known);
     }
   }
+
+  /**
+   * The facts of a task that its events have and its state has not.
+   *
+   * @param submittedMs the time of its submission
+   * @param lastNode the node of its current or final attempt; null if it waits, or ended waiting
+   */
+  record Past(long submittedMs, @Nullable NodeId lastNode) {}
 
   /** The lifecycle phase of a task. */
   enum Phase {

@@ -10,6 +10,7 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -18,6 +19,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,7 +41,7 @@ class EndedTaskTest {
                   instances,
                   new FakeFleet(Tasks.fleetOf(1)),
                   Tasks.queue(10),
-                  InstantSource.fixed(Instant.EPOCH),
+                  InstantSource.fixed(Instant.ofEpochMilli(1_000)),
                   () -> 0,
                   TaskSettings.DEFAULTS,
                   _ -> {}),
@@ -90,6 +92,32 @@ class EndedTaskTest {
     assertThat(task.runCommand(new TaskCommand.FromRunner(succeeded())).events()).isEmpty();
     task.runCommand(new TaskCommand.AwaitEnd(caller.ref()));
     assertThat(caller.expectMessageClass(TaskReply.Description.class).result()).containsExactly(7);
+  }
+
+  private TaskReply.@Nullable Past past() {
+    return ((TaskReply.Description) task.<TaskReply>runCommand(TaskCommand.Describe::new).reply())
+        .past();
+  }
+
+  @Test
+  void description_namesTheSubmissionTimeAndTheFinalNode_alsoAfterARecovery() {
+    run();
+    NodeId node = ((TaskState.Attempting) task.getState().state()).node();
+    task.runCommand(new TaskCommand.FromRunner(succeeded()));
+
+    assertThat(past()).isEqualTo(new TaskReply.Past(1_000, node));
+    task.restart();
+    assertThat(past()).isEqualTo(new TaskReply.Past(1_000, node));
+  }
+
+  @Test
+  void description_ofATaskThatEndedBetweenAttempts_namesNoNode() {
+    var _ = submit();
+    task.runCommand(new TaskCommand.NodeEnded(1, "lost", false));
+
+    task.<TaskReply>runCommand(to -> new TaskCommand.Cancel(Tasks.CAUSE, to));
+
+    assertThat(past()).isEqualTo(new TaskReply.Past(1_000, null));
   }
 
   @Test

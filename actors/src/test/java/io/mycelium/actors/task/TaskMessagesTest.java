@@ -82,7 +82,8 @@ class TaskMessagesTest {
                 "",
                 List.of(Tasks.BOOK),
                 List.of(new TaskEvent.LogKept(1, Tasks.LOG)),
-                Version.parse("1.0.0"))));
+                Version.parse("1.0.0"),
+                new TaskReply.Past(1_000, node(1)))));
   }
 
   @Test

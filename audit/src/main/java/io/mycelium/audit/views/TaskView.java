@@ -44,6 +44,15 @@ public final class TaskView {
     return submitted(of(task, line.node()), line);
   }
 
+  /** A task as its entity describes it, with its past. */
+  public static Resource of(TaskReply.Description task, TaskReply.Past past) {
+    NodeId node = past.lastNode();
+    return submitted(
+        of(task, node == null ? "" : node.value()),
+        task.body().loads().getFirst().component().value(),
+        Instant.ofEpochMilli(past.submittedMs()));
+  }
+
   private static Resource submitted(Resource task, TaskLine line) {
     TaskLine.Submission submission = line.submission();
     return submitted(

@@ -398,7 +398,11 @@ final class ActorFleetQueries implements FleetQueries {
     if (!(reply instanceof TaskReply.Description task)) {
       return Optional.empty();
     }
-    // The entity names no node once the attempt has ended, so read the node from the journal.
+    TaskReply.Past past = task.past();
+    if (task.node() == null && past != null) {
+      return Optional.of(TaskView.of(task, past));
+    }
+    // An older node names no node once the attempt has ended, so read the node from the journal.
     Optional<TaskLine> line =
         task.node() == null ? sources.tasks().read(id.value()) : Optional.empty();
     return Optional.of(

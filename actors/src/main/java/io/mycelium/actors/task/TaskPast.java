@@ -1,0 +1,25 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.api.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the {@link TaskReply.Past} of a task, so that a description needs no journal read. */
+final class TaskPast {
+  private TaskReply.@Nullable Past past;
+
+  /** Takes the next event and the state after it. Each recovery starts with the first again. */
+  void applied(Envelope event, TaskState after) {
+    if (event.sequenceNr() == 1) {
+      past = new TaskReply.Past(event.time().wallMs(), null);
+    } else if (past != null && after instanceof TaskState.Open) {
+      NodeId node = after instanceof TaskState.Attempting current ? current.node() : null;
+      past = new TaskReply.Past(past.submittedMs(), node);
+    }
+  }
+
+  /** The reply with these facts, if it is a description. */
+  TaskReply addTo(TaskReply reply) {
+    return past != null && reply instanceof TaskReply.Description task ? task.with(past) : reply;
+  }
+}
