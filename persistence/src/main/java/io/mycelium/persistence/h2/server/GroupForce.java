@@ -24,6 +24,9 @@ final class GroupForce {
   /** INVARIANT: everything committed before this many calls is on disk; guarded by the lock. */
   private long forced;
 
+  /** The last version that is on disk; guarded by the lock. */
+  private long syncedVersion = -1;
+
   /** Forced versions, the oldest first; H2 overwrites nothing of them. Guarded by the lock. */
   private final List<MVStore.TxCounter> pinned = new ArrayList<>();
 
@@ -53,13 +56,22 @@ final class GroupForce {
         MVStore.TxCounter version = store.registerVersionUsage();
         store.commit();
         // Waits for any write under way, and makes H2 give up the file if the force fails.
-        store.executeFilestoreOperation(store.getFileStore()::sync);
+        store.executeFilestoreOperation(this::syncIfWritten);
         pin(version);
         forced = covered;
-        performed.incrementAndGet();
       }
     } finally {
       oneAtATime.unlock();
+    }
+  }
+
+  /** Each recovery of an entity asks for a force, and mostly finds nothing new. */
+  private void syncIfWritten() {
+    long written = store.getCurrentVersion();
+    if (written != syncedVersion) {
+      store.getFileStore().sync();
+      syncedVersion = written;
+      performed.incrementAndGet();
     }
   }
 

@@ -116,6 +116,25 @@ class JournalFileTest {
   }
 
   @Test
+  void force_reachesTheDiskExactlyIfSomethingWasWritten() throws SQLException {
+    try (OpenJournal journal = OpenJournal.open(directory, Secrets.in(directory));
+        Connection connection = connect(directory)) {
+      GroupForce force = journal.force();
+      force.force();
+      long before = force.counts().performed();
+      force.force();
+      assertThat(force.counts().performed()).isEqualTo(before);
+
+      insert(connection, 1);
+      storeOf(connection).commit();
+      force.force();
+      insert(connection, 2);
+      force.force();
+      assertThat(force.counts().performed()).isEqualTo(before + 2);
+    }
+  }
+
+  @Test
   void forcedCommits_whenPowerFailsDuringTheNextWrite_areAllRecovered() throws Exception {
     Path home = Files.createDirectory(directory.resolve("journal"));
     Path file = home.resolve(JournalDatabase.DATA_FILE);
