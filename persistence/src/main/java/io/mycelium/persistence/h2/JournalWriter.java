@@ -89,7 +89,7 @@ final class JournalWriter implements AutoCloseable {
     long start = System.nanoTime();
     long bytes = batch.getFirst().bytes();
     while (batch.size() < settings.maxBatch() && bytes < MAX_BATCH_BYTES) {
-      long wait = GroupWait.nanos(writesBefore, System.nanoTime() - start);
+      long wait = GroupWait.nanos(writesBefore, batch.size(), System.nanoTime() - start);
       Write next = waiting.poll(wait, TimeUnit.NANOSECONDS);
       if (next == null) {
         return;
