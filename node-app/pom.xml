@@ -93,18 +93,18 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeGroupIds>org.bouncycastle</excludeGroupIds>
+              <excludeGroupIds>org.bouncycastle,info.picocli</excludeGroupIds>
               <outputDirectory>${project.build.directory}/mycelium/lib</outputDirectory>
             </configuration>
           </execution>
           <execution>
-            <id>signed-jars</id>
+            <id>original-jars</id>
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeGroupIds>org.bouncycastle</includeGroupIds>
-              <outputDirectory>${project.build.directory}/signed</outputDirectory>
+              <includeGroupIds>org.bouncycastle,info.picocli</includeGroupIds>
+              <outputDirectory>${project.build.directory}/originals</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -126,7 +126,7 @@
                   <sequential>
                     <jar destfile="${project.build.directory}/mycelium/lib/@{jar}-${bouncycastle.version}.jar"
                       modificationtime="${project.build.outputTimestamp}">
-                      <zipfileset src="${project.build.directory}/signed/@{jar}-${bouncycastle.version}.jar"
+                      <zipfileset src="${project.build.directory}/originals/@{jar}-${bouncycastle.version}.jar"
                         excludes="META-INF/*.SF,META-INF/*.RSA,META-INF/MANIFEST.MF"/>
                       <manifest><attribute name="Multi-Release" value="true"/></manifest>
                     </jar>
@@ -135,6 +135,26 @@
                 <unsign jar="bcpkix-jdk18on"/>
                 <unsign jar="bcprov-jdk18on"/>
                 <unsign jar="bcutil-jdk18on"/>
+              </target>
+            </configuration>
+          </execution>
+          <!-- Picocli's class files are too old for the start-up cache. -->
+          <execution>
+            <id>with-stack-maps</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <property name="unpacked" value="${project.build.directory}/picocli-${picocli.version}"/>
+                <unzip src="${project.build.directory}/originals/picocli-${picocli.version}.jar" dest="${unpacked}"/>
+                <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg line="-XX:TieredStopAtLevel=1 -cp"/>
+                  <arg file="${unpacked}"/>
+                  <arg file="${project.basedir}/src/build/AddStackMaps.java"/>
+                  <arg file="${unpacked}/picocli"/>
+                </exec>
+                <jar destfile="${project.build.directory}/mycelium/lib/picocli-${picocli.version}.jar" basedir="${unpacked}"
+                  manifest="${unpacked}/META-INF/MANIFEST.MF" modificationtime="${project.build.outputTimestamp}"/>
               </target>
             </configuration>
           </execution>
