@@ -48,7 +48,6 @@ public final class ApiClient {
   /** The most bytes of an answer, or of a line of one that is followed: a node may be hostile. */
   public static final int MAX_ANSWER_BYTES = 32 << 20;
 
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(60);
 
   /** For the whole answer, whose headers were in time: of the largest, 55 KB a second. */
@@ -84,10 +83,7 @@ public final class ApiClient {
 
   private ApiClient(
       List<URI> bases, String token, Duration answerLimit, Duration patience, String authority) {
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT_LIMIT);
-    this.http =
-        (authority.isEmpty() ? builder : builder.sslContext(AuthorityPin.context(authority)))
-            .build();
+    this.http = HttpClients.of(bases, authority);
     this.nodes = new Endpoints(http, bases, patience);
     this.token = token;
     this.answerLimit = answerLimit;
