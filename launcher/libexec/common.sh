@@ -38,8 +38,3 @@ is_in_use() {
     [[ "$(ps -axww -o args=)" == *"$1/"* ]]
   fi
 }
-
-# A short name for the standard input.
-checksum() {
-  cksum | cut -d' ' -f1
-}

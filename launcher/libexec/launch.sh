@@ -71,13 +71,13 @@ describe_terminal() {
   if [[ -t 1 ]] && { size="$(stty size <&3 2>/dev/null)"; } 3>&1; then export COLUMNS="${size#* }"; fi
 }
 
-# One set of flags for everything that Mycelium runs; a warden passes its own on to its nodes.
+# The flags for everything that Mycelium runs; a warden passes its own on to its nodes.
 # The JDK keeps classes of components in soft references, which must go at the second collection.
 # A node removes the shutdown hooks of a component, which needs --add-opens.
 # Warnings of the JVM go to standard error, apart from the output of commands.
 flags=(
-  -Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
-  -XX:SoftRefLRUPolicyMSPerMB=1 -Xlog:disable -Xlog:all=warning:stderr
+  -Xms32m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
+  -XX:SoftRefLRUPolicyMSPerMB=1 -XX:-ShrinkHeapInSteps -Xlog:disable -Xlog:all=warning:stderr
   --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
   --add-opens java.base/java.lang=ALL-UNNAMED
 )
@@ -107,12 +107,13 @@ add_jars() {
 # cache_folder RUNTIME LIB: prints where the start-up cache of this runtime and these jars belongs,
 # or nothing if the user has no cache folder.
 cache_folder() {
-  local base="${XDG_CACHE_HOME:-}"
+  local sum base="${XDG_CACHE_HOME:-}"
   if [[ "$base" != /* ]]; then
     [[ "${HOME:-}" == /* && -d "$HOME" ]] || return 0
     base="$HOME/.cache"
   fi
-  printf '%s/mycelium/startup-%s\n' "$base" "$({ cat "$1/release" && echo "$@" "${flags[@]}"; } | checksum)"
+  sum="$(cksum <<<"$(<"$1/release") $* ${flags[*]}")"
+  printf '%s/mycelium/startup-%s\n' "$base" "${sum%% *}"
 }
 
 # Runs a command at the lowest priority, without the caller's terminal and open files.
@@ -139,12 +140,26 @@ make_cache() {
   fi
 }
 
+# Sets "role" to the name of the start-up cache for these arguments, and "is_short" to whether the
+# C1 compiler is enough. Commands that hash, copy or replay much data need C2, and so does a warden.
+classify() {
+  role=command is_short=true
+  case "${1:-}" in
+    up | join) [[ " $* " == *' --detach '* ]] || role=warden is_short=false ;;
+    bench) role=startup is_short=false ;;
+    '' | -* | cache | certificate | context | describe | doctor | down | events | generate-completion | get | init) ;;
+    join-token | login | logout | logs | memory | node | node-process | policy | resident | rollout | secret) ;;
+    status | token | wait) ;;
+    *) is_short=false ;;
+  esac
+}
+
 # launch HOME RUNTIME LIB MORE_JARS ARGUMENT...: replaces this process with the program.
 # MORE_JARS is a folder of jars for the end of the class path, or empty.
 # The variable trust_store, if set, names the authorities for HTTPS in place of the runtime's.
 # The variable cassandra_driver names the folder of that optional driver, which may be missing.
 launch() {
-  local runtime="$2" lib="$3" more_jars="$4" module_path="" class_path="" cache=""
+  local runtime="$2" lib="$3" more_jars="$4" module_path="" class_path="" cache="" role is_short
   local mode="${MYCELIUM_STARTUP_CACHE:-background}"
   export MYCELIUM_HOME="$1"
   shift 4
@@ -155,6 +170,7 @@ launch() {
     *) fail "MYCELIUM_STARTUP_CACHE is '$mode'; set it to background, wait or off" ;;
   esac
 
+  classify "$@"
   add_jars "$lib"
   local java=("$runtime/bin/java" "${flags[@]}" --module-path "$module_path" --add-modules io.mycelium.api)
   if [[ -n "$trust_store" ]]; then java+=(-Djavax.net.ssl.trustStore="$trust_store"); fi
@@ -167,9 +183,11 @@ launch() {
     esac
     # The cache holds code, so another user's file is not used.
     if [[ -O "$cache/startup.aot" ]] && is_up_to_date "$cache/startup.aot" "$lib"; then
-      java+=(-XX:AOTCache="$cache/startup.aot" -XX:AOTMode=auto)
+      # At its own address the cache needs no relocation, so its pages stay shared and most are never read.
+      java+=(-XX:AOTCache="$cache/$role.aot" -XX:AOTMode=auto -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
     fi
   fi
+  if $is_short; then java+=(-XX:TieredStopAtLevel=1); fi
   # The five JVMs of the demo end too soon to repay the C2 compiler for any but the hottest code.
   if [[ "${1:-}" == demo ]]; then
     java+=(-XX:Tier4{InvocationThreshold=100000,MinInvocationThreshold=12000,CompileThreshold=300000,BackEdgeThreshold=800000})

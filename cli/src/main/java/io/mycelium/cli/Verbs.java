@@ -11,7 +11,7 @@ import picocli.CommandLine;
 
 /** Gives verbs for one fleet to the program inside this process, as a command line would. */
 public final class Verbs {
-  private static final Set<String> WITHOUT_FLEET = Set.of("keys", "bundle", "init");
+  private static final Set<String> WITHOUT_FLEET = Set.of("keys", "bundle", "init", "--version");
 
   private final Supplier<CommandLine> program;
   private final Path fleet;

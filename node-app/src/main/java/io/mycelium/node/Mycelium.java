@@ -8,8 +8,10 @@ import io.mycelium.cli.demo.DemoCommand;
 import io.mycelium.cli.dev.DevCommand;
 import io.mycelium.cli.startup.StartupCacheCommand;
 import io.mycelium.distribution.source.access.Proxies;
+import io.mycelium.fleet.client.HttpClients;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.warden.HeapShrinker;
 import io.mycelium.machine.warden.NodeChannel;
 import io.mycelium.machine.warden.NodeLog;
 import io.mycelium.machine.warden.OwnProgram;
@@ -33,7 +35,13 @@ public final class Mycelium {
     Locale.setDefault(Locale.ENGLISH);
     Proxies.allowLoginForTunnels();
     boolean node = List.of(arguments).equals(List.of(OwnProgram.NODE));
-    System.exit(node ? runNode() : ProcessConsole.execute(commandLineFor(arguments), arguments));
+    System.exit(node ? runNode() : runCommand(arguments));
+  }
+
+  private static int runCommand(String... arguments) {
+    int code = ProcessConsole.execute(commandLineFor(arguments), arguments);
+    HttpClients.closeAll();
+    return code;
   }
 
   /** Runs a node. Only the warden starts one, so this skips the cost of building the parser. */
@@ -42,6 +50,7 @@ public final class Mycelium {
     Optional.ofNullable(System.getProperty(OwnProgram.DIRECTORY))
         .map(Path::of)
         .ifPresent(NodeLog::hold);
+    HeapShrinker.start();
     try {
       BootstrapAgent.run(new NodeChannel(System.in));
       return CommandLine.ExitCode.OK;

@@ -25,7 +25,8 @@ final class FakeCheckout {
         case "$argument" in -Dmycelium.cache-to-make=*)
           echo "nice=$(nice) token=$MYCELIUM_TOKEN" >>"$temp/trainings"
           while [ -e "$temp/hold" ]; do sleep 0.05; done
-          [ ! -e "$temp/broken" ] && echo cache >"${argument#*=}"
+          file="${argument#*=}"
+          [ ! -e "$temp/broken" ] && echo cache | tee "$file" "${file%/*}/warden.aot" >"${file%/*}/command.aot"
           exit
         esac
       done

@@ -58,6 +58,16 @@ final class LauncherCacheTest {
   }
 
   @Test
+  void eachKindOfProcess_hasItsOwnCache_andOnlyShortCommandsLackC2() throws Exception {
+    String c1 = "-XX:TieredStopAtLevel=1";
+
+    assertThat(checkout.done("up")).contains("/warden.aot").doesNotContain(c1);
+    assertThat(checkout.done("up", "--detach")).contains("/command.aot", c1);
+    assertThat(checkout.done("get", "nodes")).contains("/command.aot", c1);
+    assertThat(checkout.done("audit", "verify")).contains("/command.aot").doesNotContain(c1);
+  }
+
+  @Test
   void demo_byDefault_makesNoCache() throws Exception {
     checkout.environment().remove(MODE);
 
@@ -188,7 +198,7 @@ final class LauncherCacheTest {
 
   private List<Path> caches() throws IOException {
     try (Stream<Path> files = Files.walk(temp.resolve("home"))) {
-      return files.filter(file -> file.toString().endsWith(".aot")).toList();
+      return files.filter(file -> file.endsWith("command.aot")).toList();
     }
   }
 }

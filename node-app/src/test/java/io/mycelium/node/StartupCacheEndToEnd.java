@@ -51,8 +51,14 @@ final class StartupCacheEndToEnd {
   }
 
   @Test
-  void nodes_mapTheStartupCache() throws Exception {
+  void nodeAndWarden_mapTheirOwnCaches_andKeepC2() throws Exception {
     done("up", "--nodes", "1", "--detach");
+    for (long pid : List.of(program.state().pid(), program.node("node-1").pid())) {
+      assertThat(Files.readString(Path.of("/proc", Long.toString(pid), "cmdline")))
+          .doesNotContain("TieredStopAtLevel");
+    }
+    assertThat(Files.readString(Path.of("/proc", Long.toString(program.state().pid()), "maps")))
+        .contains(cache.resolveSibling("warden.aot").toRealPath().toString());
     String maps =
         Files.readString(Path.of("/proc", Long.toString(program.node("node-1").pid()), "maps"));
     assertThat(maps).contains(cache.toRealPath().toString());

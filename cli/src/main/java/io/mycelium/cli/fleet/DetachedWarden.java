@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class DetachedWarden {
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);
   private static final Duration END_LIMIT = Duration.ofSeconds(60);
-  private static final long POLL_MS = 100;
+  private static final long POLL_MS = 25;
   private static final String ERROR = "mycelium: ";
 
   private final WardenProgram.Settings settings;
@@ -54,9 +54,8 @@ final class DetachedWarden {
       process =
           OwnProgram.process(
                   OwnProgram.inOwnSession(
-                      OwnProgram.command(
+                      OwnProgram.warden(
                           List.of(
-                              "warden",
                               "--data",
                               data.toString(),
                               "--nodes",

@@ -17,8 +17,9 @@ import picocli.CommandLine.Spec;
 
 /**
  * Makes the start-up cache: a node starts, answers, fetches, runs and serves components, and leaves
- * in good order, and its JVM writes down what it has loaded and compiled. Run by the launcher,
- * which also tells the JVMs which file to write.
+ * in good order, and its JVM writes down what it has loaded and compiled. So do the JVMs of its
+ * warden and of this command, for wardens and for commands. Run by the launcher, which also tells
+ * the JVMs which file to write.
  */
 @Command(name = "startup-cache", hidden = true)
 public final class StartupCacheCommand implements Callable<Integer> {
@@ -61,6 +62,9 @@ public final class StartupCacheCommand implements Callable<Integer> {
       fleet.run("get", "nodes");
       fleet.run("describe", "nodes", fleet.node().node());
       fleet.run("events");
+      fleet.run("status");
+      fleet.run("get", "tasks", "-o", "json");
+      fleet.run("--version");
       runComponents(fleet);
       err.println("  they have exchanged components");
       fleet.endNode();

@@ -1,10 +1,8 @@
 package io.mycelium.machine.warden;
 
-import io.mycelium.fleet.operator.WardenException;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,23 +26,8 @@ final class NodeProcess {
     this.child = child;
   }
 
-  /**
-   * Starts a process.
-   *
-   * @param directory the node's; it can be seen in a list of processes
-   * @param run its first order
-   */
-  static NodeProcess start(Path directory, ControlLine.Run run) {
-    ProcessBuilder builder =
-        OwnProgram.process(OwnProgram.node(directory))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(NodeLog.of(directory).toFile()));
-    Process process;
-    try {
-      process = builder.start();
-    } catch (IOException e) {
-      throw new WardenException("a node's process can't be started: " + e, e);
-    }
+  /** Lets a new process run its node, by giving it its first order. */
+  static NodeProcess start(Process process, ControlLine.Run run) {
     try (BufferedWriter orders = process.outputWriter(StandardCharsets.UTF_8)) {
       orders.write(run.line());
       orders.newLine();

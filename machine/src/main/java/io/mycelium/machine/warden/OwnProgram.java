@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The command that runs this program again in another process: the same Java, flags, class path and
- * modules, so that there is one set of flags for everything.
+ * modules. Only the start-up cache and the compilers differ between command, warden and node.
  */
 public final class OwnProgram {
   /** The only argument of a node's process. */
@@ -22,11 +22,20 @@ public final class OwnProgram {
   /** The JVM property that names the directory of a node; it can be seen in a list of processes. */
   public static final String DIRECTORY = "mycelium.node";
 
-  /** The JVM property that names the start-up cache that a node is to make when it ends. */
+  /**
+   * The JVM property that names the start-up cache that a node is to make when it ends. Its warden
+   * makes its own beside it.
+   */
   static final String CACHE_TO_MAKE = "mycelium.cache-to-make";
 
   private static final String CACHE_MAKER = "node-1";
   private static final String CACHE = "-XX:AOTCache=";
+  private static final String CACHE_OUTPUT = "-XX:AOTCacheOutput=";
+
+  /** The caches of node and warden, which the launcher keeps beside that of commands. */
+  private static final String NODE_CACHE = "startup.aot";
+
+  private static final String WARDEN_CACHE = "warden.aot";
   static final String MAIN = "io.mycelium.node.Mycelium";
 
   /** What people give to verbs; a component in a node could read it, and the keys it opens. */
@@ -61,7 +70,14 @@ public final class OwnProgram {
 
   /** The command with these arguments. */
   public static List<String> command(List<String> arguments) {
-    return command(List.of(), arguments);
+    return command(cacheFlags(NODE_CACHE, false), arguments);
+  }
+
+  /** The command of a detached warden. */
+  public static List<String> warden(List<String> options) {
+    return command(
+        cacheFlags(WARDEN_CACHE, true),
+        Stream.concat(Stream.of("warden"), options.stream()).toList());
   }
 
   /** The command with further flags of the JVM, and these arguments. */
@@ -81,11 +97,17 @@ public final class OwnProgram {
   /** The command of a node; with {@link #CACHE_TO_MAKE} set, the first one makes the cache. */
   static List<String> node(Path directory) {
     List<String> flags = new ArrayList<>(List.of("-D%s=%s".formatted(DIRECTORY, directory)));
-    String cache = System.getProperty(CACHE_TO_MAKE);
-    if (cache != null && directory.endsWith(CACHE_MAKER)) {
-      flags.add("-XX:AOTCacheOutput=" + cache);
-    }
+    flags.addAll(cacheFlags(NODE_CACHE, directory.endsWith(CACHE_MAKER)));
     return command(flags, List.of(NODE));
+  }
+
+  /** The flags with which a process uses the start-up cache of this name, or makes it. */
+  private static List<String> cacheFlags(String name, boolean mayMake) {
+    String toMake = System.getProperty(CACHE_TO_MAKE);
+    if (toMake != null && mayMake) {
+      return List.of(CACHE_OUTPUT + Path.of(toMake).resolveSibling(name));
+    }
+    return startupCache().map(cache -> CACHE + cache.resolveSibling(name)).stream().toList();
   }
 
   /** The Java that runs this program, with nothing but these arguments. */
@@ -96,11 +118,11 @@ public final class OwnProgram {
     return command;
   }
 
-  /** The start-up cache that this process was told to use. */
+  /** The start-up cache of nodes, if this process was told to use a cache. */
   public static Optional<Path> startupCache() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(flag -> flag.startsWith(CACHE))
-        .map(flag -> Path.of(flag.substring(CACHE.length())))
+        .map(flag -> Path.of(flag.substring(CACHE.length())).resolveSibling(NODE_CACHE))
         .findFirst();
   }
 
@@ -109,6 +131,9 @@ public final class OwnProgram {
         && !flag.matches("-Dstd(in|out|err)\\.encoding=.*")
         && !flag.startsWith("-agentlib")
         && !flag.startsWith("-javaagent")
-        && !flag.startsWith("-XX:AOTCacheOutput");
+        && !flag.startsWith(CACHE)
+        && !flag.startsWith(CACHE_OUTPUT)
+        // The launcher turns the optimizing compiler off for short commands.
+        && !flag.equals("-XX:TieredStopAtLevel=1");
   }
 }

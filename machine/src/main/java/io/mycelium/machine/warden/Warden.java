@@ -86,6 +86,7 @@ public final class Warden implements AutoCloseable {
    * @param backup writes a backup of the fleet
    * @param renewal renews a node's certificate before its start, if needed
    * @param replacement replaces a stopped node by a new one of the same name
+   * @param launcher starts the processes of nodes
    */
   record Plan(
       FleetDirectory fleet,
@@ -95,7 +96,8 @@ public final class Warden implements AutoCloseable {
       String secret,
       BackupOrder backup,
       Consumer<String> renewal,
-      Consumer<String> replacement) {}
+      Consumer<String> replacement,
+      NodeLauncher launcher) {}
 
   /**
    * Starts to supervise the nodes.
@@ -213,7 +215,7 @@ public final class Warden implements AutoCloseable {
             plan.ports().of(name));
     startsTook.remove(name);
     startedAt.put(name, nanos.getAsLong());
-    NodeProcess process = NodeProcess.start(plan.fleet().node(name), run);
+    NodeProcess process = NodeProcess.start(plan.launcher().start(plan.fleet().node(name)), run);
     processes.put(name, process);
     // A node with an advertised address ignores its seeds, and finds the cluster in the journal.
     if (!start.seeds().isEmpty() && Machine.of(plan.fleet().root()).isEmpty()) {

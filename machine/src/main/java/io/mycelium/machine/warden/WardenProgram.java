@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -102,7 +103,8 @@ public final class WardenProgram {
         WardenState.read(fleet.root()).map(WardenState::nodes).orElse(List.of());
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
-    try (ServedJournal journal = journal(fleet)) {
+    try (NodeLauncher launcher = launcher(fleet, names, before);
+        ServedJournal journal = journal(fleet)) {
       Warden.Plan plan =
           new Warden.Plan(
               fleet,
@@ -113,7 +115,8 @@ public final class WardenProgram {
               (file, progress) ->
                   FleetBackup.write(fleet, copy -> journal.backup(copy, progress), file, progress),
               name -> fleet.renew(name, CLOCK, random),
-              name -> fleet.replace(name, CLOCK, random));
+              name -> fleet.replace(name, CLOCK, random),
+              launcher);
       WardenKey key = WardenKey.open(fleet.root());
       Warden warden =
           new Warden(
@@ -128,9 +131,23 @@ public final class WardenProgram {
       // Whatever ends this process in an orderly way ends its nodes first, and then the journal.
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().unstarted(() -> end(warden, finished)));
+      launcher.closeSoon();
+      HeapShrinker.start();
       warden.awaitStopped();
       removeState(fleet);
     }
+  }
+
+  /** The first node's JVM starts while the journal opens, unless the node runs or is held. */
+  private static NodeLauncher launcher(
+      FleetDirectory fleet, List<String> names, List<WardenState.NodeState> before) {
+    NodeLauncher launcher = new NodeLauncher();
+    String first = Collections.min(names);
+    if (before.stream()
+        .noneMatch(node -> node.name().equals(first) && (node.isRunning() || node.isHeld()))) {
+      launcher.startAhead(fleet.node(first));
+    }
+    return launcher;
   }
 
   private static void end(Warden warden, CountDownLatch finished) {

@@ -1,0 +1,32 @@
+package io.mycelium.machine.warden;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.machine.warden.HeapShrinker.Heap;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class HeapShrinkerTest {
+  private static final long MB = 1 << 20;
+
+  @Test
+  void heap_shrinks_onlyWhenGrownAndQuietAndSmallEnoughToCollect() {
+    Heap before = new Heap(400 * MB, 50 * MB, 100);
+
+    assertThat(new Heap(400 * MB, 50 * MB, 101).shouldShrink(before, 64 * MB)).isTrue();
+    assertThat(new Heap(400 * MB, 50 * MB, 102).shouldShrink(before, 64 * MB)).isFalse();
+    assertThat(new Heap(400 * MB, 50 * MB, 100).shouldShrink(before, 350 * MB)).isFalse();
+    assertThat(new Heap(400 * MB, 300 * MB, 100).shouldShrink(before, 64 * MB)).isFalse();
+  }
+
+  @Test
+  void shrink_afterABurst_returnsItsMemory() {
+    List<byte[]> burst = Stream.generate(() -> new byte[1 << 20]).limit(150).toList();
+    long grown = Runtime.getRuntime().totalMemory();
+    assertThat(burst).hasSize(150);
+    burst = List.of();
+
+    assertThat(HeapShrinker.shrink()).as("with %s", burst).isLessThan(grown - 50 * MB);
+  }
+}
