@@ -22,6 +22,9 @@ final class CommandTimes {
   /** Each round founds a fleet of one node, asks it, and stops it. */
   static List<Row> rows(LoopbackMachines machines, int rounds, Consumer<String> progress)
       throws IOException, InterruptedException {
+    progress.accept("one start without timing, which makes a missing start-up cache");
+    Path _ = machines.local("--nodes", "1");
+    machines.kill();
     List<Double> up = new ArrayList<>();
     List<Double> nodes = new ArrayList<>();
     List<Double> version = new ArrayList<>();

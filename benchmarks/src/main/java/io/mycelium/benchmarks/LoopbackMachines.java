@@ -76,6 +76,10 @@ final class LoopbackMachines implements AutoCloseable {
     Path errors = folder.resolve("errors");
     ProcessBuilder builder = OwnProgram.process(program.apply(arguments));
     builder.environment().put("MYCELIUM_SKIP_BUILD", "1");
+    // A start-up cache that is made in the background would disturb the measurement.
+    builder
+        .environment()
+        .merge("MYCELIUM_STARTUP_CACHE", "wait", (mode, wait) -> mode.equals("off") ? mode : wait);
     // The user's own fleet must stay out of this.
     builder.environment().remove("MYCELIUM_URL");
     builder.environment().put("MYCELIUM_CONFIG", folder.resolve("config").toString());
