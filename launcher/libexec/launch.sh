@@ -185,8 +185,11 @@ launch() {
     if [[ -O "$cache/startup.aot" ]] && is_up_to_date "$cache/startup.aot" "$lib"; then
       # At its own address the cache needs no relocation, so its pages stay shared and most are never read.
       java+=(-XX:AOTCache="$cache/$role.aot" -XX:AOTMode=auto -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+      # Otherwise the JVM compiles at once all that was hot in the training run.
+      if [[ "$role" == command ]]; then java+=(-XX:-AOTReplayTraining); fi
     fi
   fi
+  if [[ "$role" == command ]]; then java+=(-XX:CompileThresholdScaling=4); fi
   if $is_short; then java+=(-XX:TieredStopAtLevel=1); fi
   # The five JVMs of the demo end too soon to repay the C2 compiler for any but the hottest code.
   if [[ "${1:-}" == demo ]]; then

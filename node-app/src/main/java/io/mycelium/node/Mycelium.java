@@ -8,6 +8,7 @@ import io.mycelium.cli.demo.DemoCommand;
 import io.mycelium.cli.dev.DevCommand;
 import io.mycelium.cli.startup.StartupCacheCommand;
 import io.mycelium.distribution.source.access.Proxies;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.client.HttpClients;
 import io.mycelium.fleet.operator.OperatorWords;
 import io.mycelium.fleet.operator.WardenException;
@@ -16,6 +17,7 @@ import io.mycelium.machine.warden.NodeChannel;
 import io.mycelium.machine.warden.NodeLog;
 import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.node.boot.BootstrapAgent;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,9 +41,17 @@ public final class Mycelium {
   }
 
   private static int runCommand(String... arguments) {
+    if (arguments.length > 0 && !arguments[0].startsWith("-")) {
+      // Nearly every command reads JSON, and Jackson's start takes as long as building the parser.
+      Thread.ofPlatform().daemon().start(Mycelium::startJackson);
+    }
     int code = ProcessConsole.execute(commandLineFor(arguments), arguments);
     HttpClients.closeAll();
     return code;
+  }
+
+  private static void startJackson() {
+    var _ = Json.readObject("{}".getBytes(StandardCharsets.UTF_8), "a constant");
   }
 
   /** Runs a node. Only the warden starts one, so this skips the cost of building the parser. */

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class PrivateKeys {
   private final UnaryOperator<@Nullable String> environment;
   private final Terminal terminal;
-  private final SecureRandom random = new SecureRandom();
 
   /** Somebody who can be asked. */
   @FunctionalInterface
@@ -76,7 +75,7 @@ public final class PrivateKeys {
   /** Writes a new private key that only the token can decrypt. */
   void writeForToken(Path file, SigningKey key) throws IOException {
     try (KeyToken token = token("PIN of the token:")) {
-      KeyFiles.writePrivate(file, key, token, random);
+      KeyFiles.writePrivate(file, key, token, new SecureRandom());
     }
   }
 
@@ -95,7 +94,7 @@ public final class PrivateKeys {
    */
   void write(Path file, SigningKey key, boolean encrypt) throws IOException {
     if (encrypt || hasPassphrase()) {
-      KeyFiles.writePrivate(file, key, newPassphrase(), random);
+      KeyFiles.writePrivate(file, key, newPassphrase(), new SecureRandom());
     } else {
       KeyFiles.writePrivate(file, key);
     }

@@ -133,7 +133,7 @@ public final class OwnProgram {
         && !flag.startsWith("-javaagent")
         && !flag.startsWith(CACHE)
         && !flag.startsWith(CACHE_OUTPUT)
-        // The launcher turns the optimizing compiler off for short commands.
-        && !flag.equals("-XX:TieredStopAtLevel=1");
+        // The launcher lets commands compile less.
+        && !flag.matches("-XX:(TieredStopAtLevel=1|CompileThresholdScaling=4|-AOTReplayTraining)");
   }
 }
