@@ -53,6 +53,9 @@ final class DeclaredCommandsTest {
           if (path.contains("/tables/")) {
             return tables.get(Math.min(read.getAndIncrement(), tables.size() - 1));
           }
+          if (path.equals("/v1/components/hello")) {
+            return resource("hello", Map.of());
+          }
           if (!path.equals("/v1/tasks")) {
             return 500;
           }
@@ -104,6 +107,15 @@ final class DeclaredCommandsTest {
       assertThat(input(0)).isEqualTo("{\"name\":\"Ada\",\"times\":2,\"tone\":\"${env:HOME}\"}");
       assertThat(node.run("hello greet Ada -o JSON").said()).contains("\"greeting\" : \"Hi");
       assertThat(node.run("hello raw").said()).startsWith("greeting:");
+    }
+  }
+
+  @Test
+  void run_printsAResultWithOneLineEnd_whetherOrNotItHasItsOwn() throws IOException {
+    for (String result : List.of("a\n\nb", "a\n\nb\n", "a\r\n\r\nb\r\n")) {
+      try (ScriptedNode node = answering(result)) {
+        assertThat(node.run("run hello raw").said()).isEqualTo("a\n\nb\n");
+      }
     }
   }
 

@@ -85,7 +85,9 @@ public final class RunCommand implements Callable<Integer> {
     if (output.isForPrograms()) {
       spec.commandLine().getOut().println(output.one(ended));
     } else if (succeeded) {
-      spec.commandLine().getOut().println(TerminalText.block(result(ended), 0));
+      // A program's output has its own last line end.
+      String text = TerminalText.block(result(ended), 0);
+      spec.commandLine().getOut().println(text.replaceFirst("\\n\\z", ""));
     }
     try {
       files.fetch(client, fleet, new Task(ended));
