@@ -108,6 +108,8 @@
     <test.jvm.count>2</test.jvm.count>
     <!-- MYCELIUM_STARTUP_CACHE of the programs that tests start; with "wait" they share one cache in build/cache. -->
     <test.startup.cache>off</test.startup.cache>
+    <!-- Whether those programs get the thresholds of test.jvm.compiler too. -->
+    <test.short-lived>true</test.short-lived>
   </properties>
 
   <dependencyManagement>
@@ -367,6 +369,7 @@
             </systemPropertyVariables>
             <environmentVariables>
               <MYCELIUM_STARTUP_CACHE>${test.startup.cache}</MYCELIUM_STARTUP_CACHE>
+              <MYCELIUM_SHORT_LIVED>${test.short-lived}</MYCELIUM_SHORT_LIVED>
               <XDG_CACHE_HOME>${maven.multiModuleProjectDirectory}/build/cache</XDG_CACHE_HOME>
             </environmentVariables>
           </configuration>

@@ -191,8 +191,8 @@ launch() {
   fi
   if [[ "$role" == command ]]; then java+=(-XX:CompileThresholdScaling=4); fi
   if $is_short; then java+=(-XX:TieredStopAtLevel=1); fi
-  # The five JVMs of the demo end too soon to repay the C2 compiler for any but the hottest code.
-  if [[ "${1:-}" == demo ]]; then
+  # The JVMs of the demo and of tests end too soon to repay the C2 compiler for any but the hottest code.
+  if [[ "${1:-}" == demo || "${MYCELIUM_SHORT_LIVED:-}" == true ]]; then
     java+=(-XX:Tier4{InvocationThreshold=100000,MinInvocationThreshold=12000,CompileThreshold=300000,BackEdgeThreshold=800000})
   fi
   if [[ -d "$cassandra_driver" ]]; then add_jars "$cassandra_driver"; fi
