@@ -26,8 +26,12 @@ public interface FleetQueries {
   /** One of a kind with everything that is known of it, the reason for its state included. */
   Optional<Resource> describe(ResourceKind kind, String name);
 
-  /** Returns when the task has ended or does not exist, or at the latest after the limit. */
-  void awaitEnd(TaskId task, Duration limit);
+  /**
+   * Returns when the task has ended or does not exist, or at the latest after the limit.
+   *
+   * @return the task as {@link #describe} shows it, if the wait has yielded that
+   */
+  Optional<Resource> awaitEnd(TaskId task, Duration limit);
 
   /**
    * Some signed statements of the release log, in its order; none when there are no more.

@@ -433,7 +433,8 @@ public final class FakeFleet
   }
 
   @Override
-  public void awaitEnd(TaskId task, Duration limit) {
+  public Optional<Resource> awaitEnd(TaskId task, Duration limit) {
     waiting.accept(task, limit);
+    return Optional.empty();
   }
 }

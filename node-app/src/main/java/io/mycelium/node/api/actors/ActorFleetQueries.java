@@ -181,8 +181,18 @@ final class ActorFleetQueries implements FleetQueries {
   }
 
   @Override
-  public void awaitEnd(TaskId task, Duration limit) {
-    var _ = sources.asking().within(limit, TaskActor.KEY, task.value(), TaskCommand.AwaitEnd::new);
+  public Optional<Resource> awaitEnd(TaskId task, Duration limit) {
+    return sources
+        .asking()
+        .within(limit, TaskActor.KEY, task.value(), TaskCommand.AwaitEnd::new)
+        .flatMap(ActorFleetQueries::withPast);
+  }
+
+  /** A task that has no node now, if its entity has told all that is shown of it. */
+  private static Optional<Resource> withPast(TaskReply reply) {
+    return reply instanceof TaskReply.Description task && task.node() == null
+        ? Optional.ofNullable(task.past()).map(past -> TaskView.of(task, past))
+        : Optional.empty();
   }
 
   private Optional<Resource> named(ResourceKind kind, String name) {
@@ -398,9 +408,9 @@ final class ActorFleetQueries implements FleetQueries {
     if (!(reply instanceof TaskReply.Description task)) {
       return Optional.empty();
     }
-    TaskReply.Past past = task.past();
-    if (task.node() == null && past != null) {
-      return Optional.of(TaskView.of(task, past));
+    Optional<Resource> shown = withPast(task);
+    if (shown.isPresent()) {
+      return shown;
     }
     // An older node names no node once the attempt has ended, so read the node from the journal.
     Optional<TaskLine> line =

@@ -180,8 +180,9 @@ record MoveOrders(EntityClient asking, ComponentRegistry registry, FleetQueries 
 
     @Override
     public Optional<Resource> await(TaskId task, Duration limit) {
-      queries.awaitEnd(task, limit);
-      return queries.describe(ResourceKind.TASKS, task.value());
+      return queries
+          .awaitEnd(task, limit)
+          .or(() -> queries.describe(ResourceKind.TASKS, task.value()));
     }
 
     @Override

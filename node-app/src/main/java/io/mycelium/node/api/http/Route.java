@@ -91,6 +91,9 @@ public record Route(
 
   /** The values of the placeholders where the path matches; they are decoded after the split. */
   Optional<Map<String, String>> match(String rawPath) {
+    if (!rawPath.regionMatches(0, template, 0, literalLength())) {
+      return Optional.empty();
+    }
     List<String> expected = List.of(template.split("/", -1));
     List<String> actual = List.of(rawPath.split("/", -1));
     if (template.endsWith(ANY_REST)) {
@@ -112,5 +115,13 @@ public record Route(
       }
     }
     return Optional.of(values);
+  }
+
+  /** The length of the template's beginning that every matching path has too. */
+  private int literalLength() {
+    int placeholder = template.indexOf('{');
+    return placeholder >= 0
+        ? placeholder
+        : template.length() - (template.endsWith(ANY_REST) ? ANY_REST.length() : 0);
   }
 }

@@ -10,6 +10,7 @@ import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.Report;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.routes.AuditApi;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** Binds the routes of the API to a fleet. */
@@ -188,9 +190,14 @@ public final class Routes {
   }
 
   private static ApiResponse afterItsEnd(FleetApi fleet, TaskId task, Duration limit) {
+    AtomicReference<Optional<Resource>> ended = new AtomicReference<>(Optional.empty());
     return new ApiResponse.Later(
-        () -> fleet.queries().awaitEnd(task, limit),
-        () -> describe(fleet, ResourceKind.TASKS, task.value()));
+        () -> ended.set(fleet.queries().awaitEnd(task, limit)),
+        () ->
+            ended
+                .get()
+                .map(ApiResponse::ok)
+                .orElseGet(() -> describe(fleet, ResourceKind.TASKS, task.value())));
   }
 
   private static ApiResponse describe(FleetApi fleet, ResourceKind kind, String name) {
