@@ -37,7 +37,7 @@ final class ThroughputSizes {
       paramLabel = "SECONDS",
       description =
           "How long the idle processes settle, and then are measured (default: ${DEFAULT-VALUE}).",
-      defaultValue = "20")
+      defaultValue = "60")
   private int idleSeconds;
 
   @Option(
