@@ -39,6 +39,9 @@ public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEve
   /** How often the progress of a rollout is checked. */
   private static final Duration TICK = Duration.ofSeconds(1);
 
+  /** The most observations that share a write; a version on trial causes one for each lease. */
+  private static final int MAX_BATCH = 128;
+
   private static final Cause CAUSE = Cause.of("core:release", "advance");
 
   private final ComponentId component;
@@ -75,9 +78,13 @@ public final class ReleaseActor extends AuditedEntity<ReleaseCommand, ReleaseEve
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers ->
-                    new ReleaseActor(component, releases, keys, clock, context.getLog())
-                        .repeating(timers, new ReleaseCommand.Tick(), TICK)));
+                timers -> {
+                  ReleaseActor entity =
+                      new ReleaseActor(component, releases, keys, clock, context.getLog());
+                  var _ = entity.repeating(timers, new ReleaseCommand.Tick(), TICK);
+                  return entity.batching(
+                      ReleaseCommand.class, ReleaseCommand.Observed.class::isInstance, MAX_BATCH);
+                }));
   }
 
   @Override
