@@ -14,6 +14,7 @@ import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.actor.SchedulerException;
+import org.apache.pekko.actor.SchedulerTask;
 import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
@@ -53,11 +54,18 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     return Math.max(aligned, latest - periodNanos / 10);
   }
 
+  private long untilNextRun(long periodNanos) {
+    long now = System.nanoTime() - originNanos;
+    return nextRun(now, periodNanos) - now;
+  }
+
   @Override
   public Cancellable scheduleOnce(FiniteDuration delay, Runnable task, ExecutionContext executor) {
     Timer timer = new Timer(task, executor, 0);
     try {
-      timer.start(delay.toNanos());
+      // The cluster makes its periodic timers of single ones, whose tasks have this type.
+      boolean periodic = task instanceof SchedulerTask && delay.toNanos() > 0;
+      timer.start(periodic ? untilNextRun(delay.toNanos()) : delay.toNanos());
     } catch (SchedulerException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
@@ -155,8 +163,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
       }
       if (periodNanos > 0) {
         // Set here: from a dispatcher it would wake this thread once more.
-        long now = System.nanoTime() - originNanos;
-        var _ = set(nextRun(now, periodNanos) - now);
+        var _ = set(untilNextRun(periodNanos));
       }
       try {
         if (due) {
