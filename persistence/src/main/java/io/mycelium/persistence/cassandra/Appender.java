@@ -1,5 +1,7 @@
 package io.mycelium.persistence.cassandra;
 
+import static io.mycelium.distribution.Deadline.pause;
+
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.persistence.Deadline;
@@ -11,6 +13,7 @@ import io.mycelium.persistence.SecondWriterException;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.cassandra.EventTable.Outcome;
 import io.mycelium.persistence.cassandra.FeedPage.Reservation;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -20,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Appends events. One thread reserves indexes for all appends that wait; their events are then
- * written concurrently, while the next appends gather.
+ * written concurrently, while the next appends gather. {@link FeedTurns} spaces the reservations.
  */
 final class Appender implements AutoCloseable {
   private final JournalSettings settings;
@@ -28,6 +31,7 @@ final class Appender implements AutoCloseable {
   private final EventTable events;
   private final EntityLists lists;
   private final BlockingQueue<Write> waiting;
+  private final FeedTurns turns = new FeedTurns(new SecureRandom());
   private final Thread thread;
 
   private record Write(List<NewEvent> events, Openness change, Deadline<Done> deadline) {
@@ -82,15 +86,19 @@ final class Appender implements AutoCloseable {
           batch.add(waiting.take());
         }
         try {
-          if (write(batch)) {
+          long start = System.nanoTime();
+          boolean won = write(batch);
+          if (won) {
             batch.clear();
           }
+          pause(turns.pauseAfter(won, System.nanoTime() - start));
         } catch (RuntimeException e) {
           batch.forEach(write -> write.deadline().fail(e));
           batch.clear();
         }
       }
     } catch (InterruptedException closed) {
+      batch.forEach(Appender::refuseAsClosed);
       Thread.currentThread().interrupt();
     }
   }
@@ -199,7 +207,11 @@ final class Appender implements AutoCloseable {
   public void close() {
     thread.interrupt();
     for (Write write = waiting.poll(); write != null; write = waiting.poll()) {
-      write.deadline().fail(new JournalUnavailableException("journal client is closed"));
+      refuseAsClosed(write);
     }
+  }
+
+  private static void refuseAsClosed(Write write) {
+    write.deadline().fail(new JournalUnavailableException("journal client is closed"));
   }
 }
