@@ -33,7 +33,8 @@ final class EventTable {
   private static final String IDS = "SELECT DISTINCT PERSISTENCE_ID FROM JOURNAL.EVENTS";
   private static final String OPEN = "SELECT PERSISTENCE_ID FROM JOURNAL.OPEN";
   private static final String ID_PAGE =
-      " WHERE PERSISTENCE_ID > ? AND PERSISTENCE_ID BETWEEN ? AND ? ORDER BY PERSISTENCE_ID LIMIT ?";
+      " WHERE PERSISTENCE_ID > ? AND PERSISTENCE_ID BETWEEN ? AND ?"
+          + " ORDER BY PERSISTENCE_ID LIMIT ?";
   private static final String LAST_SUFFIX =
       String.valueOf(Character.MAX_VALUE).repeat(Envelope.Content.MAX_ID_LENGTH);
 
