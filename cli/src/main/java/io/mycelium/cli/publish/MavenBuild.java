@@ -25,10 +25,14 @@ public final class MavenBuild {
           "(\\[ERROR])?\\s*((-> )?\\[Help \\d].*|To see the full stack trace .*"
               + "|Re-run Maven using the -X switch .*|For more information about the errors .*)?");
 
+  private static final Pattern KIT_MISSING =
+      Pattern.compile("Could not find artifact io\\.mycelium:|io\\.mycelium:\\S+ was not found");
+
   private final Path module;
   private final List<String> arguments;
   private final Consumer<String> lines;
   private volatile @Nullable Process running;
+  private volatile String remedy = "";
 
   /** A build that has not started. */
   public MavenBuild(Path module, List<String> arguments, Consumer<String> lines) {
@@ -50,7 +54,8 @@ public final class MavenBuild {
           Ticker.during(status -> await(maven), text -> lines.accept("still building"), PROGRESS);
       if (code != 0) {
         throw new RefusedException(
-            "the build failed (Maven's exit code is %d); nothing was published".formatted(code));
+            "the build failed (Maven's exit code is %d); nothing was published%s"
+                .formatted(code, remedy));
       }
       if (Files.notExists(bundle.resolve(PreparedBundle.DECLARATION))) {
         throw new RefusedException(
@@ -104,6 +109,10 @@ public final class MavenBuild {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
         // Maven ends its lines with color resets even in batch mode.
         String plain = line.replaceAll("\u001b\\[[0-9;]*m", "");
+        if (KIT_MISSING.matcher(plain).find()) {
+          remedy =
+              ". Maven lacks Mycelium's own jars: run 'mvn -DskipTests -pl component-kit -am install' in a checkout of Mycelium";
+        }
         if (!NO_INFORMATION.matcher(plain).matches()) {
           lines.accept(plain);
         }

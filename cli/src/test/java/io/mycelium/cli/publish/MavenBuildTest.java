@@ -1,0 +1,35 @@
+package io.mycelium.cli.publish;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Builds with a wrapper that fails as Maven does. */
+final class MavenBuildTest {
+  @ParameterizedTest
+  @CsvSource({
+    "Could not find artifact io.mycelium:component-kit:jar:0.1.1 in central, true",
+    "io.mycelium:component-kit:jar:0.1.1 was not found in central during a previous attempt, true",
+    "Could not find artifact acme:other:jar:1 in central, false"
+  })
+  void run_withoutMyceliumsJars_saysHowToInstallThem(
+      String error, boolean advised, @TempDir Path module) throws IOException {
+    Path wrapper =
+        Files.writeString(
+            module.resolve("mvnw"), "#!/bin/sh\necho '[ERROR] " + error + "'\nexit 1\n");
+    assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+
+    Throwable refusal = catchThrowable(() -> new MavenBuild(module, List.of(), _ -> {}).run());
+
+    assertThat(refusal).hasMessageContaining("nothing was published");
+    assertThat(String.valueOf(refusal.getMessage()).contains("-pl component-kit -am install"))
+        .isEqualTo(advised);
+  }
+}
