@@ -76,7 +76,7 @@ describe_terminal() {
 # A node removes the shutdown hooks of a component, which needs --add-opens.
 # Warnings of the JVM go to standard error, apart from the output of commands.
 flags=(
-  -Xms32m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
+  -Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
   -XX:SoftRefLRUPolicyMSPerMB=1 -XX:-ShrinkHeapInSteps -Xlog:disable -Xlog:all=warning:stderr
   --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
   --add-opens java.base/java.lang=ALL-UNNAMED

@@ -33,7 +33,7 @@ public final class HeapShrinker {
   record Heap(long size, long live, long collections) {
     /** Whether the heap has grown beyond its size after the last shrinking, and is quiet now. */
     boolean shouldShrink(Heap periodAgo, long shrunkSize) {
-      return collections - periodAgo.collections <= 1
+      return collections - periodAgo.collections <= 2
           && size - shrunkSize > Math.max(MIN_GAIN_BYTES, shrunkSize / 4)
           && live <= MAX_LIVE_BYTES;
     }

@@ -14,8 +14,8 @@ final class HeapShrinkerTest {
   void heap_shrinks_onlyWhenGrownAndQuietAndSmallEnoughToCollect() {
     Heap before = new Heap(400 * MB, 50 * MB, 100);
 
-    assertThat(new Heap(400 * MB, 50 * MB, 101).shouldShrink(before, 64 * MB)).isTrue();
-    assertThat(new Heap(400 * MB, 50 * MB, 102).shouldShrink(before, 64 * MB)).isFalse();
+    assertThat(new Heap(400 * MB, 50 * MB, 102).shouldShrink(before, 64 * MB)).isTrue();
+    assertThat(new Heap(400 * MB, 50 * MB, 103).shouldShrink(before, 64 * MB)).isFalse();
     assertThat(new Heap(400 * MB, 50 * MB, 100).shouldShrink(before, 350 * MB)).isFalse();
     assertThat(new Heap(400 * MB, 300 * MB, 100).shouldShrink(before, 64 * MB)).isFalse();
   }
