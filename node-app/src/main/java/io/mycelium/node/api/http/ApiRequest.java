@@ -7,6 +7,7 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Principal;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * A request that has passed the gates.
@@ -17,6 +18,7 @@ import java.util.Map;
  * @param streaming whether the caller accepts server-sent events
  * @param who the caller; for public routes a viewer named {@code anonymous}
  * @param traceparent the W3C trace context; empty without a valid one
+ * @param stillValid whether the caller's token or login is valid now
  */
 public record ApiRequest(
     Map<String, String> path,
@@ -24,15 +26,16 @@ public record ApiRequest(
     byte[] body,
     boolean streaming,
     Principal who,
-    String traceparent) {
-  /** A request outside any trace. */
+    String traceparent,
+    BooleanSupplier stillValid) {
+  /** A request outside any trace, whose caller stays valid. */
   public ApiRequest(
       Map<String, String> path,
       Map<String, String> query,
       byte[] body,
       boolean streaming,
       Principal who) {
-    this(path, query, body, streaming, who, "");
+    this(path, query, body, streaming, who, "", () -> true);
   }
 
   /** A placeholder's value; the route has it, else it would not have matched. */

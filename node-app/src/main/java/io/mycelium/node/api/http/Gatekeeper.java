@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpHeader;
@@ -173,8 +174,9 @@ final class Gatekeeper extends Handler.Abstract {
     boolean raw = matched.route().template().endsWith(Route.ANY_REST);
     byte[] body = raw ? new byte[0] : body(request, matched.route().maxBodyBytes());
     String trace = Traceparent.of(request.getHeaders().getValuesList(Traceparent.HEADER));
+    BooleanSupplier valid = () -> isStillValid(matched.route(), request);
     if (matched.route().access() != Access.PUBLIC) {
-      RevocationWatch.start(request, () -> isStillValid(matched.route(), request));
+      RevocationWatch.start(request, valid);
     }
     try {
       return matched
@@ -182,7 +184,7 @@ final class Gatekeeper extends Handler.Abstract {
           .handler()
           .handle(
               new ApiRequest(
-                  matched.values(), query(request), body, streaming(request), who, trace));
+                  matched.values(), query(request), body, streaming(request), who, trace, valid));
     } catch (ApiException e) {
       // A public route is authorized by its body, and its message may quote that.
       if (matched.route().access() == Access.PUBLIC && e.error() == ApiError.FORBIDDEN) {

@@ -71,7 +71,8 @@ public final class NamedNodeRoutes {
                     body,
                     request.streaming(),
                     request.who(),
-                    request.traceparent()));
+                    request.traceparent(),
+                    request.stillValid()));
     return kind.filter(each -> each == ResourceKind.NODES || each == ResourceKind.INSTANCES)
         .map(each -> withFacts(each, response))
         .orElse(response);

@@ -51,10 +51,24 @@ final class SubmitRoutes {
             .traced(request.traceparent());
     Supplier<ApiResponse> submit =
         () -> answer.apply(task.id(), commands.submit(task, request.who()).orThrow());
+    Supplier<ApiResponse> submitLater =
+        () -> {
+          requireValid(request);
+          return submit.get();
+        };
     return commands
         .delayOf(task)
-        .<ApiResponse>map(delay -> new ApiResponse.Later(delay, submit))
+        .<ApiResponse>map(delay -> new ApiResponse.Later(delay, submitLater))
         .orElseGet(submit);
+  }
+
+  /** A revocation closes the request's connection, which does not stop its handler. */
+  private static void requireValid(ApiRequest request) {
+    if (!request.stillValid().getAsBoolean()) {
+      throw new ApiException(
+          ApiError.UNAUTHENTICATED,
+          "the token was revoked, or the login ended, before the task was submitted");
+    }
   }
 
   /** Submits the tasks of a batch side by side. */
@@ -92,6 +106,7 @@ final class SubmitRoutes {
     try {
       TaskSubmission task = body.submission().traced(request.traceparent());
       commands.delayOf(task).ifPresent(Runnable::run);
+      requireValid(request);
       Resource accepted = commands.submit(task, request.who()).orThrow();
       return new Submitted(body.id(), String.valueOf(accepted.facts().get("state")), null, null);
     } catch (ApiException e) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,15 +34,16 @@ final class FleetClientTest {
   private static final TaskId ID = new TaskId("t1");
   private static final TaskSubmission TASK =
       TaskSubmission.of(ID, "text-search", "search", new byte[0]);
-  private static final Tokens TOKENS =
-      new Tokens(
-          () ->
-              List.of(new ApiToken(new Principal("ada", Role.OPERATOR), ApiToken.hash("secret"))));
 
+  private final List<ApiToken> tokens =
+      new CopyOnWriteArrayList<>(
+          List.of(new ApiToken(new Principal("ada", Role.OPERATOR), ApiToken.hash("secret"))));
   private final FakeFleet fleet = new FakeFleet();
   private final HttpApi api =
       HttpApi.start(
-          new HttpSettings("127.0.0.1", 0, Set.of(), 1, 1), TOKENS, Routes.over(fleet.api()));
+          new HttpSettings("127.0.0.1", 0, Set.of(), 1, 1),
+          new Tokens(() -> tokens),
+          Routes.over(fleet.api()));
   private final FleetClient client = FleetClient.of(List.of(api.address()), "secret\n", "");
 
   @AfterEach
@@ -147,6 +149,24 @@ final class FleetClientTest {
 
     assertThat(answers.at("/tasks/0/code").asText()).isEqualTo("invalid");
     assertThat(answers.at("/tasks/1/state").asText()).isEqualTo("succeeded");
+  }
+
+  @Test
+  void submission_whoseTokenIsRevokedDuringItsDelay_storesNothing() {
+    fleet.delays(tokens::clear);
+
+    assertThatThrownBy(() -> client.submit(TASK)).hasMessageContaining("was revoked");
+    assertThat(fleet.submitted()).isEmpty();
+  }
+
+  @Test
+  void batch_whoseTokenIsRevoked_storesNoFurtherTask() {
+    fleet.delays(tokens::clear);
+
+    assertThat(client.submitAll(List.of(TASK)))
+        .extracting(Submitted::code)
+        .containsExactly("unauthenticated");
+    assertThat(fleet.submitted()).isEmpty();
   }
 
   private JsonNode batch(String tasks) {
