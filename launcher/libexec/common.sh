@@ -24,6 +24,12 @@ is_up_to_date() {
   [[ -e "$1" && -z "$(find "$2" -cnewer "$1" -print -quit)" ]]
 }
 
+# has_cache FOLDER LIB: whether the folder has the whole start-up cache of these jars.
+# The cache holds code, so another user's file does not count.
+has_cache() {
+  [[ -O "$1/startup.aot" && -O "$1/warden.aot" && -O "$1/command.aot" ]] && is_up_to_date "$1/startup.aot" "$2"
+}
+
 # has_changed STAMP TEST...: whether a source in the current folder that passes this test of find
 # is newer than the stamp.
 has_changed() {

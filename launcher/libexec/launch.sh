@@ -131,7 +131,7 @@ in_background() (
 # make_cache MODE FOLDER LIB JAVA...: has the start-up cache made, unless it is there.
 make_cache() {
   (umask 077 && mkdir -p "$2") 2>/dev/null && [[ -O "$2" ]] && touch "$2" 2>/dev/null || return 0
-  if is_up_to_date "$2/startup.aot" "$3"; then
+  if has_cache "$2" "$3"; then
     return 0
   elif [[ "$1" == wait ]]; then
     "$libexec/startup-cache" "$@" </dev/null || true
@@ -181,8 +181,7 @@ launch() {
       demo) [[ "$mode" == background ]] || make_cache wait "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
       bench) make_cache wait "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
     esac
-    # The cache holds code, so another user's file is not used.
-    if [[ -O "$cache/startup.aot" ]] && is_up_to_date "$cache/startup.aot" "$lib"; then
+    if has_cache "$cache" "$lib"; then
       # At its own address the cache needs no relocation, so its pages stay shared and most are never read.
       java+=(-XX:AOTCache="$cache/$role.aot" -XX:AOTMode=auto -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
       # Otherwise the JVM compiles at once all that was hot in the training run.
