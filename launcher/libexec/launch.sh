@@ -182,10 +182,12 @@ launch() {
       bench) make_cache wait "$cache" "$lib" "${java[@]}" -cp "$class_path" ;;
     esac
     if has_cache "$cache" "$lib"; then
-      # At its own address the cache needs no relocation, so its pages stay shared and most are never read.
-      java+=(-XX:AOTCache="$cache/$role.aot" -XX:AOTMode=auto -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
-      # Otherwise the JVM compiles at once all that was hot in the training run.
-      if [[ "$role" == command ]]; then java+=(-XX:-AOTReplayTraining); fi
+      java+=(-XX:AOTCache="$cache/$role.aot" -XX:AOTMode=auto)
+      # A command neither compiles at once all that was hot in the training run, nor relocates its cache.
+      # Wardens and nodes listen on the network, so theirs is at a random address.
+      if [[ "$role" == command ]]; then
+        java+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0)
+      fi
     fi
   fi
   if [[ "$role" == command ]]; then java+=(-XX:CompileThresholdScaling=4); fi

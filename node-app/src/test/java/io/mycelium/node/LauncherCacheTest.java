@@ -68,6 +68,22 @@ final class LauncherCacheTest {
   }
 
   @Test
+  void cache_hasAFixedAddress_onlyInCommands() throws Exception {
+    String fixed = "-XX:ArchiveRelocationMode=0";
+
+    assertThat(checkout.done("up")).contains(FLAG).doesNotContain(fixed);
+    assertThat(checkout.done("get", "nodes")).contains(fixed);
+  }
+
+  @Test
+  void cache_thatLacksAFile_isNotUsed_andIsMadeAgain() throws Exception {
+    Files.delete(FakeCheckout.pathIn(checkout.done("up"), CACHE));
+
+    assertThat(checkout.done("doctor")).doesNotContain(FLAG);
+    assertThat(FakeCheckout.pathIn(checkout.done("up"), CACHE)).exists();
+  }
+
+  @Test
   void demo_byDefault_makesNoCache() throws Exception {
     checkout.environment().remove(MODE);
 

@@ -55,7 +55,7 @@ final class StartupCacheEndToEnd {
     done("up", "--nodes", "1", "--detach");
     for (long pid : List.of(program.state().pid(), program.node("node-1").pid())) {
       assertThat(Files.readString(Path.of("/proc", Long.toString(pid), "cmdline")))
-          .doesNotContain("TieredStopAtLevel");
+          .doesNotContain("TieredStopAtLevel", "ArchiveRelocationMode");
     }
     assertThat(Files.readString(Path.of("/proc", Long.toString(program.state().pid()), "maps")))
         .contains(cache.resolveSibling("warden.aot").toRealPath().toString());

@@ -133,7 +133,8 @@ public final class OwnProgram {
         && !flag.startsWith("-javaagent")
         && !flag.startsWith(CACHE)
         && !flag.startsWith(CACHE_OUTPUT)
-        // The launcher lets commands compile less.
+        // Only commands have their cache at a fixed address, and compile less.
+        && !flag.equals("-XX:ArchiveRelocationMode=0")
         && !flag.matches("-XX:(TieredStopAtLevel=1|CompileThresholdScaling=4|-AOTReplayTraining)");
   }
 }
