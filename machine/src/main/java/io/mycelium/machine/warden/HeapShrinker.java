@@ -19,6 +19,9 @@ public final class HeapShrinker {
   /** A full collection of more live data could pause a node for longer than its peers wait. */
   private static final long MAX_LIVE_BYTES = 256L << 20;
 
+  /** The heap grows without full collections, so all that is in use may be live by now. */
+  private static final long MAX_USED_BYTES = 512L << 20;
+
   private static final long MIN_GAIN_BYTES = 16L << 20;
 
   private HeapShrinker() {}
@@ -27,15 +30,17 @@ public final class HeapShrinker {
    * The heap at one time.
    *
    * @param size its committed bytes
+   * @param used the bytes in use now, with garbage
    * @param live the bytes in use after the last full collection
    * @param collections how many collections there have been
    */
-  record Heap(long size, long live, long collections) {
+  record Heap(long size, long used, long live, long collections) {
     /** Whether the heap has grown beyond its size after the last shrinking, and is quiet now. */
     boolean shouldShrink(Heap periodAgo, long shrunkSize) {
       return collections - periodAgo.collections <= 2
           && size - shrunkSize > Math.max(MIN_GAIN_BYTES, shrunkSize / 4)
-          && live <= MAX_LIVE_BYTES;
+          && live <= MAX_LIVE_BYTES
+          && used <= MAX_USED_BYTES;
     }
   }
 
@@ -47,7 +52,7 @@ public final class HeapShrinker {
 
   private static void watch(long initialSize) {
     long shrunkSize = initialSize;
-    Heap before = new Heap(initialSize, 0, 0);
+    Heap before = new Heap(initialSize, 0, 0, 0);
     try {
       while (true) {
         Deadline.pause(PERIOD);
@@ -62,8 +67,10 @@ public final class HeapShrinker {
   }
 
   private static Heap heap() {
+    Runtime runtime = Runtime.getRuntime();
     return new Heap(
-        Runtime.getRuntime().totalMemory(),
+        runtime.totalMemory(),
+        runtime.totalMemory() - runtime.freeMemory(),
         ManagementFactory.getMemoryPoolMXBeans().stream()
             .map(MemoryPoolMXBean::getCollectionUsage)
             .filter(Objects::nonNull)

@@ -12,12 +12,21 @@ final class HeapShrinkerTest {
 
   @Test
   void heap_shrinks_onlyWhenGrownAndQuietAndSmallEnoughToCollect() {
-    Heap before = new Heap(400 * MB, 50 * MB, 100);
+    Heap before = new Heap(400 * MB, 350 * MB, 50 * MB, 100);
 
-    assertThat(new Heap(400 * MB, 50 * MB, 102).shouldShrink(before, 64 * MB)).isTrue();
-    assertThat(new Heap(400 * MB, 50 * MB, 103).shouldShrink(before, 64 * MB)).isFalse();
-    assertThat(new Heap(400 * MB, 50 * MB, 100).shouldShrink(before, 350 * MB)).isFalse();
-    assertThat(new Heap(400 * MB, 300 * MB, 100).shouldShrink(before, 64 * MB)).isFalse();
+    assertThat(new Heap(400 * MB, 350 * MB, 50 * MB, 102).shouldShrink(before, 64 * MB)).isTrue();
+    assertThat(new Heap(400 * MB, 350 * MB, 50 * MB, 103).shouldShrink(before, 64 * MB)).isFalse();
+    assertThat(new Heap(400 * MB, 350 * MB, 50 * MB, 100).shouldShrink(before, 350 * MB)).isFalse();
+    assertThat(new Heap(400 * MB, 350 * MB, 300 * MB, 100).shouldShrink(before, 64 * MB)).isFalse();
+  }
+
+  @Test
+  void heap_thatHasGrownLargeSinceItsLastFullCollection_isLeftAlone() {
+    Heap mayBeLive = new Heap(1200 * MB, 900 * MB, 2 * MB, 53);
+    Heap mostlyEmpty = new Heap(1200 * MB, 400 * MB, 2 * MB, 53);
+
+    assertThat(mayBeLive.shouldShrink(mayBeLive, 64 * MB)).isFalse();
+    assertThat(mostlyEmpty.shouldShrink(mostlyEmpty, 64 * MB)).isTrue();
   }
 
   @Test
