@@ -100,6 +100,8 @@ public final class JournalRestore {
       PrivateFiles.createDirectories(aside);
       NodeFolders folders = new NodeFolders(node);
       moveAll(List.of(folders.seenReleases(), folders.witnesses(), folders.taskList()), aside);
+      // They would outlast a change to an event before their last one.
+      moveAll(List.of(folders.timeline(), folders.replayPoints()), aside);
       moveAll(CheckpointFile.filesOf(node), aside);
       CheckpointFile.recordRestore(node, now);
       // INVARIANT: last, since the node refuses the new journal as long as it has its old roster.

@@ -23,7 +23,14 @@ final class JournalRestoreTest {
     FleetDirectory fleet = FleetDirectory.openOrFound(root, InstantSource.system(), random);
     fleet.admit("node-1", InstantSource.system(), random);
     Path node = fleet.node("node-1");
-    List<String> lost = List.of("releases.seen", "witnesses", "checkpoints.events", "members.json");
+    List<String> lost =
+        List.of(
+            "releases.seen",
+            "witnesses",
+            "checkpoints.events",
+            "members.json",
+            "timeline.cache",
+            "audit.cache");
     for (String name : lost) {
       Files.writeString(node.resolve(name), "later");
     }
