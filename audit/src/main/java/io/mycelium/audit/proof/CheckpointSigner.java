@@ -7,6 +7,7 @@ import io.mycelium.persistence.StoredRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
@@ -28,14 +29,16 @@ import org.slf4j.LoggerFactory;
 public final class CheckpointSigner {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointSigner.class);
 
-  /** The events that one step of the comparison reads. */
-  private static final int STEP = 20_000;
+  /** The fewest events that one step of the comparison reads. */
+  private static final long MIN_STEP = 20_000;
+
+  private static final long EVENTS_A_SECOND = 2_000;
 
   private final JournalReader journal;
   private final Path node;
   private final NodeKey key;
   private final InstantSource clock;
-  private final int step;
+  private final long step;
   private volatile CheckpointFile file = CheckpointFile.EMPTY;
   private volatile String alarm = "";
   private volatile boolean doubted;
@@ -86,12 +89,13 @@ public final class CheckpointSigner {
     }
   }
 
-  /** Reads the checkpoints in a node's directory. */
-  public CheckpointSigner(JournalReader journal, Path node, NodeKey key, InstantSource clock) {
-    this(journal, node, key, clock, STEP);
+  /** Reads the checkpoints in a node's directory; {@code interval} is the time between rounds. */
+  public CheckpointSigner(
+      JournalReader journal, Path node, NodeKey key, InstantSource clock, Duration interval) {
+    this(journal, node, key, clock, step(interval));
   }
 
-  CheckpointSigner(JournalReader journal, Path node, NodeKey key, InstantSource clock, int step) {
+  CheckpointSigner(JournalReader journal, Path node, NodeKey key, InstantSource clock, long step) {
     this.step = step;
     this.journal = journal;
     this.node = node;
@@ -102,6 +106,11 @@ public final class CheckpointSigner {
     } catch (IOException e) {
       raise(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Rare rounds take larger steps, so that they do not put off an alarm. */
+  static long step(Duration interval) {
+    return Math.max(MIN_STEP, interval.toSeconds() * EVENTS_A_SECOND);
   }
 
   /** One round: signs a checkpoint if the feed has grown, and otherwise writes nothing. */
@@ -146,7 +155,7 @@ public final class CheckpointSigner {
     if (current == null) {
       return;
     }
-    for (int read = 0; read < step && current.roots.unmet().isPresent(); read++) {
+    for (long read = 0; read < step && current.roots.unmet().isPresent(); read++) {
       Leaf leaf = current.feed.next();
       if (leaf == null || current.roots.isRefuted()) {
         doubt();

@@ -56,7 +56,9 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     NodeKey key = NodeKey.of(setup.identity());
     InstantSource clock = InstantSource.system();
     this.context = context;
-    this.signer = new CheckpointSigner(journal, context.folders().root(), key, clock);
+    this.signer =
+        new CheckpointSigner(
+            journal, context.folders().root(), key, clock, context.settings().checkpointInterval());
     this.archived = new ArchivedJournal(journal, setup.archives());
     this.points =
         new ReplayPoints(

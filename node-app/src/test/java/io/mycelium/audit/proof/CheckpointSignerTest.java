@@ -10,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,8 @@ final class CheckpointSignerTest {
                   }
                   return read;
                 });
-    CheckpointSigner signer = new CheckpointSigner(counting, node, SignedLog.KEY, log::now);
+    CheckpointSigner signer =
+        new CheckpointSigner(counting, node, SignedLog.KEY, log::now, Duration.ofSeconds(10));
     signer.sign();
     log.begin("c");
     rows.set(0);
@@ -165,6 +167,13 @@ final class CheckpointSignerTest {
 
     assertThat(signer.checkpoints().alarm()).isEmpty();
     assertThat(tree).hasBinaryContent(whole);
+  }
+
+  @Test
+  void step_ofRareRounds_coversAMillionEventsInTheFirst() {
+    assertThat(CheckpointSigner.step(Duration.ofMillis(200))).isEqualTo(20_000);
+    assertThat(CheckpointSigner.step(Duration.ofSeconds(10))).isEqualTo(20_000);
+    assertThat(CheckpointSigner.step(Duration.ofMinutes(10))).isGreaterThan(1_000_000);
   }
 
   private CheckpointSigner stepwise() {
