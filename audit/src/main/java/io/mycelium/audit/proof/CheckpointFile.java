@@ -41,8 +41,7 @@ public record CheckpointFile(Instant restored, long namesLength, List<Signed> ke
 
   /** The files in which a node keeps its checkpoints. */
   public static List<Path> filesOf(Path node) {
-    return List.of(
-        node.resolve(NAME), node.resolve(EventNames.NAME), node.resolve(SignedTree.NAME));
+    return List.of(node.resolve(NAME), node.resolve(EventNames.NAME));
   }
 
   /** The checkpoints in a node's directory; a damaged file is reported as an alarm. */

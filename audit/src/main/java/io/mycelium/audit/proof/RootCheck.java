@@ -61,10 +61,6 @@ final class RootCheck {
     return tree.root();
   }
 
-  List<MerkleRange.Subtree> subtrees() {
-    return tree.subtrees();
-  }
-
   boolean isRefuted() {
     return refuted != null;
   }

@@ -56,9 +56,7 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     NodeKey key = NodeKey.of(setup.identity());
     InstantSource clock = InstantSource.system();
     this.context = context;
-    this.signer =
-        new CheckpointSigner(
-            journal, context.folders().root(), key, clock, context.settings().checkpointInterval());
+    this.signer = new CheckpointSigner(journal, context.folders().root(), key, clock);
     this.archived = new ArchivedJournal(journal, setup.archives());
     this.points =
         new ReplayPoints(
@@ -185,7 +183,6 @@ final class ProofWiring implements Witnesses, AutoCloseable {
   private void round() {
     try {
       signer.sign();
-      signer.recheck();
     } catch (JournalUnavailableException e) {
       LOG.debug("no checkpoint while the journal is unreachable", e);
     } catch (IOException | RuntimeException e) {

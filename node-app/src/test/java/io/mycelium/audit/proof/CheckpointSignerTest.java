@@ -10,7 +10,6 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +19,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class CheckpointSignerTest {
   private static H2Log h2;
@@ -79,8 +76,7 @@ final class CheckpointSignerTest {
                   }
                   return read;
                 });
-    CheckpointSigner signer =
-        new CheckpointSigner(counting, node, SignedLog.KEY, log::now, Duration.ofSeconds(10));
+    CheckpointSigner signer = new CheckpointSigner(counting, node, SignedLog.KEY, log::now);
     signer.sign();
     log.begin("c");
     rows.set(0);
@@ -105,79 +101,6 @@ final class CheckpointSignerTest {
     log.signer().sign();
 
     assertThat(log.signer().checkpoints().alarm()).contains("event 1 of Task|a");
-  }
-
-  @Test
-  void restart_onALongLog_signsFromItsTree_whatAWholePassConfirms() throws IOException {
-    log.signer().sign();
-    log.begin("c");
-    CheckpointSigner signer = stepwise();
-
-    signer.sign();
-    for (int step = 0; step < 4; step++) {
-      signer.recheck();
-    }
-
-    assertThat(signer.signedEvents()).isEqualTo(8);
-    assertThat(signer.checkpoints().alarm()).isEmpty();
-    assertThat(log.verify()).returns(null, Verdict::fault).returns(0L, Verdict::unproven);
-  }
-
-  @Test
-  void restart_afterAChangeFurtherBack_raisesTheAlarmInSteps_andThenAtOnce() throws IOException {
-    log.signer().sign();
-    h2.delete(log.rows("b").getFirst());
-    CheckpointSigner signer = stepwise();
-
-    signer.sign();
-    signer.recheck();
-    assertThat(signer.checkpoints().alarm()).isEmpty();
-    signer.recheck();
-    signer.recheck();
-    CheckpointSigner again = stepwise();
-    again.sign();
-
-    assertThat(signer.checkpoints().alarm()).contains("event 1 of Task|b");
-    assertThat(again.checkpoints().alarm()).contains("event 1 of Task|b");
-  }
-
-  @Test
-  void restart_afterACutTail_raisesTheAlarmAtOnce() throws IOException {
-    log.signer().sign();
-    h2.delete(log.rows("b").getLast());
-    CheckpointSigner signer = stepwise();
-
-    signer.sign();
-
-    assertThat(signer.checkpoints().alarm()).contains("event 3 of Task|b");
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {7, 20, 50})
-  void restart_withADamagedTree_computesItAgain(int damaged) throws IOException {
-    log.signer().sign();
-    Path tree = node.resolve(SignedTree.NAME);
-    byte[] whole = Files.readAllBytes(tree);
-    byte[] bytes = whole.clone();
-    bytes[damaged] ^= 1;
-    Files.write(tree, bytes);
-    CheckpointSigner signer = stepwise();
-
-    signer.sign();
-
-    assertThat(signer.checkpoints().alarm()).isEmpty();
-    assertThat(tree).hasBinaryContent(whole);
-  }
-
-  @Test
-  void step_ofRareRounds_coversAMillionEventsInTheFirst() {
-    assertThat(CheckpointSigner.step(Duration.ofMillis(200))).isEqualTo(20_000);
-    assertThat(CheckpointSigner.step(Duration.ofSeconds(10))).isEqualTo(20_000);
-    assertThat(CheckpointSigner.step(Duration.ofMinutes(10))).isGreaterThan(1_000_000);
-  }
-
-  private CheckpointSigner stepwise() {
-    return new CheckpointSigner(h2.store().reader(), node, SignedLog.KEY, log::now, 2);
   }
 
   @Test

@@ -85,7 +85,7 @@ final class SignedLog {
   }
 
   CheckpointSigner restartedSigner() {
-    return new CheckpointSigner(store.reader(), folder, KEY, this::now, Duration.ofSeconds(10));
+    return new CheckpointSigner(store.reader(), folder, KEY, this::now);
   }
 
   JournalProof proof() {
