@@ -32,9 +32,13 @@ final class SubmitRoutes {
   /** A batch begins no task after this time, so that its answer comes before a client gives up. */
   private static final Duration BATCH_LIMIT = Duration.ofSeconds(20);
 
+  /** A batch holds one of the node's permits for requests, which others need too. */
+  private static final int MAX_BATCHES = 16;
+
   private final FleetCommands commands;
   private final LongSupplier nanos;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
+  private final Semaphore batches = new Semaphore(MAX_BATCHES);
 
   SubmitRoutes(FleetCommands commands, LongSupplier nanos) {
     this.commands = commands;
@@ -80,6 +84,20 @@ final class SubmitRoutes {
           "the field 'tasks' has %d tasks; send 1 to %d with each request"
               .formatted(size, TasksApi.MAX_BATCH_TASKS));
     }
+    if (!batches.tryAcquire()) {
+      throw new ApiException(
+          ApiError.OVERLOADED,
+          "this node has reached its limit of %d concurrent batches; try again"
+              .formatted(MAX_BATCHES));
+    }
+    try {
+      return submitAll(request, batch);
+    } finally {
+      batches.release();
+    }
+  }
+
+  private BatchAnswer submitAll(ApiRequest request, TaskBatch batch) {
     long end = nanos.getAsLong() + BATCH_LIMIT.toNanos();
     List<CompletableFuture<Submitted>> answers = new ArrayList<>();
     for (TaskBody task : batch.tasks()) {

@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -167,6 +169,41 @@ final class FleetClientTest {
         .extracting(Submitted::code)
         .containsExactly("unauthenticated");
     assertThat(fleet.submitted()).isEmpty();
+  }
+
+  @Test
+  void batches_beyondTheirLimit_areRefused_andOtherRequestsAreNot() throws InterruptedException {
+    CountDownLatch begun = new CountDownLatch(16);
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    fleet.delays(
+        () -> {
+          begun.countDown();
+          released.join();
+        });
+    try (HttpApi roomy =
+        HttpApi.start(
+            new HttpSettings("127.0.0.1", 0, Set.of(), 64, 1),
+            new Tokens(() -> tokens),
+            Routes.over(fleet.api()))) {
+      FleetClient many = FleetClient.of(List.of(roomy.address()), "secret", "");
+      List<CompletableFuture<List<Submitted>>> held =
+          IntStream.range(0, 16)
+              .mapToObj(
+                  _ ->
+                      CompletableFuture.supplyAsync(
+                          () -> many.submitAll(List.of(TASK)), Thread::startVirtualThread))
+              .toList();
+      try {
+        assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThatThrownBy(() -> many.submitAll(List.of(TASK)))
+            .hasMessageContaining("16 concurrent batches");
+        assertThat(many.list(ResourceKind.NODES, Map.of()).toList()).isNotEmpty();
+      } finally {
+        released.complete(null);
+      }
+      held.forEach(each -> assertThat(each.join()).hasSize(1));
+      assertThat(many.submitAll(List.of(TASK))).hasSize(1);
+    }
   }
 
   private JsonNode batch(String tasks) {
