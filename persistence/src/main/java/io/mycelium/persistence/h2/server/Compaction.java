@@ -32,6 +32,7 @@ final class Compaction {
 
   private int futileSteps;
   private long versionAfterStep;
+  private boolean wasUnderLoad;
 
   /** The size at which steps no longer helped; they resume when the file outgrows it. */
   private long stuckAtBytes;
@@ -51,6 +52,11 @@ final class Compaction {
   boolean step() {
     long before = versionAfterStep;
     boolean underLoad = store.getCurrentVersion() - before >= LOAD_VERSIONS;
+    if (wasUnderLoad && !underLoad) {
+      // Steps that could not keep up with the load may help without it.
+      restart(0);
+    }
+    wasUnderLoad = underLoad;
     long size = file.size();
     int fillPercent = file.getFillRate();
     long chunks = size * fillPercent / 100;
