@@ -158,6 +158,9 @@ public final class Warden implements AutoCloseable {
 
   /** Does what is due, and returns the time until the next review. */
   private Duration review() {
+    if (stopping) {
+      return LeaseWatch.CALM_INTERVAL;
+    }
     if (unpublished) {
       publish();
     }

@@ -8,6 +8,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,8 @@ final class CommandClassesTest {
   }
 
   private static HttpServer serving(String answer) throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress(FleetDirectory.HOST, 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(FleetDirectory.HOST), 0), 0);
     server.createContext(
         "/",
         exchange -> {
