@@ -3,6 +3,7 @@ package io.mycelium.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
@@ -19,6 +20,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -126,5 +128,17 @@ final class FailoverTest {
 
     assertThat(seen).containsExactly("7", "8");
     assertThat(received).last().isEqualTo("second /v1/events?id=x&after=7");
+  }
+
+  @Test
+  void answer_thatWasRead_leavesNoTimerThatHoldsIt() throws IOException {
+    ApiClient client = ApiClient.ofAny(List.of(healthy()), "t");
+    long before = ForkJoinPool.commonPool().getDelayedTaskCount();
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(client.get("/v1/nodes").path("from").asText()).isEqualTo("healthy");
+    }
+
+    await().until(() -> ForkJoinPool.commonPool().getDelayedTaskCount() < before + 5);
   }
 }

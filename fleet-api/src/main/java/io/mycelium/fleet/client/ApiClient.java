@@ -29,8 +29,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -376,10 +377,9 @@ public final class ApiClient {
   private String whole(InputStream body) throws IOException {
     // The limit of a request ends with the headers, so a node could send a byte now and then.
     long end = System.nanoTime() + answerLimit.toNanos();
-    CompletableFuture<Void> patience =
-        CompletableFuture.runAsync(
-            () -> close(body),
-            CompletableFuture.delayedExecutor(answerLimit.toMillis(), TimeUnit.MILLISECONDS));
+    Future<?> patience =
+        ForkJoinPool.commonPool()
+            .schedule(() -> close(body), answerLimit.toNanos(), TimeUnit.NANOSECONDS);
     try {
       byte[] bytes = body.readNBytes(MAX_ANSWER_BYTES + 1);
       if (bytes.length > MAX_ANSWER_BYTES) {
