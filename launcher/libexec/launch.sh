@@ -77,7 +77,7 @@ describe_terminal() {
 # Warnings of the JVM go to standard error, apart from the output of commands.
 flags=(
   -Xms64m -Xmx512m -Xss512k -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
-  -XX:SoftRefLRUPolicyMSPerMB=1 -XX:-ShrinkHeapInSteps -Xlog:disable -Xlog:all=warning:stderr
+  -XX:SoftRefLRUPolicyMSPerMB=1 -XX:-ShrinkHeapInSteps -XX:MarkSweepDeadRatio=0 -Xlog:disable -Xlog:all=warning:stderr
   --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
   --add-opens java.base/java.lang=ALL-UNNAMED
 )

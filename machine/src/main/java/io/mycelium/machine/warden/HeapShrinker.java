@@ -23,6 +23,7 @@ public final class HeapShrinker {
   private static final long MAX_USED_BYTES = 512L << 20;
 
   private static final long MIN_GAIN_BYTES = 16L << 20;
+  private static final long SMALL_HEAP_BYTES = 96L << 20;
 
   private HeapShrinker() {}
 
@@ -42,15 +43,32 @@ public final class HeapShrinker {
           && live <= MAX_LIVE_BYTES
           && used <= MAX_USED_BYTES;
     }
+
+    /** Whether most of the heap has filled since a full collection, which would be short. */
+    boolean shouldCollect() {
+      return used > Math.max(SMALL_HEAP_BYTES, 2 * live) && used <= MAX_USED_BYTES;
+    }
   }
 
   /** Watches the heap of this process until the process ends. */
   public static void start() {
-    long initialSize = Runtime.getRuntime().totalMemory();
-    Thread.ofPlatform().daemon().name("heap-shrinker").start(() -> watch(initialSize));
+    startThread(false);
   }
 
-  private static void watch(long initialSize) {
+  /**
+   * The same, and also collects under load. The pages that pass through the journal's cache would
+   * otherwise grow the heap to its limit.
+   */
+  static void startForWarden() {
+    startThread(true);
+  }
+
+  private static void startThread(boolean underLoad) {
+    long initialSize = Runtime.getRuntime().totalMemory();
+    Thread.ofPlatform().daemon().name("heap-shrinker").start(() -> watch(initialSize, underLoad));
+  }
+
+  private static void watch(long initialSize, boolean underLoad) {
     long shrunkSize = initialSize;
     Heap before = new Heap(initialSize, 0, 0, 0);
     try {
@@ -58,6 +76,8 @@ public final class HeapShrinker {
         Deadline.pause(PERIOD);
         if (heap().shouldShrink(before, shrunkSize)) {
           shrunkSize = shrink();
+        } else if (underLoad && heap().shouldCollect()) {
+          System.gc();
         }
         before = heap();
       }

@@ -132,7 +132,7 @@ public final class WardenProgram {
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().unstarted(() -> end(warden, finished)));
       launcher.closeSoon();
-      HeapShrinker.start();
+      HeapShrinker.startForWarden();
       warden.awaitStopped();
       removeState(fleet);
     }

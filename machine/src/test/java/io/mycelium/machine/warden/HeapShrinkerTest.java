@@ -38,4 +38,12 @@ final class HeapShrinkerTest {
 
     assertThat(HeapShrinker.shrink()).as("with %s", burst).isLessThan(grown - 50 * MB);
   }
+
+  @Test
+  void heap_underLoad_isCollectedOnceItHasDoubled_unlessItIsSmallOrHuge() {
+    assertThat(new Heap(200 * MB, 150 * MB, 40 * MB, 0).shouldCollect()).isTrue();
+    assertThat(new Heap(200 * MB, 150 * MB, 80 * MB, 0).shouldCollect()).isFalse();
+    assertThat(new Heap(200 * MB, 90 * MB, 10 * MB, 0).shouldCollect()).isFalse();
+    assertThat(new Heap(900 * MB, 800 * MB, 40 * MB, 0).shouldCollect()).isFalse();
+  }
 }
