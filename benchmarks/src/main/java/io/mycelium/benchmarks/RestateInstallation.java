@@ -35,7 +35,7 @@ record RestateInstallation(Path folder) {
     return modules().resolve("@restatedev/restate-server-linux-" + arch + "/bin/restate-server");
   }
 
-  /** What is missing to measure Restate, and how to get it. */
+  /** The software that is missing to measure Restate, and how to get it. */
   Optional<String> missing() {
     if (!Files.isExecutable(server())
         || !Files.isDirectory(modules().resolve("@restatedev/restate-sdk"))) {

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What all processes of a measured system have used so far.
+ * The resources that all processes of a measured system have used so far.
  *
  * @param processorSeconds by the kind of process, such as node and warden
  * @param diskBytes written to the block device of the system's folder by anybody, or by these

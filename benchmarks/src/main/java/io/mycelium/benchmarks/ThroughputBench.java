@@ -42,7 +42,7 @@ final class ThroughputBench implements Callable<Integer> {
 
   private static final double MAX_TIME_BY_ONE_NODE = 2;
 
-  /** What can be measured, in the order of a run. */
+  /** The parts of the benchmark, in the order of a run. */
   private enum Part {
     COMMANDS,
     ONE_NODE,

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a replay needs of the events up to an index, where those grow with the number of tasks: the
- * list of tasks, and each instance with the events that explain it. Not thread-safe.
+ * The state of a replay at an index, as far as it grows with the number of tasks: the list of
+ * tasks, and each instance with the events that explain it. Not thread-safe.
  */
 final class ReplayPoint {
   private static final EventCodec<ComponentState> STATES = EventCodec.of(ComponentState.class);

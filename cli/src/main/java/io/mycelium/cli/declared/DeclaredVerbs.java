@@ -74,7 +74,7 @@ public record DeclaredVerbs(List<Extension> extensions, Optional<RefusedExceptio
     return new DeclaredVerbs(BundledExtensions.all(), Optional.of(problem));
   }
 
-  /** Those that have this verb. */
+  /** The declarations that have this verb. */
   public DeclaredVerbs only(String verb) {
     return new DeclaredVerbs(
         extensions.stream().filter(each -> each.verb().equals(verb)).toList(), problem);

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a small file says, read again only after the file has changed. Each call looks at the file's
- * attributes, so a change counts at once. Thread-safe.
+ * The parsed content of a small file, read again only after the file has changed. Each call looks
+ * at the file's attributes, so a change counts at once. Thread-safe.
  */
 public final class CachedFile<T> implements Supplier<T> {
   /** File times are coarse, so a younger file could change again and keep its attributes. */

@@ -60,7 +60,7 @@ public final class LeaseKeeper {
   private long ticks;
   private boolean unwritten;
 
-  /** What the file has. */
+  /** The lease that was last written to the file. */
   private @Nullable NodeLease written;
 
   private LeaseKeeper(

@@ -82,7 +82,7 @@ final class ProofWiring implements Witnesses, AutoCloseable {
     return archived;
   }
 
-  /** What saved views depend on besides the events. An alarm makes the earlier ones unusable. */
+  /** The inputs of saved views besides the events. An alarm makes the earlier ones unusable. */
   String basis() {
     return archived.revision() + signer.checkpoints().alarm();
   }

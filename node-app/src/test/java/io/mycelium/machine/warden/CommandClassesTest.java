@@ -18,7 +18,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the JVM of a short command loads. Each of these libraries would slow its start. */
+/**
+ * The classes that the JVM of a short command loads. Each of these libraries would slow its start.
+ */
 final class CommandClassesTest {
   private static final String[] NOT_NEEDED = {
     "org.apache.pekko.", "scala.", "org.bouncycastle.", "org.h2.", "sun.security.ssl.SSLContextImpl"
