@@ -68,6 +68,7 @@ final class LogGrowthCosts {
         fleet.endNode();
         long begun = System.nanoTime();
         var _ = fleet.startNode();
+        var _ = lap(times, "start, up to ready", begun);
         ApiClient api = TaskListCosts.client(fleet);
         var _ = api.json(AuditApi.SIGN_CHECKPOINT.at());
         begun = lap(times, "start, up to a signed checkpoint", begun);
@@ -82,7 +83,8 @@ final class LogGrowthCosts {
         begun = lap(times, "first answer of the time slider", begun);
         require(api.get("/v1/audit/at?time=now").path("instances").size() >= NODES, "past fleet");
         begun = lap(times, "audit at now", begun);
-        require(api.get("/v1/audit/why/tasks/job-" + (tasks - 1)).has("steps"), "explanation");
+        AuditApi.Explanation why = api.send(AuditApi.EXPLAIN_TASK.at("job-" + (tasks - 1)));
+        require(!why.items().isEmpty(), "explanation");
         var _ = lap(times, "audit why of the last task", begun);
       }
     }

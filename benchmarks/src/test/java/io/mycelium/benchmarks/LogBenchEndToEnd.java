@@ -21,4 +21,13 @@ final class LogBenchEndToEnd {
             "first page of 2000 tasks, by that of 1000",
             "audit verify of an export, for each event");
   }
+
+  @Test
+  void taskList_onTwoLogs_comparesTheStartAndEachFirstQuery(@TempDir Path temp) throws Exception {
+    assertThat(new BenchRun(temp).rows("task-list --events 200000"))
+        .filteredOn(row -> row.limit() != null)
+        .extracting(Row::metric)
+        .hasSize(6)
+        .contains("audit why of the last task, 200000 events by 20000");
+  }
 }
