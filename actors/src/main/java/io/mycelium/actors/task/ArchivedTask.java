@@ -13,7 +13,7 @@ import java.util.Optional;
  * The payload of the stub that an archived task leaves in the store: enough to answer a repeated
  * submission as before.
  *
- * @param body the body without its input
+ * @param body the body without its input, files and scheduling options
  * @param bodyDigest the digest of the whole body
  * @param file the name of the archive with its events
  */
@@ -50,15 +50,7 @@ public record ArchivedTask(
     Work work =
         new Work(
             full.operation(), new byte[0], full.requirements(), full.onCutOff(), full.timeLimit());
-    return switch (body) {
-      case NetworkTask.HostVirtualMachine(var vmManager, var distributedRam, _) ->
-          new NetworkTask.HostVirtualMachine(vmManager, distributedRam, work);
-      case NetworkTask.ManageStorage(var range, _) -> new NetworkTask.ManageStorage(range, work);
-      case NetworkTask.NetworkCoordination(var range, _) ->
-          new NetworkTask.NetworkCoordination(range, work);
-      case NetworkTask.RunComponent(var component, var range, _) ->
-          new NetworkTask.RunComponent(component, range, work);
-    };
+    return body.with(work);
   }
 
   /** The state that a task's entity recovers, if this payload is that of a stub. */

@@ -28,7 +28,7 @@ public sealed interface TaskEvent {
       implements TaskEvent, Extensible {
     @Override
     public boolean usesAddedFields() {
-      return !body.work().files().isEmpty();
+      return !body.work().files().isEmpty() || body.work().scheduling() != null;
     }
   }
 

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     it
  * @param timeLimit how long an attempt may run, measured since it started or its task recovered
  * @param files the input files, sorted by name
+ * @param scheduling null if no such option is set; {@link #options} is never null
  */
 public record Work(
     String operation,
@@ -31,7 +32,7 @@ public record Work(
     Requirements requirements,
     OnCutOff onCutOff,
     Duration timeLimit,
-    @Added List<TaskFile> files) {
+    @Added List<TaskFile> files, @Added @Nullable Scheduling scheduling) {
   /** The longest name of an operation, in characters. */
   public static final int MAX_OPERATION_LENGTH = 128;
 
@@ -58,14 +59,20 @@ public record Work(
           "time limit is %s, allowed is more than 0 and at most %s"
               .formatted(timeLimit, MAX_TIME_LIMIT));
     }
-    files = Objects.<List<TaskFile>>requireNonNullElse(files, List.of());
+    scheduling = Scheduling.NONE.equals(scheduling) ? null : scheduling;
+files = Objects.<List<TaskFile>>requireNonNullElse(files, List.of());
     if (!files.isEmpty()) {
       FileNames.check(files.stream().map(TaskFile::name).toList());
       files = files.stream().sorted(Comparator.comparing(TaskFile::name)).toList();
     }
   }
 
-  /** Work without input files. */
+  /** Work without scheduling options. */
+public Work(String operation, byte[] input, Requirements requirements, OnCutOff onCutOff, Duration timeLimit, List<TaskFile> files) {
+this(operation, input, requirements, onCutOff, timeLimit, files, null);
+}
+
+/** Work without input files. */
   public Work(
       String operation,
       byte[] input,
@@ -74,6 +81,19 @@ public record Work(
       Duration timeLimit) {
     this(operation, input, requirements, onCutOff, timeLimit, List.of());
   }
+
+/** Its scheduling options. */
+public Scheduling options() { return scheduling == null ? Scheduling.NONE : scheduling; }
+
+/** The same work with these scheduling options. */
+public Work with(Scheduling options) { return new Work(operation, input, requirements, onCutOff, timeLimit, files, options); }
+
+/** The same work with these input files. */
+public Work withFiles(List<TaskFile> inputs) { return new Work(operation, input, requirements, onCutOff, timeLimit, inputs, scheduling); }
+
+/** The same work with this input. */
+public Work withInput(byte[] bytes) { return new Work(operation, bytes, requirements, onCutOff, timeLimit, files, scheduling); }
+
 
   /**
    * What a node must have.
@@ -153,7 +173,7 @@ public record Work(
         && requirements.equals(that.requirements)
         && onCutOff.equals(that.onCutOff)
         && timeLimit.equals(that.timeLimit)
-        && files.equals(that.files);
+        && files.equals(that.files) && Objects.equals(scheduling, that.scheduling);
   }
 
   @Override

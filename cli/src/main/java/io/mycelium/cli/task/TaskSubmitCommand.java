@@ -40,6 +40,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
   @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
+@Mixin private final TaskOptions scheduling = new TaskOptions();
 
   @Option(names = "--id", description = "The task's id; a new one by default.")
   private @Nullable String id;
@@ -101,7 +102,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ApiClient client = fleet.client();
-    TaskSubmission task = files.upload(client, task());
+    TaskSubmission task = files.upload(client, scheduling.apply(task()));
     boolean waits = waiting.isWanted() || files.wantsOutputs();
     if (!task.options().containsKey("node") && !output.isForPrograms()) {
       fleet.nodeHint("run the task there").ifPresent(spec.commandLine().getErr()::println);

@@ -1,5 +1,8 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.task.Scheduling;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Work;
@@ -29,7 +32,7 @@ final class TaskBodies {
   private static final String TIME_LIMIT = "time-limit";
   private static final String ON_CUT_OFF = "on-cut-off";
   private static final Set<String> OPTIONS =
-      new TreeSet<>(Set.of(NODE, ZONE, NOT_ON, REQUIRES, MEMORY, TIME_LIMIT, ON_CUT_OFF));
+      Stream.concat(Stream.of(NODE, ZONE, NOT_ON, REQUIRES, MEMORY, TIME_LIMIT, ON_CUT_OFF), Scheduling.OPTIONS.stream()).collect(Collectors.toCollection(TreeSet::new));
 
   private TaskBodies() {}
 
@@ -76,7 +79,7 @@ final class TaskBodies {
         options.containsKey(TIME_LIMIT)
             ? duration(TIME_LIMIT, options.get(TIME_LIMIT))
             : DEFAULT_TIME_LIMIT,
-        task.files().stream().map(TaskBodies::file).toList());
+        task.files().stream().map(TaskBodies::file).toList(), Scheduling.parse(options));
   }
 
   private static TaskFile file(NamedFile file) {

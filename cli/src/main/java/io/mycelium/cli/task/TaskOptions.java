@@ -1,0 +1,87 @@
+package io.mycelium.cli.task;
+
+import org.jspecify.annotations.Nullable;
+import java.time.Clock;
+import java.time.Instant;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.Times;
+import io.mycelium.actors.capability.Labels;
+import java.util.List;
+import io.mycelium.fleet.api.TaskSubmission;
+import java.util.ArrayList;
+import io.mycelium.actors.task.Scheduling;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options of a new task that say when, where and how often it runs. */
+public final class TaskOptions {
+  private static final String TIMES =
+      "RFC 3339 (2027-01-01T03:00:00Z), a local time (2027-01-01T03:00, or 14:00 for today), or a duration from now (+2h)";
+
+  @Spec(Spec.Target.MIXEE)
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Option(names = "--retries", paramLabel = "N", description = "Repeats a failed operation up to N times, after 1 s, 2 s, 4 s and so on.")
+  private @Nullable String retries;
+
+  @Option(names = "--priority", paramLabel = "N", description = "From -100 to 100; among waiting tasks, higher ones start first (default: 0).")
+  private @Nullable String priority;
+
+  @Option(names = "--at", paramLabel = "TIME", description = "The earliest start: " + TIMES + ".")
+  private @Nullable String at;
+
+  @Option(names = "--after", paramLabel = "TASK", split = ",", description = "Tasks that must succeed first. Their output files become inputs; those of several tasks are named TASK/FILE.")
+  private List<String> after = new ArrayList<>();
+
+  @Option(names = "--cpus", paramLabel = "N", description = "The processors to reserve on the node, such as 2 or 0.5.")
+  private @Nullable String cpus;
+
+  @Option(names = "--where", paramLabel = "KEY=VALUE", split = ",", description = "Labels that the node must have; 'describe node' lists them.")
+  private List<String> where = new ArrayList<>();
+
+  /** The task with these options; refuses a wrong value without asking the fleet. */
+  public TaskSubmission apply(TaskSubmission task) {
+    return apply(task, Clock.systemDefaultZone());
+  }
+
+  TaskSubmission apply(TaskSubmission plain, Clock clock) {
+    try {
+      TaskSubmission task = set(plain, "retries", retries);
+      task = set(task, "priority", priority);
+      task = set(task, "cpus", cpus);
+      task = set(task, "at", at == null ? null : time(at, clock).toString());
+      task = set(task, "where", where.isEmpty() ? null : String.join(",", Labels.checked(where)));
+      for (String predecessor : after) {
+        task = task.after(new TaskId(predecessor));
+      }
+      var _ = Scheduling.parse(task.options());
+      return task;
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static TaskSubmission set(TaskSubmission task, String name, @Nullable String value) {
+    if (value != null && task.options().containsKey(name)) {
+      throw new IllegalArgumentException("give either --%s or --option %s=".formatted(name, name));
+    }
+    return value == null ? task : task.withOption(name, value);
+  }
+
+  private Instant time(String text, Clock clock) {
+    Instant now = Instant.ofEpochMilli(clock.millis());
+    Instant time;
+    try {
+      time = text.startsWith("+") ? now.plus(Times.duration(text.substring(1))) : Times.parse(text, now, clock.getZone());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("--at: " + String.valueOf(e.getMessage()).replace(Times.FORMS, TIMES), e);
+    }
+    if (time.isBefore(now)) {
+      spec.commandLine().getErr().printf("--at %s has passed, and causes no wait.%n", time).flush();
+    }
+    return time;
+  }
+}
