@@ -49,6 +49,7 @@ public final class RunCommand implements Callable<Integer> {
   @Mixin private final FleetOptions fleet = new FleetOptions();
   @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final FileOptions files = new FileOptions();
+  @Mixin private final TaskOptions scheduling = new TaskOptions();
 
   @Parameters(index = "0", paramLabel = "COMPONENT")
   private String component = "";
@@ -79,7 +80,7 @@ public final class RunCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ApiClient client = fleet.client();
-    TaskSubmission task = files.upload(client, task(client));
+    TaskSubmission task = files.upload(client, scheduling.apply(task(client)));
     JsonNode ended = new TaskWaiting(limit, spec).run(client, task, spec.commandLine().getErr());
     boolean succeeded = Names.fact(ended, "state").equals("succeeded");
     if (output.isForPrograms()) {
