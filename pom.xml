@@ -64,6 +64,7 @@
     <cassandra-driver.version>4.19.4</cassandra-driver.version>
     <chicory.version>1.7.5</chicory.version>
     <config.version>1.4.9</config.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <errorprone.version>2.52.0</errorprone.version>
     <felix.version>7.0.5</felix.version>
     <google-java-format.version>1.33.0</google-java-format.version>
@@ -212,6 +213,7 @@
       <dependency><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId><version>${chicory.version}</version></dependency>
       <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId><version>${chicory.version}</version></dependency>
       <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>${config.version}</version></dependency>
+      <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><version>${cron-utils.version}</version></dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

@@ -23,6 +23,7 @@
     <dependency><groupId>io.mycelium</groupId><artifactId>component-api</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>distribution</artifactId></dependency>
     <dependency><groupId>io.mycelium</groupId><artifactId>component-runtime</artifactId></dependency>
+    <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_2.13</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_2.13</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-sharding-typed_2.13</artifactId></dependency>

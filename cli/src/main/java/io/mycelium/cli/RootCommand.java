@@ -1,5 +1,7 @@
 package io.mycelium.cli;
 
+import io.mycelium.cli.task.ScheduleVerbsCommand;
+import io.mycelium.cli.task.JobVerbsCommand;
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.bundle.BundleCommand;
 import io.mycelium.cli.client.FleetOptions;
@@ -97,7 +99,7 @@ public final class RootCommand implements Callable<Integer> {
           PublishCommand.class,
           RunCommand.class,
           TaskCommand.class,
-          ResidentVerbsCommand.class,
+          JobVerbsCommand.class, ScheduleVerbsCommand.class, ResidentVerbsCommand.class,
           SecretCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,

@@ -112,7 +112,7 @@ final class CauseChain {
     if (!(state instanceof TaskState.Known task)) {
       throw Lookup.missing(ResourceKind.TASKS, id, time);
     }
-    addResident(task.order().task());
+    addResident(task.order().task()); jobs().addOrigin(task.order().task());
     ReplayPoint point = history.pointBefore(first.getFirst());
     for (InstanceId instance : instances) {
       InstanceTrail trail = new InstanceTrail(task.order().task());
@@ -137,7 +137,10 @@ final class CauseChain {
     return trail.summary(history, releases, time);
   }
 
-  /** Collects the last steps of a resident, and returns its state in a sentence. */
+  /** Collects the steps of jobs and schedules. */
+JobTrail jobs() { return new JobTrail(history, time, this::add, notes::add); }
+
+/** Collects the last steps of a resident, and returns its state in a sentence. */
   String ofResident(ResidentName name) {
     ResidentTrail trail = new ResidentTrail(name, null);
     ResidentState state = history.replay(Kind.RESIDENT, name.value(), time, trail);

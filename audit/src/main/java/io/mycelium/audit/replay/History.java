@@ -1,5 +1,11 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.schedule.ScheduleEvent;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.job.JobEvent;
+import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
@@ -69,7 +75,11 @@ final class History {
     static final Kind<ResidentEvent, ResidentState> RESIDENT =
         new Kind<>(prefixOf(ResidentActor.KEY), ResidentActor.EVENTS, ResidentState.EMPTY);
 
-    static String prefixOf(EntityTypeKey<?> key) {
+    static final Kind<JobEvent, JobState> JOB = new Kind<>(prefixOf(JobActor.KEY), JobActor.EVENTS, JobState.EMPTY);
+
+static final Kind<ScheduleEvent, ScheduleState> SCHEDULE = new Kind<>(prefixOf(ScheduleActor.KEY), ScheduleActor.EVENTS, ScheduleState.EMPTY);
+
+static String prefixOf(EntityTypeKey<?> key) {
       return key.name() + "|";
     }
   }

@@ -30,7 +30,7 @@ public final class Table {
 
   /** Lists of objects that are shown as a small table. */
   private static final Set<String> NESTED =
-      Set.of("tasks", "missing-capabilities", "inputs", "outputs", "logs");
+      Set.of("tasks", "missing-capabilities", "inputs", "outputs", "logs", "failures", "runs");
 
   private Table() {}
 

@@ -1,5 +1,6 @@
 package io.mycelium.cli.task;
 
+import java.util.Optional;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
@@ -43,7 +44,9 @@ final class FileOptions {
   @Option(names = "--overwrite", description = OVERWRITE)
   private boolean overwrite;
 
-  boolean wantsOutputs() {
+  Optional<OutputFolder> outputFolder() { return Optional.ofNullable(folder).map(root -> new OutputFolder(root, overwrite)); }
+
+boolean wantsOutputs() {
     return folder != null;
   }
 

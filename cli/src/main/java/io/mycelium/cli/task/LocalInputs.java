@@ -76,7 +76,7 @@ record LocalInputs(SortedMap<String, Path> files) {
     }
   }
 
-  private static RefusedException unreadable(Path path, @Nullable IOException cause) {
+  static RefusedException unreadable(Path path, @Nullable IOException cause) {
     String why =
         cause instanceof FileSystemLoopException loop
             ? "the link %s leads to a folder that holds it; remove the link"

@@ -89,7 +89,13 @@ public final class FleetClient {
     return new FileTransfers(api);
   }
 
-  /** Submits a task, and returns its present state. */
+  /** Runs one task for each of many items. */
+public JobClient jobs() { return new JobClient(api); }
+
+/** Runs tasks and jobs at the times of cron lines. */
+public ScheduleClient schedules() { return new ScheduleClient(api); }
+
+/** Submits a task, and returns its present state. */
   public Task submit(TaskSubmission task) {
     return post(task, Duration.ZERO);
   }
@@ -243,7 +249,7 @@ public final class FleetClient {
     return pages(ResourcesApi.all(kind).query(query));
   }
 
-  private Stream<Resource> pages(Call<Void, ListPage> first) {
+  Stream<Resource> pages(Call<Void, ListPage> first) {
     return Stream.iterate(
             Optional.of(api.send(first)),
             Optional::isPresent,
@@ -275,7 +281,7 @@ public final class FleetClient {
     }
   }
 
-  private static boolean mayPass(RefusedException refusal) {
+  static boolean mayPass(RefusedException refusal) {
     return refusal instanceof UndecidedException || refusal.getCause() instanceof ConnectException;
   }
 

@@ -57,7 +57,7 @@ final class EntityWiring {
   }
 
   /** Starts the shard regions. */
-  void start(
+  FleetEntities start(
       AgentPort agent,
       NodeIdentity identity,
       PublicKeySet root,
@@ -74,7 +74,7 @@ final class EntityWiring {
             reach,
             Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("fleet-views").factory()));
-    FleetEntities.start(
+    return FleetEntities.start(
         context.system(),
         new FleetEntities.Ports(
             agent,

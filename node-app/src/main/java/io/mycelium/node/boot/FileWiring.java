@@ -1,5 +1,7 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.node.api.actors.PlannedFiles;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.actors.agent.file.FileEndpoint;
 import io.mycelium.actors.agent.file.FileFetcher;
@@ -69,9 +71,11 @@ final class FileWiring implements AutoCloseable {
     this.downloads = new FileDownloads(folder, new SecureRandom(), System::nanoTime);
     this.uploads = new FileUploads(folder);
     this.files = new FleetFiles(peers, new FileFetcher(peers, downloads, sources));
-    this.keeper =
+    JournalReader journal = SystemStore.of(context.system()).reader();
+PlannedFiles planned = new PlannedFiles(context.entities(), journal);
+this.keeper =
         new FileKeeper(
-            files, uploads, limits, new OpenTaskFiles(SystemStore.of(context.system()).reader()));
+            files, uploads, limits, () -> new OpenTaskFiles(journal).get().flatMap(planned::and));
     folder.whenFull(keeper::makeRoom);
     this.gate = new FileEventGate(() -> reach.get().members().stream().anyMatch(this::isTooOld));
     this.attempts =
@@ -119,7 +123,7 @@ final class FileWiring implements AutoCloseable {
   }
 
   /** The fleet's files, for tasks and their logs. */
-  FileStore store() {
+  FleetFiles store() {
     return files;
   }
 

@@ -1,5 +1,15 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.ItemPageCommand;
+import io.mycelium.actors.schedule.SchedulePorts;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.JobCommand;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.schedule.ScheduleCommand;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPorts;
 import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.ClusterMembership;
@@ -119,12 +129,18 @@ final class FleetEntities {
   }
 
   /** Starts them; the node must be a member. */
-  static void start(ActorSystem<?> system, Ports ports) {
+  static FleetEntities start(ActorSystem<?> system, Ports ports) {
     FleetEntities started = new FleetEntities(system, ports);
     started.homeBound();
     started.spread();
-    started.residents();
-  }
+    started.residents(); return started; }
+
+/** Starts jobs and schedules, whose ports need the node's API. */
+void startJobs(JobPorts jobs, SchedulePorts schedules) {
+spread(ItemPageActor.KEY, context -> ItemPageActor.create(context.getEntityId(), ports.clock(), context.getShard()), new ItemPageCommand.Stop());
+spread(JobActor.KEY, context -> JobActor.create(new JobName(context.getEntityId()), jobs, context.getShard()), new JobCommand.Stop());
+spread(ScheduleActor.KEY, context -> ScheduleActor.create(new ScheduleName(context.getEntityId()), schedules, context.getShard()), new ScheduleCommand.Stop());
+}
 
   private void homeBound() {
     Drains drains = new Drains();

@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.node.api.actors.LiveJobs;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetReply;
@@ -77,7 +78,7 @@ final class LiveNode implements AutoCloseable {
     EntityWiring entities = new EntityWiring(context, journal, features.taskObserver());
     CapabilityWiring.start(
         context, features::confinement, features.ports().kubernetes().runtime()::capability);
-    entities.start(
+    FleetEntities regions = entities.start(
         features.agent(), identity, setup.root(), observations, features.files().store());
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
     RoleWiring.start(context, signer, setup.names());
@@ -98,6 +99,8 @@ final class LiveNode implements AutoCloseable {
             dashboard.start(journal, proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files().routes());
+LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
+routes.addAll(NamedNodeRoutes.over(JobWiring.start(context, regions, jobs), setup.names(), (_, _) -> Map.of()));
     routes.addAll(
         NamedNodeRoutes.over(
             remote.start(

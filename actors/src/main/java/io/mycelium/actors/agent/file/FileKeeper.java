@@ -59,7 +59,7 @@ public final class FileKeeper {
   /**
    * A keeper.
    *
-   * @param needed the files of all open tasks; empty while that is not known, and then no file
+   * @param needed the files of all open tasks, jobs and schedules; empty while that is not known, and then no file
    *     expires
    */
   public FileKeeper(

@@ -1,5 +1,7 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.fleet.FleetCommand;
@@ -79,6 +81,8 @@ final class ActorFleetQueries implements FleetQueries {
    * @param reach the cluster's members and their reachability
    * @param tasks all tasks
    * @param residents all residents
+   * @param jobs all jobs
+   * @param schedules all schedules
    * @param times when statements were appended to the release log
    * @param readiness whether this node takes requests
    * @param metrics this node's metrics
@@ -94,7 +98,7 @@ final class ActorFleetQueries implements FleetQueries {
       ComponentRegistry registry,
       ClusterReach reach,
       TaskBoard tasks,
-      ResidentOrders residents,
+      ResidentOrders residents, JobQueries jobs, ScheduleQueries schedules,
       StatementTimes times,
       Supplier<Readiness> readiness,
       Supplier<MetricSnapshots> metrics,
@@ -120,7 +124,7 @@ final class ActorFleetQueries implements FleetQueries {
           StatementView.statements(sources.registry().verified(), sources.times().current());
       case TASKS -> tasks(ListQuery.ALL).items();
       case RESIDENTS -> sources.residents().list();
-      case KEYS -> KeyView.keys(sources.registry().verified());
+      case JOBS -> sources.jobs().page(ListQuery.ALL).items(); case SCHEDULES -> sources.schedules().list(); case KEYS -> KeyView.keys(sources.registry().verified());
       case SWARMS -> sources.swarms().all().stream().map(SwarmView::of).toList();
       case UPDATES -> updates();
     };
@@ -129,7 +133,7 @@ final class ActorFleetQueries implements FleetQueries {
   @Override
   public ListPage page(ResourceKind kind, ListQuery query) {
     return switch (kind) {
-      case TASKS -> tasks(query);
+      case TASKS -> tasks(query); case JOBS -> sources.jobs().page(query);
       case INSTANCES -> instances(query);
       default -> FleetQueries.super.page(kind, query);
     };
@@ -173,7 +177,7 @@ final class ActorFleetQueries implements FleetQueries {
       case TASKS -> task(new TaskId(name));
       case INSTANCES -> instance(InstanceId.parse(name));
       case COMPONENTS -> named(kind, name).map(this::withSettings);
-      case RESIDENTS -> sources.residents().describe(new ResidentName(name));
+      case RESIDENTS -> sources.residents().describe(new ResidentName(name)); case JOBS -> sources.jobs().describe(new JobName(name)); case SCHEDULES -> sources.schedules().describe(new ScheduleName(name));
       case NODES ->
           named(kind, name).map(node -> CapabilityView.with(node, sources.spores().capabilities()));
       case RELEASES, STATEMENTS, KEYS, SWARMS, UPDATES -> named(kind, name);

@@ -118,7 +118,7 @@ public final class LiveFleet {
                 reach,
                 parts.tasks(),
                 residents,
-                new StatementTimes(parts.journal()),
+                new JobQueries(asking, parts.journal()), new ScheduleQueries(asking, parts.journal(), InstantSource.system()), new StatementTimes(parts.journal()),
                 parts.readiness(),
                 parts.metrics(),
                 parts.swarms(),

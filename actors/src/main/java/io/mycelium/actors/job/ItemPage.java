@@ -1,0 +1,31 @@
+package io.mycelium.actors.job;
+
+import io.mycelium.actors.task.Work;
+import io.mycelium.actors.task.NetworkTask;
+import java.util.stream.Stream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.instance.TaskFile;
+/** Consecutive items of jobs; the only event of an {@link ItemPageActor}. */
+@EventType(name = "job.item-page")
+public record ItemPage(List<Item> items) {
+  /** Copies the list. */
+  public ItemPage {
+    items = List.copyOf(items);
+  }
+
+  /**
+   * The difference between one task and the template of its job.
+   *
+   * @param input replaces the template's input, unless it is null
+   * @param files are added to the template's input files
+   */
+  public record Item(String name, byte @Nullable [] input, List<TaskFile> files) {
+    /** The body of the item's task; refuses input or files beyond the limits of a task. */
+    public NetworkTask task(NetworkTask template) {
+      Work work = template.work();
+      return template.with(work.withInput(input == null ? work.input() : input).withFiles(Stream.concat(work.files().stream(), files.stream()).toList()));
+    }
+  }
+}

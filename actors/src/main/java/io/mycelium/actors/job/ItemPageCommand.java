@@ -1,0 +1,13 @@
+package io.mycelium.actors.job;
+
+import io.mycelium.actors.event.Cause;
+import org.apache.pekko.actor.typed.ActorRef;
+import io.mycelium.actors.event.WireMessage;
+/** The commands of {@link ItemPageActor}. */
+public sealed interface ItemPageCommand extends WireMessage {
+  /** Stores the page, unless it is stored. */
+  record Store(ItemPage page, Cause cause, ActorRef<JobReply> replyTo) implements ItemPageCommand {}
+
+  /** Stops the entity. */
+  record Stop() implements ItemPageCommand {}
+}

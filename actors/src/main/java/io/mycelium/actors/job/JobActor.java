@@ -1,0 +1,142 @@
+package io.mycelium.actors.job;
+
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Decision;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import java.util.Optional;
+import io.mycelium.actors.event.AuditedEntity;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import io.mycelium.actors.event.EventCodec;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import java.util.concurrent.atomic.AtomicBoolean;
+/**
+ * The event-sourced entity of one job. {@link JobDecisions} decides the events, and {@link JobTasks}
+ * drives the open items. Items that end during one write share the next.
+ */
+public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState> {
+  /** The type; the entity id is the job's name. */
+  public static final EntityTypeKey<JobCommand> KEY = EntityTypeKey.create(JobCommand.class, "Job");
+
+  /** The codec of the stored events. */
+  public static final EventCodec<JobEvent> EVENTS = EventCodec.of(JobEvent.class);
+
+  static final EventCodec<JobState> STATES = EventCodec.of(JobState.class);
+
+  private final JobName name;
+  private final JobPorts ports;
+  private final JobTasks tasks;
+  private final ActorRef<JobCommand> self;
+  private final ActorRef<ClusterSharding.ShardCommand> shard;
+
+  /** Whether a {@code Wake} of the entity to itself is on its way; launches set it too. */
+  private final AtomicBoolean waking = new AtomicBoolean();
+
+  /** Whether the job was described since the last tick, which keeps an ended one in memory. */
+  private boolean watched;
+
+  private JobActor(JobName name, JobPorts ports, ActorContext<JobCommand> context, ActorRef<ClusterSharding.ShardCommand> shard) {
+    super(PersistenceId.of(KEY.name(), name.value()), EVENTS, ports.clock());
+    this.name = name;
+    this.ports = ports;
+    this.self = context.getSelf();
+    this.shard = shard;
+    this.tasks = new JobTasks(name, ports, context.messageAdapter(TaskReply.class, JobCommand.FromTask::new), this::wake);
+  }
+
+  /** The entity of a job; {@code shard} is asked to passivate it while it is not open. */
+  public static Behavior<JobCommand> create(JobName name, JobPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
+    return Behaviors.setup(context -> Behaviors.withTimers(timers -> new JobActor(name, ports, context, shard).repeating(timers, new JobCommand.Tick(), ports.tick())));
+  }
+
+  @Override
+  protected JobState empty() {
+    return JobState.EMPTY;
+  }
+
+  @Override
+  protected JobState after(JobState state, JobEvent event) {
+    return state.after(event);
+  }
+
+  @Override
+  protected Optional<EventCodec<JobState>> states() {
+    return Optional.of(STATES);
+  }
+
+  @Override
+  protected void recovered(JobState state) {
+    tasks.repeat(state);
+  }
+
+  @Override
+  protected Cause causeOf(JobCommand command) {
+    return switch (command) {
+      case JobCommand.Submit submit -> submit.by().cause("submit-job");
+      case JobCommand.Cancel cancel -> cancel.by().cause("cancel-job");
+      case JobCommand.Retry retry -> retry.by().cause("retry-job");
+      default -> Cause.of("core:job", "collect");
+    };
+  }
+
+  @Override
+  protected Decision<JobEvent, JobState> decide(JobState state, JobCommand command) {
+    return switch (command) {
+      case JobCommand.Submit(var plan, var by, var replyTo) -> answer(JobDecisions.submit(state, new JobEvent.Submitted(plan, by, ports.clock().instant())), replyTo);
+      case JobCommand.Cancel(var by, var replyTo) -> answer(JobDecisions.cancel(state, by), replyTo);
+      case JobCommand.Retry(var by, var replyTo) -> answer(JobDecisions.retry(state, by), replyTo);
+      case JobCommand.Describe(var replyTo) -> {
+        watched = true;
+        yield Decision.reply(replyTo::tell, described(state));
+      }
+      case JobCommand.FromTask(var reply) -> {
+        tasks.answered(state, reply);
+        yield Decision.none();
+      }
+      case JobCommand.Wake() -> collect(state);
+      case JobCommand.Tick() -> tick(state);
+      case JobCommand.Stop() -> {
+        if (state.isOpen()) {
+          // Sharding buffers this until the shard has moved, and so restarts the entity there.
+          ports.entities().tell(KEY, name.value(), new JobCommand.Wake());
+        }
+        yield Decision.stop();
+      }
+    };
+  }
+
+  private Decision<JobEvent, JobState> answer(JobDecisions.Verdict verdict, ActorRef<JobReply> replyTo) {
+    return verdict.refusal().isEmpty()
+        ? Decision.<JobEvent, JobState>persistAll(verdict.events()).thenRun(tasks::repeat).thenReply(replyTo::tell, this::described)
+        : Decision.reply(replyTo::tell, new JobReply.Refused("job %s %s".formatted(name, verdict.refusal())));
+  }
+
+  private Decision<JobEvent, JobState> tick(JobState state) {
+    if (!state.isOpen() && !watched) {
+      shard.tell(new ClusterSharding.Passivate<>(self));
+    }
+    watched = false;
+    tasks.repeat(state);
+    return collect(state);
+  }
+
+  private Decision<JobEvent, JobState> collect(JobState state) {
+    waking.set(false);
+    tasks.advance(state);
+    return Decision.<JobEvent, JobState>persistAll(JobDecisions.collect(state, tasks.known())).thenRun(tasks::advance);
+  }
+
+  private void wake() {
+    if (!waking.getAndSet(true)) {
+      self.tell(new JobCommand.Wake());
+    }
+  }
+
+  private JobReply described(JobState state) {
+    return state.submitted() == null ? new JobReply.Unknown() : new JobReply.Description(state, tasks.delay());
+  }
+}

@@ -1,0 +1,63 @@
+package io.mycelium.actors.job;
+
+import java.util.Map;
+import java.util.List;
+import java.util.ArrayList;
+/** The rules of {@link JobActor}, as pure functions. */
+final class JobDecisions {
+  private JobDecisions() {}
+
+  /** The events of a request, or why it is refused; {@code refusal} follows the job's name. */
+  record Verdict(List<JobEvent> events, String refusal) {
+    static Verdict of(JobEvent... events) {
+      return new Verdict(List.of(events), "");
+    }
+
+    static Verdict refused(String why) {
+      return new Verdict(List.of(), why);
+    }
+  }
+
+  static Verdict submit(JobState state, JobEvent.Submitted request) {
+    if (state.submitted() == null) {
+      return Verdict.of(request);
+    }
+    return state.plan().equals(request.plan()) ? Verdict.of() : Verdict.refused("exists with other items or options; choose another name");
+  }
+
+  static Verdict cancel(JobState state, Submitter by) {
+    if (state.submitted() == null || state.cancelledBy() != null) {
+      return Verdict.of();
+    }
+    return state.isOpen() ? Verdict.of(new JobEvent.CancelRequested(by)) : Verdict.refused("has ended, so there is nothing to cancel");
+  }
+
+  static Verdict retry(JobState state, Submitter by) {
+    if (state.submitted() == null || by.equals(state.retriedBy())) {
+      return Verdict.of();
+    }
+    if (state.isOpen()) {
+      return Verdict.refused("has not ended; wait for its end, or cancel it first");
+    }
+    return state.status() == JobState.Status.SUCCEEDED ? Verdict.refused("has succeeded, so there is nothing to retry") : Verdict.of(new JobEvent.Retried(by));
+  }
+
+  /** Records the ends that are known of open items, and the job's end with the last. */
+  static List<JobEvent> collect(JobState state, Map<Integer, Launch> known) {
+    List<Integer> succeeded = new ArrayList<>();
+    List<JobEvent.Failure> failed = new ArrayList<>();
+    for (int item : state.items().open()) {
+      Launch launch = known.getOrDefault(item, Launch.OPEN);
+      switch (launch.status()) {
+        case SUCCEEDED -> succeeded.add(item);
+        case FAILED -> failed.add(new JobEvent.Failure(item, launch.reason()));
+        case OPEN, DELAYED -> {}
+      }
+    }
+    if (succeeded.isEmpty() && failed.isEmpty()) {
+      return List.of();
+    }
+    JobEvent ended = new JobEvent.ItemsEnded(succeeded, failed);
+    return state.after(ended).isOpen() ? List.of(ended) : List.of(ended, new JobEvent.Ended());
+  }
+}

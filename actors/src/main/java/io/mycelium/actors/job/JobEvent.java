@@ -1,0 +1,31 @@
+package io.mycelium.actors.job;
+
+import io.mycelium.actors.event.Openness;
+import java.util.List;
+import io.mycelium.actors.event.EventType;
+import java.time.Instant;
+/** The events of {@link JobActor}. */
+public sealed interface JobEvent {
+  /** The job exists, and its first items are open. */
+  @EventType(name = "job.submitted", openness = Openness.OPENED)
+  record Submitted(JobPlan plan, Submitter by, Instant time) implements JobEvent {}
+
+  /** Open items have ended, and the next ones take their places. */
+  @EventType(name = "job.items-ended")
+  record ItemsEnded(List<Integer> succeeded, List<Failure> failed) implements JobEvent {}
+
+  /** No further item starts, and the open ones are cancelled. */
+  @EventType(name = "job.cancel-requested")
+  record CancelRequested(Submitter by) implements JobEvent {}
+
+  /** The last open item has ended. */
+  @EventType(name = "job.ended", openness = Openness.CLOSED)
+  record Ended() implements JobEvent {}
+
+  /** The items that have not succeeded run again. */
+  @EventType(name = "job.retried", openness = Openness.OPENED)
+  record Retried(Submitter by) implements JobEvent {}
+
+  /** Why an item has not succeeded. */
+  record Failure(int item, String reason) {}
+}

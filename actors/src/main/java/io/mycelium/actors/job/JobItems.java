@@ -1,0 +1,78 @@
+package io.mycelium.actors.job;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.ArrayList;
+/**
+ * The progress of a job through its items, with at most one bit for each.
+ *
+ * @param reached the items below this one have been opened at some time
+ * @param next where the search for the next item continues; below {@code reached} after a retry
+ * @param open the items that are submitted or about to be
+ * @param failedBits a {@link BitSet} of the items that have failed and were not opened again
+ */
+public record JobItems(int reached, int next, List<Integer> open, byte[] failedBits) {
+  static final JobItems NONE = new JobItems(0, 0, List.of(), new byte[0]);
+
+  /** Copies the list. */
+  public JobItems {
+    open = List.copyOf(open);
+  }
+
+  /** The number of items that have succeeded. */
+  public int succeeded() {
+    return reached - open.size() - failed().cardinality();
+  }
+
+  BitSet failed() {
+    return BitSet.valueOf(failedBits);
+  }
+
+  boolean hasFailed(int item) {
+    return item / Byte.SIZE < failedBits.length && (failedBits[item / Byte.SIZE] & (1 << (item % Byte.SIZE))) != 0;
+  }
+
+  /** Opens items until the plan allows no more. */
+  JobItems filled(JobPlan plan) {
+    BitSet failed = failed();
+    List<Integer> opened = new ArrayList<>(open);
+    int total = plan.items();
+    int from = next;
+    while (opened.size() < plan.parallel()) {
+      int again = failed.nextSetBit(from);
+      int item = again >= 0 ? again : Math.max(from, reached);
+      if (item >= total) {
+        break;
+      }
+      failed.clear(item);
+      opened.add(item);
+      from = item + 1;
+    }
+    return new JobItems(Math.max(from, reached), from, opened, failed.toByteArray());
+  }
+
+  JobItems without(JobEvent.ItemsEnded ended) {
+    BitSet failed = failed();
+    ended.failed().forEach(failure -> failed.set(failure.item()));
+    Set<Integer> succeeded = Set.copyOf(ended.succeeded());
+    List<Integer> rest = open.stream().filter(item -> !failed.get(item) && !succeeded.contains(item)).toList();
+    return new JobItems(reached, next, rest, failed.toByteArray());
+  }
+
+  JobItems rewound() {
+    return new JobItems(reached, 0, open, failedBits);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof JobItems that && reached == that.reached && next == that.next && open.equals(that.open) && Arrays.equals(failedBits, that.failedBits);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(reached, next, open);
+  }
+}

@@ -1,0 +1,35 @@
+package io.mycelium.actors.job;
+
+import java.util.regex.Matcher;
+import java.util.Optional;
+import io.mycelium.api.TaskId;
+import java.util.regex.Pattern;
+/** The name of a job, and the ids of its tasks. Items count from 0, and their tasks from 1. */
+public record JobName(String value) {
+  private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
+  private static final Pattern VALID = Pattern.compile(NAME);
+  private static final Pattern TASK = Pattern.compile("job\\.(" + NAME + ")\\.[0-9]{1,7}");
+
+  /** Refuses a malformed name. */
+  public JobName {
+    if (!VALID.matcher(value).matches()) {
+      throw new IllegalArgumentException("job name '%s' is not 1 to 100 letters, digits, '.', '_' and '-', like books-2027".formatted(value));
+    }
+  }
+
+  /** The job that a task's id names, if it has the form of a job's task. */
+  public static Optional<JobName> ofTask(TaskId task) {
+    Matcher id = TASK.matcher(task.value());
+    return id.matches() ? Optional.of(new JobName(id.group(1))) : Optional.empty();
+  }
+
+  /** The task of an item. */
+  public TaskId task(int item) {
+    return new TaskId("job." + value + "." + (item + 1));
+  }
+
+  @Override
+  public String toString() {
+    return value;
+  }
+}

@@ -1,0 +1,21 @@
+package io.mycelium.actors.job;
+
+import java.util.function.Function;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.time.InstantSource;
+import io.mycelium.actors.event.Entities;
+/**
+ * The ports of jobs to their node.
+ *
+ * @param launchers makes the launcher of one entity
+ * @param tick how often an open job repeats its requests
+ */
+public record JobPorts(Entities entities, Function<JobName, Launcher> launchers, InstantSource clock, Duration tick) {
+  /** Admits and submits the tasks of one job. */
+  @FunctionalInterface
+  public interface Launcher {
+    /** Submits an item's task, or retries it once for the job's latest retry. May be repeated. */
+    CompletableFuture<Launch> launch(JobState job, int item);
+  }
+}

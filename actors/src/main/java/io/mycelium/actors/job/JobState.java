@@ -1,0 +1,109 @@
+package io.mycelium.actors.job;
+
+import java.util.stream.Stream;
+import java.util.Locale;
+import io.mycelium.actors.event.EventType;
+import java.util.Collections;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import io.mycelium.actors.event.Folding;
+/**
+ * The state of {@link JobActor}.
+ *
+ * @param submitted null while there is no such job
+ * @param retriedBy the latest retry; null before the first
+ * @param cancelledBy null unless the job was cancelled since its submission or latest retry
+ * @param failures the first failures since then
+ */
+@EventType(name = "job.state")
+public record JobState(JobEvent.@Nullable Submitted submitted, @Nullable Submitter retriedBy, @Nullable Submitter cancelledBy, JobItems items, List<JobEvent.Failure> failures) implements Folding<JobEvent, JobState> {
+  /** Before the first event. */
+  public static final JobState EMPTY = new JobState(null, null, null, JobItems.NONE, List.of());
+
+  private static final int MAX_FAILURES = 10;
+
+  /** The status of a job or of one item. */
+  public enum Status {
+    /** The item's turn has not come. */
+    WAITING,
+    /** The item's task is open, or the job has such items. */
+    RUNNING,
+    /** The job waits for its cancelled tasks to end. */
+    CANCELLING,
+    /** The item has succeeded, or every item of the job. */
+    SUCCEEDED,
+    /** The item's task was refused, failed or was cancelled; the job has ended with such items. */
+    FAILED,
+    /** The job was stopped on request. */
+    CANCELLED;
+
+    /** The name that users see. */
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @Override
+  public JobState after(JobEvent event) {
+    return switch (event) {
+      case JobEvent.Submitted first -> new JobState(first, null, null, items.filled(first.plan()), failures);
+      case JobEvent.ItemsEnded ended -> {
+        JobItems rest = items.without(ended);
+        yield new JobState(submitted, retriedBy, cancelledBy, cancelledBy == null ? rest.filled(plan()) : rest,
+            Stream.concat(failures.stream(), ended.failed().stream()).limit(MAX_FAILURES).toList());
+      }
+      case JobEvent.CancelRequested(var by) -> new JobState(submitted, retriedBy, by, items, failures);
+      case JobEvent.Ended() -> this;
+      case JobEvent.Retried(var by) -> new JobState(submitted, by, null, items.rewound().filled(plan()), List.of());
+    };
+  }
+
+  /** The plan of a job that exists. */
+  public JobPlan plan() {
+    return Objects.requireNonNull(submitted).plan();
+  }
+
+  /** The principal of the tasks that start now. */
+  public Submitter submitter() {
+    return retriedBy == null ? Objects.requireNonNull(submitted).by() : retriedBy;
+  }
+
+  /** Whether the job exists and has not ended. */
+  public boolean isOpen() {
+    return !items.open().isEmpty();
+  }
+
+  /** The status of a job that exists. */
+  public Status status() {
+    if (isOpen()) {
+      return cancelledBy == null ? Status.RUNNING : Status.CANCELLING;
+    }
+    if (items.succeeded() == plan().items()) {
+      return Status.SUCCEEDED;
+    }
+    return cancelledBy == null ? Status.FAILED : Status.CANCELLED;
+  }
+
+  /** The status of an item. */
+  public Status statusOf(int item) {
+    if (items.hasFailed(item)) {
+      return item < items.next() ? Status.FAILED : Status.WAITING;
+    }
+    if (item >= items.reached()) {
+      return Status.WAITING;
+    }
+    // Items are opened in ascending order.
+    return Collections.binarySearch(items.open(), item) >= 0 ? Status.RUNNING : Status.SUCCEEDED;
+  }
+
+  /** The number of items that have failed since the submission or the latest retry. */
+  public int failed() {
+    return items.failed().get(0, items.next()).cardinality();
+  }
+
+  /** The counts of a job that exists, in words. */
+  public String tally() {
+    return "%d of %d items succeeded, %d failed".formatted(items.succeeded(), plan().items(), failed());
+  }
+}

@@ -1,0 +1,122 @@
+package io.mycelium.actors.job;
+
+import java.util.HashMap;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.event.Entities;
+import java.util.Map;
+import io.mycelium.actors.task.TaskCommand;
+import org.apache.pekko.actor.typed.ActorRef;
+import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import java.util.Comparator;
+import io.mycelium.api.TaskId;
+import java.util.Collections;
+import io.mycelium.actors.task.TaskActor;
+/** Launches, follows and cancels the tasks of a job's open items. Only the entity calls it. */
+final class JobTasks {
+  /** The most launches under way, so that a wide job sends no burst to the journal. */
+  private static final int MAX_LAUNCHING = 64;
+
+  private final JobName name;
+  private final Entities entities;
+  private final JobPorts.Launcher launcher;
+  private final ActorRef<TaskReply> replyTo;
+  private final Runnable wake;
+  private final Map<Integer, CompletableFuture<Launch>> launching = new HashMap<>();
+  private final Map<Integer, Launch> known = new HashMap<>();
+  private final Map<TaskId, Integer> followed = new HashMap<>();
+  private String delay = "";
+
+  JobTasks(JobName name, JobPorts ports, ActorRef<TaskReply> replyTo, Runnable wake) {
+    this.name = name;
+    this.entities = ports.entities();
+    this.launcher = ports.launchers().apply(name);
+    this.replyTo = replyTo;
+    this.wake = wake;
+  }
+
+  Map<Integer, Launch> known() {
+    return Collections.unmodifiableMap(known);
+  }
+
+  /** Why an open item does not run; empty if no reason is known. */
+  String delay() {
+    return known.values().stream().filter(JobTasks::isDelayed).map(Launch::reason).findFirst().orElse(delay);
+  }
+
+  /** Forgets the items whose ends are stored, and takes the next step for each open one. */
+  void advance(JobState state) {
+    known.keySet().retainAll(Set.copyOf(state.items().open()));
+    for (int item : state.items().open()) {
+      CompletableFuture<Launch> launch = launching.get(item);
+      if (launch == null && !known.containsKey(item)) {
+        launch(state, item);
+      } else if (launch != null && launch.isDone()) {
+        launching.keySet().remove(item);
+        launched(state, item, launch.join());
+      }
+    }
+  }
+
+  private void launch(JobState state, int item) {
+    if (state.cancelledBy() != null) {
+      // The task may have been submitted before a recovery.
+      launched(state, item, Launch.OPEN);
+    } else if (launching.size() < MAX_LAUNCHING) {
+      CompletableFuture<Launch> launch = launcher.launch(state, item).exceptionally(e -> Launch.delayed(e.toString()));
+      launching.put(item, launch);
+      var _ = launch.thenRun(wake);
+    }
+  }
+
+  private void launched(JobState state, int item, Launch launch) {
+    known.put(item, launch);
+    if (launch.status() == Launch.Status.OPEN) {
+      followed.put(name.task(item), item);
+      follow(state, name.task(item));
+    }
+  }
+
+  /** Repeats delayed launches and the requests to tasks, which forget them when they move. */
+  void repeat(JobState state) {
+    known.values().removeIf(JobTasks::isDelayed);
+    followed.keySet().forEach(task -> follow(state, task));
+    followed.values().stream().min(Comparator.naturalOrder()).ifPresent(oldest -> tell(name.task(oldest), new TaskCommand.Describe(replyTo)));
+    advance(state);
+  }
+
+  private void follow(JobState state, TaskId task) {
+    Submitter canceller = state.cancelledBy();
+    if (canceller != null) {
+      tell(task, new TaskCommand.Cancel(canceller.cause("cancel-job"), replyTo));
+    }
+    tell(task, new TaskCommand.AwaitEnd(replyTo));
+  }
+
+  void answered(JobState state, TaskReply reply) {
+    switch (reply) {
+      case TaskReply.Description task -> {
+        delay = task.phase() == TaskReply.Phase.SUBMITTED ? "task %s: %s".formatted(task.task(), task.detail()) : "";
+        settle(task.task(), Launch.of(task));
+      }
+      case TaskReply.Unknown(var task) -> settle(task, state.cancelledBy() == null ? Launch.delayed("task %s is submitted again".formatted(task)) : Launch.failed("cancelled before it started"));
+      case TaskReply.Accepted _, TaskReply.Refused _ -> {}
+    }
+  }
+
+  private void settle(TaskId task, Launch launch) {
+    Integer item = launch.status() == Launch.Status.OPEN ? null : followed.remove(task);
+    if (item != null) {
+      known.put(item, launch);
+      wake.run();
+    }
+  }
+
+  private static boolean isDelayed(Launch launch) {
+    return launch.status() == Launch.Status.DELAYED;
+  }
+
+  private void tell(TaskId task, TaskCommand command) {
+    entities.tell(TaskActor.KEY, task.value(), command);
+  }
+}

@@ -1,0 +1,54 @@
+package io.mycelium.actors.job;
+
+import io.mycelium.actors.task.TaskReply;
+/** The result of an attempt to submit an item of a job or a run of a schedule. */
+public record Launch(Status status, String reason) {
+  /** The work is submitted. */
+  public static final Launch OPEN = new Launch(Status.OPEN, "");
+
+  /** The longest reason, so that the failures of all open items fit into one event. */
+  private static final int MAX_REASON_LENGTH = 240;
+
+  /** How far the work is. */
+  public enum Status {
+    /** The fleet can't take the work now, or has not answered; the attempt is repeated. */
+    DELAYED,
+    /** The work is submitted, and no end is known. */
+    OPEN,
+    /** The work has succeeded. */
+    SUCCEEDED,
+    /** The work was refused, has failed or was cancelled. */
+    FAILED
+  }
+
+  /** Keeps the beginning of the reason's first line. */
+  public Launch {
+    int[] kept = reason.lines().findFirst().orElse("").codePoints().limit(MAX_REASON_LENGTH).toArray();
+    reason = new String(kept, 0, kept.length);
+  }
+
+  /** The work is tried again later. */
+  public static Launch delayed(String reason) {
+    return new Launch(Status.DELAYED, reason);
+  }
+
+  /** The work has ended without success. */
+  public static Launch failed(String reason) {
+    return new Launch(Status.FAILED, reason);
+  }
+
+  /** The status of a submitted task. */
+  public static Launch of(TaskReply.Description task) {
+    return switch (task.phase()) {
+      case SUBMITTED, PLACED, PREPARING, RUNNING, CANCELLING -> OPEN;
+      case SUCCEEDED -> new Launch(Status.SUCCEEDED, "");
+      case FAILED -> failed(task.detail());
+      case CANCELLED -> failed("its task was cancelled");
+    };
+  }
+
+  /** Whether the work has succeeded or failed. */
+  public boolean hasEnded() {
+    return status == Status.SUCCEEDED || status == Status.FAILED;
+  }
+}

@@ -1,0 +1,15 @@
+package io.mycelium.actors.schedule;
+
+import java.util.concurrent.CompletableFuture;
+import java.time.InstantSource;
+import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.event.Entities;
+import java.util.function.BiFunction;
+/**
+ * The ports of schedules to their node.
+ *
+ * @param launcher submits a run of a schedule unless it exists, and tells its status
+ * @param clock stamps events, and never goes back
+ * @param wallClock decides which runs are due
+ */
+public record SchedulePorts(Entities entities, BiFunction<ScheduleState, String, CompletableFuture<Launch>> launcher, InstantSource clock, InstantSource wallClock) {}

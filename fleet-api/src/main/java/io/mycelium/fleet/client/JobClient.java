@@ -1,0 +1,110 @@
+package io.mycelium.fleet.client;
+
+import java.util.UUID;
+import java.time.Duration;
+import io.mycelium.fleet.routes.JobsApi.JobItemPage;
+import java.util.stream.Stream;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.JobsApi;
+import io.mycelium.fleet.routes.JobsApi.JobBody;
+import java.util.ArrayList;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
+import io.mycelium.fleet.routes.JobsApi.JobFacts;
+import java.util.List;
+import io.mycelium.fleet.routes.ResourcesApi;
+import java.util.Iterator;
+import static java.nio.charset.StandardCharsets.UTF_8;
+/** Submits and follows jobs. Calls block, and fail as those of {@link FleetClient} do. */
+public final class JobClient {
+  private static final Duration POLL_EVERY = Duration.ofMillis(200);
+  private static final int PAGE_BYTES = JobsApi.MAX_BYTES / 2;
+
+  private final ApiClient api;
+
+  /** A client that sends its requests through this one. */
+  public JobClient(ApiClient api) {
+    this.api = api;
+  }
+
+  /** Submits a job of any size. Repeating the call continues the same job. */
+  public JobFacts submit(String name, TaskTemplate task, int parallel, Stream<JobItem> items) {
+    return submit(new JobBody(name, task, parallel, List.of(), store(items)));
+  }
+
+  /** Submits a job with one request. */
+  public JobFacts submit(JobBody job) {
+    return api.send(JobsApi.SUBMIT_JOB.at().body(job)).as(JobFacts.class);
+  }
+
+  /** Stores items page by page, and returns the digests for a job or a schedule. */
+  public List<String> store(Stream<JobItem> items) {
+    List<String> digests = new ArrayList<>();
+    List<JobItem> page = new ArrayList<>();
+    int pageBytes = 0;
+    for (Iterator<JobItem> rest = items.iterator(); rest.hasNext(); ) {
+      JobItem item = rest.next();
+      int bytes = Json.write(item).getBytes(UTF_8).length;
+      if (page.size() == JobsApi.MAX_PAGE_ITEMS || (pageBytes > 0 && pageBytes + bytes > PAGE_BYTES)) {
+        digests.add(storePage(page));
+        page.clear();
+        pageBytes = 0;
+      }
+      page.add(item);
+      pageBytes += bytes;
+    }
+    digests.add(storePage(page));
+    return digests;
+  }
+
+  private String storePage(List<JobItem> items) {
+    return api.send(JobsApi.STORE_ITEMS.at().body(new JobItemPage(items))).name();
+  }
+
+  /** The job's progress. */
+  public JobFacts status(String job) {
+    return api.send(ResourcesApi.one(ResourceKind.JOBS, job)).as(JobFacts.class);
+  }
+
+  /** Waits for a job's end, also through failures of nodes. The job goes on after the limit. */
+  public JobFacts await(String job, Duration limit) {
+    long end = System.nanoTime() + limit.toNanos();
+    while (true) {
+      try {
+        JobFacts now = status(job);
+        if (now.hasEnded() || System.nanoTime() - end >= 0) {
+          return now;
+        }
+      } catch (RefusedException e) {
+        if (!isPassing(e) || System.nanoTime() - end >= 0) {
+          throw e;
+        }
+      }
+      Polling.pause(POLL_EVERY);
+    }
+  }
+
+  /** Whether a request for a job's status may succeed when it is repeated. */
+  public static boolean isPassing(RefusedException failure) {
+    return (FleetClient.mayPass(failure) || ApiError.OVERLOADED.caused(failure)) && !Thread.currentThread().isInterrupted();
+  }
+
+  /** The items in a state, or all for an empty one. Pages are fetched as the stream is read. */
+  public Stream<JobItemFacts> items(String job, String state) {
+    return new FleetClient(api).pages(JobsApi.LIST_ITEMS.at(job).query("state", state)).map(item -> item.as(JobItemFacts.class));
+  }
+
+  /** Cancels the open tasks, and starts no others. */
+  public JobFacts cancel(String job) {
+    return api.send(JobsApi.CANCEL_JOB.at(job)).as(JobFacts.class);
+  }
+
+  /** Runs the items of an ended job that have not succeeded. */
+  public JobFacts retry(String job) {
+    return api.send(JobsApi.RETRY_JOB.at(job).query("id", UUID.randomUUID())).as(JobFacts.class);
+  }
+}

@@ -1,0 +1,40 @@
+package io.mycelium.node.api.actors;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.persistence.JournalReader;
+import java.util.function.Function;
+import java.util.List;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+/** Reads from the journal which entities of one type exist, without starting them. Blocks. */
+record EntityNames(JournalReader journal, EntityTypeKey<?> key) {
+  private static final int PAGE = 1_000;
+
+  boolean has(String name) {
+    return first(name).isPresent();
+  }
+
+  /** An entity's first event. */
+  Optional<Envelope> first(String name) {
+    return EntityClient.reading(() -> journal.envelopes(prefix() + name, 1, 1, 1)).stream().findFirst();
+  }
+
+  List<String> open() {
+    return names(after -> journal.openIds(prefix(), after, PAGE));
+  }
+
+  List<String> all() {
+    return names(after -> journal.persistenceIds(prefix(), after, PAGE));
+  }
+
+  private List<String> names(Function<String, List<String>> pageAfter) {
+    return EntityClient.reading(() -> Stream.iterate(pageAfter.apply(prefix()), page -> !page.isEmpty(), page -> page.size() < PAGE ? List.of() : pageAfter.apply(page.getLast()))
+        .flatMap(List::stream).map(id -> id.substring(prefix().length())).sorted().toList());
+  }
+
+  private String prefix() {
+    return key.name() + PersistenceId.DefaultSeparator();
+  }
+}

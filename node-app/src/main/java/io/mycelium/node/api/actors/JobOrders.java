@@ -1,0 +1,79 @@
+package io.mycelium.node.api.actors;
+
+import java.util.Optional;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.fleet.api.ListPage;
+import org.apache.pekko.actor.typed.ActorRef;
+import io.mycelium.node.api.JobControl;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.actors.job.JobState;
+import io.mycelium.fleet.routes.JobsApi.JobBody;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.fleet.api.ApiError;
+import java.util.function.Function;
+import io.mycelium.fleet.api.ApiException;
+import java.util.List;
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.job.JobCommand;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.fleet.routes.JobsApi.JobPageFacts;
+import io.mycelium.actors.job.JobReply;
+/** Admits the requests for jobs, and sends them to the entities. */
+record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implements JobControl {
+  private static final int MAX_OPEN_JOBS = 1_000;
+
+  @Override
+  public Resource store(List<JobItem> items, Submitter by) {
+    String digest = plans.store(items, by).hex();
+    return Resource.of(digest, new JobPageFacts(digest, items.size()));
+  }
+
+  @Override
+  public Resource submit(JobBody job, Submitter by) {
+    JobName name = new JobName(job.name());
+    if (ScheduleName.ofRun(name.value()).isPresent()) {
+      throw new IllegalArgumentException("job name '%s' has the form of a schedule's run; choose another name".formatted(name));
+    }
+    if (job.items().isEmpty() && job.pages().isEmpty()) {
+      throw new IllegalArgumentException("the job has no items; give 'items' or 'pages'");
+    }
+    JobPlan asked = plans.plan(job, by);
+    Optional<JobReply.Description> same = jobs.find(name).filter(known -> known.state().plan().equals(asked));
+    if (same.isPresent()) {
+      return jobs.shown(name, same.get());
+    }
+    if (jobs.names().open().size() >= MAX_OPEN_JOBS) {
+      throw new ApiException(ApiError.OVERLOADED, "the fleet has %d open jobs, which is the limit; wait for one, or cancel one".formatted(MAX_OPEN_JOBS));
+    }
+    JobPlan plan = admission.admit(name.task(0), asked, by, _ -> true);
+    return order(name, replyTo -> new JobCommand.Submit(plan, by, replyTo));
+  }
+
+  @Override
+  public Resource cancel(JobName name, Submitter by) {
+    var _ = jobs.require(name);
+    return order(name, replyTo -> new JobCommand.Cancel(by, replyTo));
+  }
+
+  @Override
+  public Resource retry(JobName name, Submitter by) {
+    JobState job = jobs.require(name);
+    var _ = admission.admit(name.task(0), job.plan(), by, item -> job.statusOf(item) != JobState.Status.SUCCEEDED);
+    return order(name, replyTo -> new JobCommand.Retry(by, replyTo));
+  }
+
+  @Override
+  public ListPage items(JobName name, String state, long from) {
+    return jobs.items(name, state, from);
+  }
+
+  private Resource order(JobName name, Function<ActorRef<JobReply>, JobCommand> command) {
+    return switch (jobs.asking().order(JobActor.KEY, name.value(), command)) {
+      case JobReply.Description job -> jobs.shown(name, job);
+      case JobReply.Refused(String text) -> throw new ApiException(ApiError.CONFLICT, text);
+      case JobReply.Unknown _, JobReply.PageStored _ -> throw new IllegalStateException("job %s exists, but did not describe itself".formatted(name));
+    };
+  }
+}
