@@ -100,7 +100,7 @@ public final class History {
           }
         }
       }
-      case "task.attempt-lost" -> {
+      case "task.attempt-lost", "task.attempt-failed" -> {
         requireCurrent(event, task);
         task.open = false;
       }

@@ -62,6 +62,7 @@ final class StateChecks {
     } else if (event.type().equals("task.placed")) {
       attempts.put(event.entity(), event.entity() + "/" + event.number("attempt"));
     } else if (event.type().equals("task.attempt-lost")
+        || event.type().equals("task.attempt-failed")
         || LogChecks.OUTCOMES.contains(event.type())) {
       attempts.remove(event.entity());
     }

@@ -9,6 +9,17 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The capabilities that each node has last reported. Thread-safe. */
 public final class CapabilityBoard {
   private final Map<NodeId, List<Capability>> reported = new ConcurrentHashMap<>();
+  private final Map<NodeId, NodeOffer> offers = new ConcurrentHashMap<>();
+
+  /** Replaces the labels and processors of a node. */
+  public void putOffer(NodeId node, NodeOffer offer) {
+    offers.put(node, offer);
+  }
+
+  /** The labels and processors of a node; empty until it has reported them. */
+  public Optional<NodeOffer> offerOf(NodeId node) {
+    return Optional.ofNullable(offers.get(node));
+  }
 
   /** Replaces the capabilities of a node. */
   public void put(NodeId node, List<Capability> capabilities) {

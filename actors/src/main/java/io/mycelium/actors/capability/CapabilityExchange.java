@@ -1,6 +1,7 @@
 package io.mycelium.actors.capability;
 
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.util.HashSet;
@@ -10,20 +11,29 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.jspecify.annotations.Nullable;
 
 /** One actor on each node, which tells the others its capabilities and collects theirs. */
 public final class CapabilityExchange {
   private static final ServiceKey<Message> KEY = ServiceKey.create(Message.class, "capabilities");
+
+  /** Changes of the claimed processors within this time share one report. */
+  private static final Duration CLAIMS_DELAY = Duration.ofMillis(200);
 
   /** What exchanges send to each other. */
   public sealed interface Message extends WireMessage {
     /** Asks for a {@link Report}. */
     record Ask(ActorRef<Message> replyTo) implements Message {}
 
-    /** The capabilities of the sender's node. */
-    record Report(NodeId node, List<Capability> capabilities, ActorRef<Message> from)
+    /** The capabilities of the sender's node; a node of version 0.1.0 sends no offer. */
+    record Report(
+        NodeId node,
+        List<Capability> capabilities,
+        ActorRef<Message> from,
+        @Nullable NodeOffer offer)
         implements Message {}
   }
 
@@ -31,8 +41,13 @@ public final class CapabilityExchange {
 
   private record Tick() {}
 
+  private record ClaimsChanged() {}
+
+  private record ReportDue() {}
+
   private final ActorRef<Message> self;
-  private final Supplier<List<Capability>> probed;
+  private final Supplier<Message.Report> current;
+  private final TimerScheduler<Object> timers;
   private final CapabilityBoard board;
   private final Set<ActorRef<Message>> heard = new HashSet<>();
   private List<ActorRef<Message>> exchanges = List.of();
@@ -40,15 +55,13 @@ public final class CapabilityExchange {
   private int turn;
 
   private CapabilityExchange(
-      NodeId node,
-      Supplier<List<Capability>> probed,
-      CapabilityBoard board,
-      ActorRef<Message> self) {
-    this.self = self;
-    this.probed = probed;
+      Supplier<Message.Report> current, CapabilityBoard board, TimerScheduler<Object> timers) {
+    this.current = current;
     this.board = board;
-    this.own = new Message.Report(node, probed.get(), self);
-    board.put(node, own.capabilities());
+    this.timers = timers;
+    this.own = current.get();
+    this.self = own.from();
+    note(own);
   }
 
   /**
@@ -58,7 +71,11 @@ public final class CapabilityExchange {
    * @param every how often it looks for a change and repeats unanswered questions
    */
   public static Behavior<Void> create(
-      NodeId node, Supplier<List<Capability>> probed, CapabilityBoard board, Duration every) {
+      NodeId node,
+      Supplier<List<Capability>> probed,
+      NodeOffer offer,
+      CapabilityBoard board,
+      Duration every) {
     return Behaviors.<Object>setup(
             context -> {
               // Not an adapter: the receptionist fails if one reference registers and subscribes.
@@ -69,11 +86,17 @@ public final class CapabilityExchange {
                       listing -> new Listed(List.copyOf(listing.getServiceInstances(KEY))));
               context.getSystem().receptionist().tell(Receptionist.register(KEY, self));
               context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
-              CapabilityExchange exchange = new CapabilityExchange(node, probed, board, self);
+              CpuLedger cpus = CpuLedger.of(context.getSystem());
+              ActorRef<Object> mailbox = context.getSelf();
+              cpus.offer(offer.milliCpus(), () -> mailbox.tell(new ClaimsChanged()));
+              Supplier<Message.Report> current =
+                  () ->
+                      new Message.Report(node, probed.get(), self, offer.claiming(cpus.claimed()));
               return Behaviors.withTimers(
                   timers -> {
                     timers.startTimerWithFixedDelay(new Tick(), every);
-                    return Behaviors.receiveMessage(exchange::receive);
+                    return Behaviors.receiveMessage(
+                        new CapabilityExchange(current, board, timers)::receive);
                   });
             })
         .unsafeCast();
@@ -82,10 +105,16 @@ public final class CapabilityExchange {
   private Behavior<Object> receive(Object command) {
     switch (command) {
       case Message.Ask(var replyTo) -> replyTo.tell(own);
-      case Message.Report(var node, var capabilities, var from) -> {
-        heard.add(from);
-        board.put(node, capabilities);
+      case Message.Report report -> {
+        heard.add(report.from());
+        note(report);
       }
+      case ClaimsChanged() -> {
+        if (!timers.isTimerActive(new ReportDue())) {
+          timers.startSingleTimer(new ReportDue(), CLAIMS_DELAY);
+        }
+      }
+      case ReportDue() -> reportChange();
       case Listed(var listed) -> {
         exchanges = listed;
         heard.retainAll(Set.copyOf(listed));
@@ -97,12 +126,23 @@ public final class CapabilityExchange {
     return Behaviors.same();
   }
 
-  private void tick() {
-    List<Capability> now = probed.get();
-    if (!now.equals(own.capabilities())) {
-      own = new Message.Report(own.node(), now, self);
+  private void note(Message.Report report) {
+    board.put(report.node(), report.capabilities());
+    if (report.offer() != null) {
+      board.putOffer(report.node(), report.offer());
+    }
+  }
+
+  private void reportChange() {
+    Message.Report now = current.get();
+    if (!now.equals(own)) {
+      own = now;
       exchanges.forEach(exchange -> exchange.tell(own));
     }
+  }
+
+  private void tick() {
+    reportChange();
     if (!exchanges.isEmpty()) {
       // The report of a change can be lost, so one node after the other is asked again.
       turn = (turn + 1) % exchanges.size();

@@ -17,10 +17,14 @@ public final class Cpus {
 
   /** The thousandths in a text like {@code 1.5}; a refusal starts with {@code name}. */
   public static int parse(String name, String text) {
-    int milliCpus = NUMBER.matcher(text).matches() ? new BigDecimal(text).movePointRight(3).intValueExact() : -1;
+    int milliCpus =
+        NUMBER.matcher(text).matches()
+            ? new BigDecimal(text).movePointRight(3).intValueExact()
+            : -1;
     if (milliCpus < 0 || milliCpus > MAX) {
       throw new IllegalArgumentException(
-          "%s is '%s'; give a number from 0 to %s with up to three decimals, like 2 or 0.5".formatted(name, text, text(MAX)));
+          "%s is '%s'; give a number from 0 to %s with up to three decimals, like 2 or 0.5"
+              .formatted(name, text, text(MAX)));
     }
     return milliCpus;
   }

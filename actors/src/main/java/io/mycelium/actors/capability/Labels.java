@@ -1,10 +1,10 @@
 package io.mycelium.actors.capability;
 
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.Map;
-import java.util.List;
 
 /** The labels of a node, each written as {@code KEY=VALUE}. */
 public final class Labels {
@@ -22,9 +22,10 @@ public final class Labels {
     for (String label : typed) {
       if (!LABEL.matcher(label).matches()) {
         throw new IllegalArgumentException(
-            "label '%s' is not KEY=VALUE, like disk=ssd; each side starts with a letter or digit, and has up to 64 letters, digits, '.', '_', '/' and '-'".formatted(label));
+            "label '%s' is not KEY=VALUE, like disk=ssd; each side starts with a letter or digit, and has up to 64 letters, digits, '.', '_', '/' and '-'"
+                .formatted(label));
       }
-      String other = byKey.put(key(label), label);
+      String other = byKey.put(label.substring(0, label.indexOf('=')), label);
       if (other != null && !other.equals(label)) {
         throw new IllegalArgumentException(
             "no node can have both %s and %s; give one value for each key".formatted(other, label));
@@ -35,9 +36,5 @@ public final class Labels {
           "%d labels are given, the limit is %d".formatted(byKey.size(), MAX_LABELS));
     }
     return List.copyOf(byKey.values());
-  }
-
-  static String key(String label) {
-    return label.substring(0, label.indexOf('='));
   }
 }

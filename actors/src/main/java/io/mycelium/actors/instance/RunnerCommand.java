@@ -20,6 +20,8 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param input its input, at most 64 KiB; not copied, so nobody writes to it
    * @param continueMs how long the attempt continues when its node is cut off
    * @param files its input files
+   * @param milliCpus the thousandths of processors to reserve before it starts
+   * @param priority its priority among the attempts that wait on the node
    */
   record Start(
       Lease lease,
@@ -28,7 +30,9 @@ public sealed interface RunnerCommand extends WireMessage {
       byte[] input,
       ActorRef<RunnerReport> replyTo,
       long continueMs,
-      List<TaskFile> files)
+      List<TaskFile> files,
+      int milliCpus,
+      int priority)
       implements RunnerCommand {
     /** Copies the lists, and supplies the files that a node of an earlier build omits. */
     public Start {
@@ -43,7 +47,7 @@ public sealed interface RunnerCommand extends WireMessage {
         String operation,
         byte[] input,
         ActorRef<RunnerReport> replyTo) {
-      this(lease, beside, operation, input, replyTo, 0, List.of());
+      this(lease, beside, operation, input, replyTo, 0, List.of(), 0, 0);
     }
   }
 

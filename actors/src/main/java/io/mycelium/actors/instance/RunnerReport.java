@@ -24,8 +24,10 @@ public sealed interface RunnerReport extends WireMessage {
    *
    * @param fraction from 0 to 1
    * @param status the structured status as JSON text, or empty
+   * @param queued whether the attempt still waits for its processors
    */
-  record Progress(TaskId task, long attempt, double fraction, String message, String status)
+  record Progress(
+      TaskId task, long attempt, double fraction, String message, String status, boolean queued)
       implements RunnerReport {
     /** Supplies the status that a node of an earlier build omits. */
     public Progress {
@@ -34,7 +36,7 @@ public sealed interface RunnerReport extends WireMessage {
 
     /** Progress without a status. */
     public Progress(TaskId task, long attempt, double fraction, String message) {
-      this(task, attempt, fraction, message, "");
+      this(task, attempt, fraction, message, "", false);
     }
   }
 
@@ -59,7 +61,7 @@ public sealed interface RunnerReport extends WireMessage {
     }
   }
 
-  /** The operation ended with an error; it is not tried again. */
+  /** The operation ended with an error. */
   record Failed(TaskId task, long attempt, String reason, @Nullable AttemptFiles files)
       implements RunnerReport {
     /** A failure without files. */

@@ -34,6 +34,7 @@ final class AttemptProgress {
   private long linesBefore;
   private long sinceNanos;
   private boolean answered;
+  private boolean queued;
   private String detail = "";
   private String status = "";
   private double fraction;
@@ -56,6 +57,22 @@ final class AttemptProgress {
 
   boolean longerThan(Duration limit, long nowNanos) {
     return nowNanos - sinceNanos >= limit.toNanos();
+  }
+
+  /** The events that end an attempt which has run, stopped or waited for too long; else none. */
+  List<TaskEvent> expired(
+      TaskState.Running running, TaskSettings settings, FleetView view, long nowNanos) {
+    if (running.cancelling() && longerThan(settings.cancelGrace(), nowNanos)) {
+      return TaskDecisions.notStopped(running, settings.cancelGrace());
+    }
+    if (!running.cancelling()
+        && !queued
+        && longerThan(running.order().body().work().timeLimit(), nowNanos)) {
+      return TaskDecisions.outOfTime(running);
+    }
+    return lost.overdue(settings.prepareLimit(), nowNanos)
+        .map(why -> TaskDecisions.lostAndPlaced(running, attempt, why, view))
+        .orElseGet(() -> queued ? TaskMoves.toFreeCpus(running, view) : List.of());
   }
 
   void granted(LeaseReply.Granted granted) {
@@ -125,10 +142,16 @@ final class AttemptProgress {
     detail = message;
   }
 
-  /** Takes a runner's report. */
-  void progress(RunnerReport.Progress report) {
+  /** Takes a runner's report; true if it ends a wait for processors, and so starts the clock. */
+  boolean progress(RunnerReport.Progress report, long nowNanos) {
     progress(report.fraction(), report.message());
     status = report.status();
+    boolean started = queued && !report.queued();
+    queued = report.queued();
+    if (started) {
+      sinceNanos = nowNanos;
+    }
+    return started;
   }
 
   String status() {

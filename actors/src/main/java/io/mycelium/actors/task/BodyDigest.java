@@ -44,8 +44,10 @@ final class BodyDigest {
             file ->
                 digest.text(
                     "file %s %s %s".formatted(file.digest(), file.sizeBytes(), file.name())));
-    if (work.scheduling() != null) { work.options().options().forEach((name, value) -> digest.text(name + " " + value)); }
-return Digest.of(digest.form.toByteArray());
+    if (work.scheduling() != null) {
+      work.options().options().forEach((name, value) -> digest.text(name + " " + value));
+    }
+    return Digest.of(digest.form.toByteArray());
   }
 
   private static String kindOf(NetworkTask body) {

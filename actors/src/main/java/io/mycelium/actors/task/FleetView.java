@@ -63,10 +63,13 @@ public record FleetView(
   @FunctionalInterface
   public interface Load {
     /** No tasks anywhere. */
-    Load NONE = (node, component) -> new Usage(0, false, true);
+    Load NONE = (_, _, _) -> new Usage(0, false, true);
 
-    /** The load on a node, for a task that runs the component. */
-    Usage on(NodeId node, ComponentId component);
+    /** No room anywhere. */
+    Load FULL = (_, _, _) -> new Usage(0, false, false);
+
+    /** The load on a node, for a task that runs the component and reserves these processors. */
+    Usage on(NodeId node, ComponentId component, int milliCpus);
   }
 
   /**

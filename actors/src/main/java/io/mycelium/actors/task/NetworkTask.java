@@ -14,15 +14,16 @@ public sealed interface NetworkTask {
   /** The components that an attempt leases, all on one node; never empty, each once. */
   List<Need> loads();
 
-/** The same kind and components with other work. */
-default NetworkTask with(Work other) {
-return switch (this) {
-case HostVirtualMachine(var vmManager, var distributedRam, _) -> new HostVirtualMachine(vmManager, distributedRam, other);
-case ManageStorage(var range, _) -> new ManageStorage(range, other);
-case NetworkCoordination(var range, _) -> new NetworkCoordination(range, other);
-case RunComponent(var component, var range, _) -> new RunComponent(component, range, other);
-};
-}
+  /** The same kind and components with other work. */
+  default NetworkTask with(Work other) {
+    return switch (this) {
+      case HostVirtualMachine(var vmManager, var distributedRam, _) ->
+          new HostVirtualMachine(vmManager, distributedRam, other);
+      case ManageStorage(var range, _) -> new ManageStorage(range, other);
+      case NetworkCoordination(var range, _) -> new NetworkCoordination(range, other);
+      case RunComponent(var component, var range, _) -> new RunComponent(component, range, other);
+    };
+  }
 
   /** A component in a range of versions. */
   record Need(ComponentId component, VersionRange range) {

@@ -36,6 +36,9 @@ public sealed interface Placement {
   /** The reason given for a node that is eligible but full. */
   String FULL = "at its limit of %d tasks of the component".formatted(RunnerCommand.MAX_RUNNING);
 
+  /** The same for a task that reserves processors. */
+  String CPUS_TAKEN = "short of CPUs, which other tasks hold or are queued for";
+
   /** The score of a node with all of its memory free. */
   int MEMORY_SCORE = 400;
 
@@ -65,7 +68,10 @@ public sealed interface Placement {
 
     /** The nodes that are eligible but full. */
     List<NodeId> full() {
-      return nodes.stream().filter(node -> node.reason().equals(FULL)).map(NotHere::node).toList();
+      return nodes.stream()
+          .filter(node -> node.reason().equals(FULL) || node.reason().equals(CPUS_TAKEN))
+          .map(NotHere::node)
+          .toList();
     }
   }
 
@@ -94,6 +100,7 @@ public sealed interface Placement {
     List<Loads.Fit> mayHaveLoaded = new ArrayList<>();
     List<String> missing = new ArrayList<>();
     boolean elsewhere = false;
+    Scheduling options = body.work().options();
     for (NodeFacts node : view.nodes()) {
       String reason = whyNot(node, body, releases.getFirst(), view);
       if (reason == null) {
@@ -107,11 +114,12 @@ public sealed interface Placement {
           case Loads.These loads -> {
             reason = noRoom(node, body.work().requirements(), loads.releases());
             elsewhere = true;
-            FleetView.Usage usage = view.load().on(node.node(), releases.getFirst().component());
+            FleetView.Usage usage =
+                view.load().on(node.node(), releases.getFirst().component(), options.milliCpus());
             if (reason == null && usage.hasRoom()) {
               fit.add(new Loads.Fit(node, loads, usage));
             } else if (reason == null) {
-              reason = FULL;
+              reason = whyFull(options);
             } else if (usage.hasRoom() && fitsIfLoaded(node, body, loads.releases())) {
               mayHaveLoaded.add(new Loads.Fit(node, loads, usage));
             }
@@ -137,6 +145,11 @@ public sealed interface Placement {
     return best(task, body.work(), fit, view, lostOn).orElse(nowhere);
   }
 
+  /** The reason given for an eligible node that has no room for a task with these options. */
+  static String whyFull(Scheduling options) {
+    return options.milliCpus() == 0 ? FULL : CPUS_TAKEN;
+  }
+
   /** A human-readable reason why a need has no release. */
   static String noRelease(Need need, FleetView.ReleaseView releases) {
     return "component %s has no release in %s as of index %d of the release log%s"
@@ -158,6 +171,7 @@ public sealed interface Placement {
     return fit.stream()
         .max(
             Comparator.<Loads.Fit, Boolean>comparing(is -> !lostOn.contains(is.node().node()))
+                .thenComparingLong(is -> -missingCpus(is.node().node(), work.options(), view))
                 .thenComparingLong(
                     is ->
                         score(is)
@@ -190,7 +204,31 @@ public sealed interface Placement {
     }
     return wanted.zone() != null && !wanted.zone().equals(node.zone())
         ? "zone is %s, wanted is %s".formatted(node.zone(), wanted.zone())
-        : view.capabilities().lack(node.node(), wanted.capabilities()).orElse(null);
+        : view.capabilities()
+            .lack(node.node(), wanted.capabilities())
+            .or(() -> notOffered(node.node(), body.work().options(), view))
+            .orElse(null);
+  }
+
+  private static Optional<String> notOffered(NodeId node, Scheduling options, FleetView view) {
+    return options.where().isEmpty() && options.milliCpus() == 0
+        ? Optional.empty()
+        : view.capabilities()
+            .offerOf(node)
+            .map(offer -> offer.lack(options.where(), options.milliCpus()))
+            .orElse(Optional.of("has not reported its labels and CPUs yet"));
+  }
+
+  /** The processors that the attempt would wait for, because other sclerotia have placed tasks. */
+  static long missingCpus(NodeId node, Scheduling options, FleetView view) {
+    return options.milliCpus() == 0
+        ? 0
+        : view.capabilities()
+            .offerOf(node)
+            .map(
+                offer ->
+                    Math.max(0, offer.claimedMilliCpus() + options.milliCpus() - offer.milliCpus()))
+            .orElse(0L);
   }
 
   /** True for a component that keeps data, if the task is bound or all nodes are drained. */

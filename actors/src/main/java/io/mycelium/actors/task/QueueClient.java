@@ -1,6 +1,6 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.TaskDecisions.Submission;
 import io.mycelium.api.ComponentId;
@@ -31,15 +31,17 @@ final class QueueClient {
 
   /** The fleet with the load on its nodes. */
   FleetView view() {
-    FleetView.Load load = queue.loadFor(task);
+
+    FleetView.Load load =
+        (node, component, milliCpus) -> queue.usage(task, demand(node, component, milliCpus));
     Map<NodeId, Long> bytes = held;
     return fleet
         .current()
         .with(
             bytes == null
                 ? load
-                : (node, component) ->
-                    load.on(node, component).having(bytes.getOrDefault(node, 0L)));
+                : (node, component, milliCpus) ->
+                    load.on(node, component, milliCpus).having(bytes.getOrDefault(node, 0L)));
   }
 
   /** Whether placement has all it needs of the inputs; if not, the task is woken when it has. */
@@ -79,18 +81,18 @@ final class QueueClient {
   /** Records the state; call it before the write, so that the next task of a burst sees it. */
   void track(TaskState state) {
     switch (state) {
-      case TaskState.Waiting waiting -> awaitRoom(waiting, List.of());
-      case TaskState.Attempting current ->
-          queue.placed(task, new InstanceId(current.node(), component(current)));
+      case TaskState.Waiting waiting -> awaitRoom(waiting, List.of(), 0);
+      case TaskState.Attempting current -> queue.placed(task, demand(current, current.node()));
       case TaskState.Absent _, TaskState.Ended _ -> leave();
     }
   }
 
-  /** Waits for room on one of these nodes. */
-  void awaitRoom(TaskState.Waiting waiting, List<NodeId> nodes) {
-    List<InstanceId> full =
-        nodes.stream().map(node -> new InstanceId(node, component(waiting))).toList();
-    queue.waits(task, new TaskQueue.Waiter(inputBytes(waiting), full, wake));
+  /** Waits for room on one of these nodes, as a task that has been ready since this time. */
+  void awaitRoom(TaskState.Waiting waiting, List<NodeId> nodes, long sinceMs) {
+    List<TaskQueue.Demand> full = nodes.stream().map(node -> demand(waiting, node)).toList();
+    queue.waits(
+        task,
+        new TaskQueue.Waiter(inputBytes(waiting), waiting.order().options(), sinceMs, full, wake));
   }
 
   /** Gives up the task's place. */
@@ -98,8 +100,20 @@ final class QueueClient {
     queue.remove(task);
   }
 
-  private static ComponentId component(TaskState.Known state) {
-    return state.order().body().loads().getFirst().component();
+  private TaskQueue.Demand demand(TaskState.Known state, NodeId node) {
+    return demand(
+        node,
+        state.order().body().loads().getFirst().component(),
+        state.order().options().milliCpus());
+  }
+
+  private TaskQueue.Demand demand(NodeId node, ComponentId component, int milliCpus) {
+    return milliCpus == 0
+        ? new TaskQueue.Demand(new TaskQueue.PoolId(node, component), 0, 0)
+        : new TaskQueue.Demand(
+            new TaskQueue.PoolId(node, null),
+            milliCpus,
+            fleet.current().capabilities().offerOf(node).map(NodeOffer::milliCpus).orElse(0));
   }
 
   private static int inputBytes(TaskState.Known state) {

@@ -42,7 +42,9 @@ final class RunnerClient {
             work.input(),
             reports,
             CutOffDecisions.continuation(running.order().body()).toMillis(),
-            work.files()));
+            work.files(),
+            work.options().milliCpus(),
+            work.options().priority()));
   }
 
   /** Says what the attempt has leased beside from now on. */

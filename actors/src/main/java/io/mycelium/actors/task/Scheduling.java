@@ -1,19 +1,19 @@
 package io.mycelium.actors.task;
 
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
-import java.util.Collections;
-import java.time.Instant;
-import io.mycelium.api.TaskId;
+import io.mycelium.actors.capability.Cpus;
 import io.mycelium.actors.capability.Labels;
+import io.mycelium.api.TaskId;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.time.format.DateTimeParseException;
-import io.mycelium.actors.capability.Cpus;
-import java.time.OffsetDateTime;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options that say when, where and how often a task runs.
@@ -25,7 +25,13 @@ import java.util.stream.Stream;
  * @param milliCpus the thousandths of processors that an attempt reserves on its node
  * @param where the {@link Labels} that the node must have
  */
-public record Scheduling(int retries, int priority, @Nullable Instant at, List<TaskId> after, int milliCpus, List<String> where) {
+public record Scheduling(
+    int retries,
+    int priority,
+    @Nullable Instant at,
+    List<TaskId> after,
+    int milliCpus,
+    List<String> where) {
   /** The most retries. */
   public static final int MAX_RETRIES = 100;
 
@@ -36,7 +42,8 @@ public record Scheduling(int retries, int priority, @Nullable Instant at, List<T
   public static final int MAX_AFTER = 100;
 
   /** The names of these options in a submission. */
-  public static final List<String> OPTIONS = List.of("retries", "priority", "at", "after", "cpus", "where");
+  public static final List<String> OPTIONS =
+      List.of("retries", "priority", "at", "after", "cpus", "where");
 
   /** No option is set. */
   public static final Scheduling NONE = new Scheduling(0, 0, null, List.of(), 0, List.of());
@@ -47,7 +54,8 @@ public record Scheduling(int retries, int priority, @Nullable Instant at, List<T
     where = Labels.checked(where);
     if (after.size() > MAX_AFTER) {
       throw new IllegalArgumentException(
-          "option after names %d tasks, the limit is %d; collect their outputs in several steps".formatted(after.size(), MAX_AFTER));
+          "option after names %d tasks, the limit is %d; collect their outputs in several steps"
+              .formatted(after.size(), MAX_AFTER));
     }
   }
 
@@ -64,6 +72,11 @@ public record Scheduling(int retries, int priority, @Nullable Instant at, List<T
         items(options, "after").map(TaskId::new).toList(),
         Cpus.parse("option cpus", options.getOrDefault("cpus", "0")),
         items(options, "where").toList());
+  }
+
+  /** Whether the task waits for a time or for other tasks. */
+  public boolean defersStart() {
+    return at != null || !after.isEmpty();
   }
 
   /** The same options for a task that waits neither for a time nor for other tasks. */
@@ -101,7 +114,8 @@ public record Scheduling(int retries, int priority, @Nullable Instant at, List<T
 
   /** Only an absolute time means the same on every node, and when a request is repeated. */
   private static Instant time(String text) {
-    String refusal = "option at is '%s'; give a time with its offset, like 2027-01-01T03:00:00Z".formatted(text);
+    String refusal =
+        "option at is '%s'; give a time with its offset, like 2027-01-01T03:00:00Z".formatted(text);
     if (!text.matches("\\d{4}-.*")) {
       throw new IllegalArgumentException(refusal);
     }

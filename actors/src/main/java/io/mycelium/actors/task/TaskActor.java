@@ -11,9 +11,7 @@ import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskReply.Refused;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +57,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final RunnerClient runner;
   private final TaskAlarms alarms;
   private final QueueClient queue;
+  private final WaitingSteps steps;
   private final AwaitingEnd awaiting = new AwaitingEnd();
   private final TaskPast past = new TaskPast();
 
@@ -88,7 +87,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
             task, context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new));
     this.alarms = new TaskAlarms(context, timers, ports);
     ActorRef<TaskCommand> self = context.getSelf();
-    this.queue = new QueueClient(task, ports, () -> self.tell(new TaskCommand.TryPlace()));
+    Runnable wake = () -> self.tell(new TaskCommand.TryPlace());
+    this.queue = new QueueClient(task, ports, wake);
+    this.steps = new WaitingSteps(ports, queue, alarms, wake);
     this.origin = Cause.of("core:task", "drive").withTask(task);
     this.memory = new AttemptProgress(0, ports.nanos().getAsLong());
   }
@@ -161,7 +162,10 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
               : Decision.none();
       case TaskCommand.FromInstance(LeaseReply reply) -> fromInstance(state, reply);
       case TaskCommand.FromRunner(RunnerReport report) -> fromRunner(state, report);
-      case TaskCommand.TryPlace() -> tryPlace(state);
+      case TaskCommand.TryPlace() ->
+          state instanceof TaskState.Waiting waiting
+              ? carry(state, steps.next(waiting, past.waitingSinceMs()))
+              : Decision.none();
       case TaskCommand.Tick() -> tick(state);
       case TaskCommand.Idle() -> {
         if (!(state instanceof TaskState.Open)) {
@@ -183,6 +187,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   @Override
   protected void recovered(TaskState state) {
     queue.track(state);
+    steps.reset(state);
     ports.observer().recovered(task, state);
     drive(state);
   }
@@ -219,7 +224,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   private TaskReply described(TaskState state) {
-    return past.addTo(TaskDescriptions.describe(task, state, memory, queue.view()));
+    return state instanceof TaskState.Known known
+        ? TaskDescriptions.describe(known, memory, past, queue.view(), ports.clock().instant())
+        : new TaskReply.Unknown(task);
   }
 
   private Decision<TaskEvent, TaskState> cancel(TaskState state, TaskCommand.Cancel command) {
@@ -364,28 +371,17 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           : Decision.persistAll(stale);
     }
     switch (report) {
-      case RunnerReport.Progress progress -> memory.progress(progress);
+      case RunnerReport.Progress progress -> {
+        if (memory.progress(progress, ports.nanos().getAsLong())
+            && state instanceof TaskState.Running running) {
+          alarms.limit(running.order().body().work().timeLimit());
+        }
+      }
       case RunnerReport.LogLines(var ignored, var attempt, var lines) -> memory.log(lines);
       case RunnerReport.Succeeded _, RunnerReport.Failed _ -> {}
       case RunnerReport.Cancelled _, RunnerReport.NotRunning _ -> {}
     }
     return carry(state, TaskDecisions.report(state, report, queue.view()));
-  }
-
-  private Decision<TaskEvent, TaskState> tryPlace(TaskState state) {
-    if (!(state instanceof TaskState.Waiting waiting)
-        || !alarms.mayPlace()
-        || !queue.knowsHolders(waiting)) {
-      return Decision.none();
-    }
-    Placement placement = TaskDecisions.placement(waiting, queue.view());
-    if (placement instanceof Placement.Here here) {
-      return carry(state, List.of(TaskDecisions.placed(waiting.attempt() + 1, here)));
-    }
-    List<NodeId> full = placement instanceof Placement.Nowhere nowhere ? nowhere.full() : List.of();
-    queue.awaitRoom(waiting, full);
-    alarms.placeAgain(!full.isEmpty());
-    return Decision.none();
   }
 
   private Decision<TaskEvent, TaskState> tick(TaskState state) {
@@ -404,19 +400,10 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   private Decision<TaskEvent, TaskState> tick(TaskState.Running running, long now) {
-    TaskSettings settings = ports.settings();
-    Duration limit = running.order().body().work().timeLimit();
-    if (running.cancelling() && memory.longerThan(settings.cancelGrace(), now)) {
-      return carry(running, TaskDecisions.notStopped(running, settings.cancelGrace()));
-    }
-    if (!running.cancelling() && memory.longerThan(limit, now)) {
-      return carry(running, TaskDecisions.outOfTime(running));
-    }
     FleetView view = queue.view();
-    Optional<String> overdue = memory.lost().overdue(settings.prepareLimit(), now);
-    if (overdue.isPresent()) {
-      return carry(
-          running, TaskDecisions.lostAndPlaced(running, running.attempt(), overdue.get(), view));
+    List<TaskEvent> expired = memory.expired(running, ports.settings(), view, now);
+    if (!expired.isEmpty()) {
+      return carry(running, expired);
     }
     leases.renew(running, running.leases());
     runner.watch(running, memory);
@@ -469,7 +456,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskState.Absent ignored -> alarms.absent();
       case TaskState.Waiting waiting -> {
         origin = waiting.order().cause();
-        alarms.waiting(waiting.losses().backoffSteps(), CutOffDecisions.hold(waiting));
+        alarms.waiting(TaskDecisions.pause(waiting));
       }
       case TaskState.Attempting current -> {
         origin = current.order().cause();
@@ -484,6 +471,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       }
       case TaskState.Ended ended -> {
         origin = ended.order().cause();
+        steps.reset(ended);
         alarms.ended(leases.awaitsReply() || !memory.log().isEmpty());
       }
     }

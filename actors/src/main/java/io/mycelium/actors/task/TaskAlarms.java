@@ -33,12 +33,11 @@ final class TaskAlarms {
     this.ports = ports;
   }
 
-  /** The task waits for a node: after a lost attempt for a while, ever longer, or for the hold. */
-  void waiting(int lost, Duration hold) {
+  /** The task looks for a node after this time. */
+  void waiting(Duration wait) {
     timers.cancel(IDLE_TIMER);
     timers.cancel(TICK_TIMER);
     timers.cancel(LIMIT_TIMER);
-    Duration wait = lost == 0 || hold.isPositive() ? hold : TaskDecisions.backoff(lost);
     notBeforeNanos = ports.nanos().getAsLong() + wait.toNanos();
     if (wait.isZero()) {
       self.tell(new TaskCommand.TryPlace());
@@ -55,9 +54,19 @@ final class TaskAlarms {
     }
   }
 
-  /** Whether the wait after a lost attempt is over. */
+  /** Whether the wait after an attempt is over; if not, the task sleeps for the rest of it. */
   boolean mayPlace() {
-    return notBeforeNanos - ports.nanos().getAsLong() <= 0;
+    long leftNanos = notBeforeNanos - ports.nanos().getAsLong();
+    if (leftNanos > 0) {
+      sleep(Duration.ofNanos(leftNanos));
+    }
+    return leftNanos <= 0;
+  }
+
+  /** The task looks again after this time, and needs no news of the fleet until then. */
+  void sleep(Duration time) {
+    ignoreView();
+    timers.startSingleTimer(PLACE_TIMER, new TaskCommand.TryPlace(), time);
   }
 
   /**

@@ -4,13 +4,16 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.Digest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The rules of {@link TaskActor}, as pure functions that return events. */
 final class TaskDecisions {
@@ -31,6 +34,9 @@ final class TaskDecisions {
 
   /** The longest wait between two attempts. */
   static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+
+  private static final Backoff RETRY_BACKOFF =
+      new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
   private TaskDecisions() {}
 
@@ -66,6 +72,8 @@ final class TaskDecisions {
       // The task first asks which nodes have its inputs.
       case Placement.Here _ when Placement.weighsInputs(body.work()) ->
           new Submission.New(List.of(submitted));
+      case Placement.Here _ when body.work().options().defersStart() ->
+          new Submission.New(List.of(submitted));
       case Placement.Here here -> new Submission.New(List.of(submitted, placed(1, here)));
       case Placement.Nowhere ignored -> new Submission.New(List.of(submitted));
       case Placement.NoRelease(String text) ->
@@ -98,6 +106,7 @@ final class TaskDecisions {
   static List<TaskEvent> place(TaskState state, FleetView view) {
     return state instanceof TaskState.Waiting waiting
             && !waiting.losses().held()
+            && !waiting.isDeferred()
             && placement(waiting, view) instanceof Placement.Here here
         ? List.of(placed(waiting.attempt() + 1, here))
         : List.of();
@@ -293,8 +302,7 @@ final class TaskDecisions {
       case RunnerReport.Failed failed when running.cancelling() ->
           List.of(
               new TaskEvent.Cancelled(attempt, cut("while stopping: " + failed.reason()), files));
-      case RunnerReport.Failed failed ->
-          List.of(new TaskEvent.Failed(attempt, cut(failed.reason()), files));
+      case RunnerReport.Failed failed -> failed(running, cut(failed.reason()), files);
       case RunnerReport.Cancelled ignored when running.cancelling() ->
           List.of(new TaskEvent.Cancelled(attempt, "stopped on request", files));
       case RunnerReport.Cancelled ignored ->
@@ -304,6 +312,21 @@ final class TaskDecisions {
       case RunnerReport.Progress ignored -> List.of();
       case RunnerReport.LogLines ignored -> List.of();
     };
+  }
+
+  /** Fails the task, or only the attempt while retries are left; that keeps its log alone. */
+  private static List<TaskEvent> failed(
+      TaskState.Running running, String reason, @Nullable AttemptFiles files) {
+    long attempt = running.attempt();
+    TaskEvent.AttemptFailed last = running.order().failure();
+    int retry = last == null ? 1 : last.retry() + 1;
+    if (retry > running.order().options().retries()) {
+      return List.of(new TaskEvent.Failed(attempt, reason, files));
+    }
+    TaskEvent failed =
+        new TaskEvent.AttemptFailed(attempt, reason, retry, RETRY_BACKOFF.after(retry));
+    TaskFile log = files == null ? null : files.log();
+    return log == null ? List.of(failed) : List.of(failed, new TaskEvent.LogKept(attempt, log));
   }
 
   /** Cancels the task; empty when there is nothing left to cancel. */
@@ -331,12 +354,22 @@ final class TaskDecisions {
   /** The running attempt has used up its time. */
   static List<TaskEvent> outOfTime(TaskState state) {
     return state instanceof TaskState.Running running && !running.cancelling()
-        ? List.of(
-            new TaskEvent.Failed(
-                running.attempt(),
-                "ran longer than its time limit of %s"
-                    .formatted(running.order().body().work().timeLimit())))
+        ? failed(
+            running,
+            "ran longer than its time limit of %s"
+                .formatted(running.order().body().work().timeLimit()),
+            null)
         : List.of();
+  }
+
+  /** How long a task waits after its last attempt, before it looks for a node. */
+  static Duration pause(TaskState.Waiting waiting) {
+    Duration hold = CutOffDecisions.hold(waiting);
+    int lost = waiting.losses().backoffSteps();
+    return waiting
+        .failure()
+        .map(TaskEvent.AttemptFailed::backoff)
+        .orElse(lost == 0 || hold.isPositive() ? hold : backoff(lost));
   }
 
   /** How long to wait before the attempt after this one. */
@@ -362,7 +395,7 @@ final class TaskDecisions {
     return new TaskEvent.Cancelled(attempt, "cancelled by " + principal);
   }
 
-  private static String cut(String reason) {
+  static String cut(String reason) {
     return reason.length() <= MAX_REASON_LENGTH ? reason : reason.substring(0, MAX_REASON_LENGTH);
   }
 }

@@ -3,7 +3,9 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.task.TaskReply.Description;
 import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.api.TaskId;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Tells how a task is, and why it does not run. */
 final class TaskDescriptions {
@@ -12,10 +14,11 @@ final class TaskDescriptions {
 
   private TaskDescriptions() {}
 
-  static TaskReply describe(TaskId task, TaskState state, AttemptProgress memory, FleetView view) {
+  static Description describe(
+      TaskState.Known state, AttemptProgress memory, TaskPast past, FleetView view, Instant now) {
+    TaskId task = state.order().task();
     return switch (state) {
-      case TaskState.Absent ignored -> new TaskReply.Unknown(task);
-      case TaskState.Waiting waiting -> waiting(waiting, view).with(waiting, "");
+      case TaskState.Waiting waiting -> waiting(waiting, view, now).with(waiting, "", past.facts());
       case TaskState.Attempting current ->
           new Description(
                   task,
@@ -29,7 +32,7 @@ final class TaskDescriptions {
                   memory.log(),
                   memory.linesBefore(),
                   null)
-              .with(current, memory.status());
+              .with(current, memory.status(), past.facts());
       case TaskState.Ended ended ->
           new Description(
                   task,
@@ -43,7 +46,7 @@ final class TaskDescriptions {
                   memory.log(),
                   memory.linesBefore(),
                   ended.result())
-              .with(ended, "");
+              .with(ended, "", past.facts());
     };
   }
 
@@ -75,7 +78,7 @@ final class TaskDescriptions {
     };
   }
 
-  private static Description waiting(TaskState.Waiting waiting, FleetView view) {
+  private static Description waiting(TaskState.Waiting waiting, FleetView view, Instant now) {
     List<Placement.NotHere> nodes = List.of();
     String detail =
         switch (TaskDecisions.placement(waiting, view)) {
@@ -85,7 +88,8 @@ final class TaskDescriptions {
             List<Placement.NotHere> refused = nowhere.nodes();
             nodes = refused.subList(0, Math.min(MAX_NODES, refused.size()));
             if (!nowhere.full().isEmpty()) {
-              yield "queued: every eligible node is " + Placement.FULL;
+              yield "queued: every eligible node is "
+                  + Placement.whyFull(waiting.order().options());
             }
             yield refused.isEmpty()
                 ? "no node is known"
@@ -104,11 +108,39 @@ final class TaskDescriptions {
         Phase.SUBMITTED,
         waiting.attempt(),
         null,
-        detail,
+        obstacle(waiting, now).map(first -> first + "; after that: ").orElse("") + detail,
         0,
         nodes,
         List.of(),
         0,
         null);
+  }
+
+  /** What the task's options make it wait for, before it looks for a node. */
+  private static Optional<String> obstacle(TaskState.Waiting waiting, Instant now) {
+    List<TaskId> awaited = waiting.order().awaited();
+    Scheduling options = waiting.order().options();
+    if (!awaited.isEmpty()) {
+      String more = awaited.size() == 1 ? "" : " and %d more".formatted(awaited.size() - 1);
+      return Optional.of("waits for task %s%s to succeed".formatted(awaited.getFirst(), more));
+    }
+    if (waiting.isDeferred() && options.at() != null && options.at().isAfter(now)) {
+      return Optional.of("waits until " + options.at());
+    }
+    return waiting
+        .failure()
+        .map(
+            failed ->
+                "attempt %d failed (%s), and retry %d of %d waits %s"
+                    .formatted(
+                        failed.attempt(),
+                        TaskFailure.ofReason(failed.reason())
+                            .message()
+                            .lines()
+                            .findFirst()
+                            .orElse(""),
+                        failed.retry(),
+                        options.retries(),
+                        failed.backoff()));
   }
 }

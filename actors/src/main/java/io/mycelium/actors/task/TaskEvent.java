@@ -11,6 +11,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Digest;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,24 @@ public sealed interface TaskEvent {
    */
   @EventType(name = "task.attempt-lost", version = 2)
   record AttemptLost(long attempt, String reason, boolean orderly) implements TaskEvent {}
+
+  /**
+   * The operation has failed, and is repeated after a backoff.
+   *
+   * @param retry the number of the retry that follows, from 1
+   */
+  @EventType(name = "task.attempt-failed", version = 1)
+  record AttemptFailed(long attempt, String reason, int retry, Duration backoff)
+      implements TaskEvent {}
+
+  /** A task of the option {@code after} has succeeded, and adds these input files. */
+  @EventType(name = "task.predecessor-succeeded", version = 1)
+  record PredecessorSucceeded(TaskId predecessor, List<TaskFile> inputs) implements TaskEvent {
+    /** Copies the list. */
+    public PredecessorSucceeded {
+      inputs = List.copyOf(inputs);
+    }
+  }
 
   /**
    * The failed or cancelled task waits for a node again, with its count of losses reset.

@@ -7,9 +7,13 @@ import org.jspecify.annotations.Nullable;
 /** Collects the {@link TaskReply.Past} of a task, so that a description needs no journal read. */
 final class TaskPast {
   private TaskReply.@Nullable Past past;
+  private long waitingSinceMs;
 
   /** Takes the next event and the state after it. Each recovery starts with the first again. */
   void applied(Envelope event, TaskState after) {
+    if (after instanceof TaskState.Waiting) {
+      waitingSinceMs = event.time().wallMs();
+    }
     if (event.sequenceNr() == 1) {
       past = new TaskReply.Past(event.time().wallMs(), null);
     } else if (past != null && after instanceof TaskState.Open) {
@@ -18,8 +22,13 @@ final class TaskPast {
     }
   }
 
-  /** The reply with these facts, if it is a description. */
-  TaskReply addTo(TaskReply reply) {
-    return past != null && reply instanceof TaskReply.Description task ? task.with(past) : reply;
+  /** The facts; null for a task that is absent or archived. */
+  TaskReply.@Nullable Past facts() {
+    return past;
+  }
+
+  /** The time of the last event that left the task waiting. */
+  long waitingSinceMs() {
+    return waitingSinceMs;
   }
 }

@@ -1,49 +1,65 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.actors.queue.FairLine;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The open tasks whose entities live on this node: where they are placed, and which wait for room.
  *
  * <p>Task ids are hashed over the shards, so these tasks are an even sample of all. Each node
  * balances its own tasks and fills its own share of every instance, which needs no gossip and so
- * holds within a burst. Nothing is stored: entities report again when they recover. Thread-safe.
+ * holds within a burst. Nothing is stored: entities report again when they recover.
+ *
+ * <p>A task takes room in one pool of a node: in that of its component or, if it reserves
+ * processors, in theirs. Thread-safe.
  */
 public final class TaskQueue {
   private final QueueLimits limits;
   private final DoubleSupplier share;
-  private final Map<TaskId, InstanceId> placed = new HashMap<>();
-  private final Map<InstanceId, Integer> onInstance = new HashMap<>();
+  private final Map<TaskId, Demand> placed = new HashMap<>();
+  private final Map<PoolId, Pool> pools = new HashMap<>();
   private final Map<NodeId, Integer> onNode = new HashMap<>();
   private final Map<TaskId, Waiter> waiting = new HashMap<>();
-
-  /** For each full instance, the tasks that could run there, the oldest first. */
-  private final Map<InstanceId, Map<TaskId, Waiter>> lines = new HashMap<>();
-
   private final Set<TaskId> woken = new HashSet<>();
+  private final Set<TaskId> orderSensitive = new HashSet<>();
+  private final SharedWaits sharedWaits = new SharedWaits();
   private long inputBytes;
+
+  /** An instance, or without a component the processors of the node. */
+  record PoolId(NodeId node, @Nullable ComponentId component) {}
+
+  /** Room for one task in a pool; the amounts are 0 for an instance. */
+  record Demand(PoolId pool, int milliCpus, int offeredMilliCpus) {}
 
   /**
    * A task that waits for a node.
    *
    * @param inputBytes the size of the task's input
-   * @param full the instances that are eligible for the task but full
+   * @param sinceMs since when it is ready to run
+   * @param full the pools that are eligible for the task but full
    * @param wake called, under the lock, when it is the task's turn at one of them
    */
-  record Waiter(int inputBytes, List<InstanceId> full, Runnable wake) {}
+  record Waiter(
+      int inputBytes, Scheduling options, long sinceMs, List<Demand> full, Runnable wake) {}
+
+  private static final class Pool {
+    final FairLine<TaskId> line = new FairLine<>();
+    int tasks;
+    long milliCpus;
+    int offeredMilliCpus;
+  }
 
   /**
    * An empty queue.
@@ -60,24 +76,39 @@ public final class TaskQueue {
     return limits.exceededBy(waiting.size() + 1, inputBytes + moreInputBytes);
   }
 
+  SharedWaits sharedWaits() {
+    return sharedWaits;
+  }
+
+  /** Whether a waiting task has a priority or reserves processors. */
+  synchronized boolean isOrderSensitive() {
+    return !orderSensitive.isEmpty();
+  }
+
   /** Queues the task; it keeps its position in the queues that it is already in. */
   synchronized void waits(TaskId task, Waiter waiter) {
     unplace(task);
     dequeue(task, waiter.full());
     waiting.put(task, waiter);
     inputBytes += waiter.inputBytes();
-    for (InstanceId instance : waiter.full()) {
-      lines.computeIfAbsent(instance, _ -> new LinkedHashMap<>()).put(task, waiter);
-      wakeNext(instance);
+    if (waiter.options().priority() != 0 || waiter.options().milliCpus() > 0) {
+      orderSensitive.add(task);
+    }
+    for (Demand demand : waiter.full()) {
+      pool(demand).offeredMilliCpus = demand.offeredMilliCpus();
+      pool(demand).line.add(task, waiter.options().priority(), waiter.sinceMs());
+      changed(demand);
     }
   }
 
-  /** The task has an attempt on the instance. */
-  synchronized void placed(TaskId task, InstanceId instance) {
-    if (!instance.equals(placed.get(task))) {
+  /** The task has an attempt in the pool. */
+  synchronized void placed(TaskId task, Demand demand) {
+    Demand before = placed.get(task);
+    if (before == null || !before.pool().equals(demand.pool())) {
       unplace(task);
-      placed.put(task, instance);
-      count(instance, 1);
+      placed.put(task, demand);
+      count(demand, 1);
+      pool(demand).line.take(task);
       dequeue(task, List.of());
     }
   }
@@ -88,69 +119,84 @@ public final class TaskQueue {
     dequeue(task, List.of());
   }
 
-  /** The load as one task sees it; tasks that have waited longer get free room first. */
-  FleetView.Load loadFor(TaskId task) {
-    return (node, component) -> usage(task, node, component);
-  }
-
-  private synchronized FleetView.Usage usage(TaskId task, NodeId node, ComponentId component) {
-    InstanceId instance = new InstanceId(node, component);
-    int own = onNode.getOrDefault(node, 0);
+  /** The load as one task sees it; the tasks before it in the queue get free room first. */
+  synchronized FleetView.Usage usage(TaskId task, Demand demand) {
+    int own = onNode.getOrDefault(demand.pool().node(), 0);
     // One task is too small a sample, so only the further ones are scaled to the fleet.
     long tasks = own == 0 ? 0 : 1 + Math.round((own - 1) / share.getAsDouble());
-    boolean hasRoom =
-        lines.getOrDefault(instance, Map.of()).size() < room(instance)
-            || next(instance).anyMatch(entry -> entry.getKey().equals(task));
-    return new FleetView.Usage(tasks, onInstance.containsKey(instance), hasRoom);
+    Pool pool = pools.get(demand.pool());
+    if (pool == null) {
+      return new FleetView.Usage(tasks, false, true);
+    }
+    boolean isInstance = demand.pool().component() != null;
+    boolean hasCpus =
+        isInstance
+            || (pool.line.size() == 0
+                && pool.milliCpus + demand.milliCpus() <= demand.offeredMilliCpus());
+    boolean hasRoom = (hasCpus && pool.line.size() < room(pool)) || next(pool).contains(task);
+    return new FleetView.Usage(tasks, isInstance && pool.tasks > 0, hasRoom);
   }
 
-  private int room(InstanceId instance) {
-    int capacity = Math.max(1, (int) (RunnerCommand.MAX_RUNNING * share.getAsDouble()));
-    return Math.max(0, capacity - onInstance.getOrDefault(instance, 0));
+  private Pool pool(Demand demand) {
+    return pools.computeIfAbsent(demand.pool(), _ -> new Pool());
   }
 
-  private Stream<Map.Entry<TaskId, Waiter>> next(InstanceId instance) {
-    return lines.getOrDefault(instance, Map.of()).entrySet().stream().limit(room(instance));
+  private Waiter waiter(TaskId task) {
+    return Objects.requireNonNull(waiting.get(task));
   }
 
-  private void wakeNext(InstanceId instance) {
-    next(instance)
-        .forEach(
-            entry -> {
-              if (woken.add(entry.getKey())) {
-                entry.getValue().wake().run();
-              }
-            });
+  private int room(Pool pool) {
+    return Math.max(1, (int) (RunnerCommand.MAX_RUNNING * share.getAsDouble())) - pool.tasks;
   }
 
-  private void unplace(TaskId task) {
-    InstanceId instance = placed.remove(task);
-    if (instance != null) {
-      count(instance, -1);
-      wakeNext(instance);
+  private List<TaskId> next(Pool pool) {
+    return pool.line.next(
+        room(pool),
+        pool.offeredMilliCpus - pool.milliCpus,
+        task -> waiter(task).options().milliCpus());
+  }
+
+  /** Wakes the tasks whose turn it is, and forgets a pool that is not used. */
+  private void changed(Demand demand) {
+    Pool pool = pool(demand);
+    for (TaskId task : next(pool)) {
+      if (woken.add(task)) {
+        waiter(task).wake().run();
+      }
+    }
+    if (pool.tasks == 0 && pool.line.size() == 0) {
+      pools.remove(demand.pool());
     }
   }
 
-  private void count(InstanceId instance, int change) {
-    onInstance.merge(instance, change, Integer::sum);
-    onInstance.remove(instance, 0);
-    onNode.merge(instance.node(), change, Integer::sum);
-    onNode.remove(instance.node(), 0);
+  private void unplace(TaskId task) {
+    Demand demand = placed.remove(task);
+    if (demand != null) {
+      count(demand, -1);
+      changed(demand);
+    }
   }
 
-  private void dequeue(TaskId task, List<InstanceId> kept) {
+  private void count(Demand demand, int change) {
+    Pool pool = pool(demand);
+    pool.tasks += change;
+    pool.milliCpus += (long) change * demand.milliCpus();
+    onNode.merge(demand.pool().node(), change, Integer::sum);
+    onNode.remove(demand.pool().node(), 0);
+  }
+
+  private void dequeue(TaskId task, List<Demand> kept) {
     Waiter waiter = waiting.remove(task);
     if (waiter == null) {
       return;
     }
     woken.remove(task);
+    orderSensitive.remove(task);
     inputBytes -= waiter.inputBytes();
-    for (InstanceId instance : waiter.full()) {
-      Map<TaskId, Waiter> line = lines.get(instance);
-      if (line != null && !kept.contains(instance)) {
-        line.remove(task);
-        lines.remove(instance, Map.of());
-        wakeNext(instance);
+    for (Demand demand : waiter.full()) {
+      if (!kept.contains(demand)) {
+        pool(demand).line.remove(task);
+        changed(demand);
       }
     }
   }

@@ -97,8 +97,13 @@ public sealed interface TaskReply extends WireMessage {
           null);
     }
 
-    /** The same with a status, and with the files and the release that the state has. */
-    public Description with(TaskState.Known state, String status) {
+    /** Whether the task has succeeded, has failed or was cancelled. */
+    public boolean hasEnded() {
+      return phase == Phase.SUCCEEDED || phase == Phase.FAILED || phase == Phase.CANCELLED;
+    }
+
+    /** The same with a status, a past, and the files and the release that the state has. */
+    public Description with(TaskState.Known state, String status, @Nullable Past past) {
       TaskState.Ended ended = state instanceof TaskState.Ended end ? end : null;
       return new Description(
           task,
@@ -117,26 +122,6 @@ public sealed interface TaskReply extends WireMessage {
           state.order().logs(),
           ended == null ? null : ended.version(),
           past);
-    }
-
-    Description with(Past known) {
-      return new Description(
-          task,
-          body,
-          phase,
-          attempt,
-          node,
-          detail,
-          fraction,
-          nodes,
-          log,
-          linesBefore,
-          result,
-          status,
-          outputs,
-          logs,
-          version,
-          known);
     }
   }
 

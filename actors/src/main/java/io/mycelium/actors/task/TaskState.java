@@ -12,6 +12,7 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,11 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
   /**
    * The submitted work, with the cause of its latest submission or retry.
    *
+   * @param body as submitted, plus the input files from the predecessors that have succeeded
    * @param preferred the nodes that an attempt has named for its successors; each is tried once
    * @param logs the stored logs of the latest {@value #MAX_LOGS} attempts that have one
+   * @param awaited the predecessors that have not succeeded yet
+   * @param failure the last failed attempt since that submission or retry; null for none
    */
   record Order(
       TaskId task,
@@ -34,7 +38,9 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       Digest bodyDigest,
       Cause cause,
       List<NodeId> preferred,
-      List<TaskEvent.LogKept> logs) {
+      List<TaskEvent.LogKept> logs,
+      List<TaskId> awaited,
+      TaskEvent.@Nullable AttemptFailed failure) {
     /** The most logs that the state lists; the events list all. */
     public static final int MAX_LOGS = 100;
 
@@ -42,22 +48,44 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     public Order {
       preferred = List.copyOf(preferred);
       logs = List.copyOf(logs);
+      awaited = List.copyOf(awaited);
     }
 
     /** An order that prefers no node. */
     public Order(TaskId task, NetworkTask body, Digest bodyDigest, Cause cause) {
-      this(task, body, bodyDigest, cause, List.of(), List.of());
+      this(
+          task, body, bodyDigest, cause, List.of(), List.of(), body.work().options().after(), null);
+    }
+
+    Scheduling options() {
+      return body.work().options();
+    }
+
+    private Order retried(Cause by) {
+      return new Order(task, body, bodyDigest, by, List.of(), logs, awaited, null);
+    }
+
+    private Order failing(TaskEvent.AttemptFailed failed) {
+      return new Order(task, body, bodyDigest, cause, preferred, logs, awaited, failed);
+    }
+
+    private Order inheriting(TaskEvent.PredecessorSucceeded done) {
+      List<TaskFile> files =
+          Stream.concat(body.work().files().stream(), done.inputs().stream()).toList();
+      List<TaskId> left = awaited.stream().filter(id -> !id.equals(done.predecessor())).toList();
+      NetworkTask more = body.with(body.work().withFiles(files));
+      return new Order(task, more, bodyDigest, cause, preferred, logs, left, failure);
     }
 
     private Order preferring(List<NodeId> nodes) {
-      return new Order(task, body, bodyDigest, cause, nodes, logs);
+      return new Order(task, body, bodyDigest, cause, nodes, logs, awaited, failure);
     }
 
     private Order with(TaskEvent.LogKept log) {
       List<TaskEvent.LogKept> more =
           Stream.concat(logs.stream().skip(logs.size() < MAX_LOGS ? 0 : 1), Stream.of(log))
               .toList();
-      return new Order(task, body, bodyDigest, cause, preferred, more);
+      return new Order(task, body, bodyDigest, cause, preferred, more, awaited, failure);
     }
 
     private Order tried(NodeId node) {
@@ -116,6 +144,10 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       return new Losses(counted, unstarted, on, evidence, stopped, held);
     }
 
+    private Losses afterFailure() {
+      return new Losses(counted, 0, on, suspicion, null, false);
+    }
+
     private Losses holding() {
       return new Losses(counted, unstarted, on, suspicion, stopped, true);
     }
@@ -171,8 +203,18 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
     }
   }
 
-  /** The task waits for a node, for its first attempt or after a lost one. */
+  /** The task waits for a node, for its first attempt or after a lost or failed one. */
   record Waiting(Order order, long attempt, Losses losses) implements Open {
+    /** The failure of the last attempt, if the task waits for its retry. */
+    Optional<TaskEvent.AttemptFailed> failure() {
+      return Optional.ofNullable(order.failure()).filter(failed -> failed.attempt() == attempt);
+    }
+
+    /** Whether its time or its predecessors must be checked before it is placed. */
+    boolean isDeferred() {
+      return attempt == 0 && (order.options().at() != null || !order.awaited().isEmpty());
+    }
+
     @Override
     public TaskState after(TaskEvent event) {
       return switch (event) {
@@ -181,6 +223,9 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
             new Placed(order.tried(node), next, node, incarnation, besides, losses);
         case TaskEvent.IsolationRaised(long number, String evidence) when number == attempt ->
             new Waiting(order, attempt, losses.suspecting(evidence));
+        case TaskEvent.PredecessorSucceeded done
+            when order.awaited().contains(done.predecessor()) ->
+            new Waiting(order.inheriting(done), attempt, losses);
         case TaskEvent.Held(long number) when number == attempt ->
             new Waiting(order, attempt, losses.holding());
         case TaskEvent.LogKept log -> new Waiting(order.with(log), attempt, losses);
@@ -250,6 +295,8 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
         case TaskEvent.AttemptLost(long number, String reason, boolean orderly)
             when number == attempt ->
             new Waiting(order, attempt, losses.and(this, orderly));
+        case TaskEvent.AttemptFailed failed when failed.attempt() == attempt ->
+            new Waiting(order.failing(failed), attempt, losses.afterFailure());
         case TaskEvent.Rebound(long number, var needed, var held) when number == attempt ->
             new Running(order, attempt, node, incarnation, needed, held, cancelling, losses);
         case TaskEvent.Preferred(long number, List<NodeId> nodes) when number == attempt ->
@@ -329,11 +376,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       return event instanceof TaskEvent.Retried(long number, Cause cause)
               && number == attempt
               && outcome != Outcome.SUCCEEDED
-          ? new Waiting(
-              new Order(
-                  order.task(), order.body(), order.bodyDigest(), cause, List.of(), order.logs()),
-              attempt,
-              Losses.NONE.suspecting(suspicion))
+          ? new Waiting(order.retried(cause), attempt, Losses.NONE.suspecting(suspicion))
           : refuse(event);
     }
   }

@@ -32,7 +32,8 @@ public record Work(
     Requirements requirements,
     OnCutOff onCutOff,
     Duration timeLimit,
-    @Added List<TaskFile> files, @Added @Nullable Scheduling scheduling) {
+    @Added List<TaskFile> files,
+    @Added @Nullable Scheduling scheduling) {
   /** The longest name of an operation, in characters. */
   public static final int MAX_OPERATION_LENGTH = 128;
 
@@ -60,7 +61,7 @@ public record Work(
               .formatted(timeLimit, MAX_TIME_LIMIT));
     }
     scheduling = Scheduling.NONE.equals(scheduling) ? null : scheduling;
-files = Objects.<List<TaskFile>>requireNonNullElse(files, List.of());
+    files = Objects.<List<TaskFile>>requireNonNullElse(files, List.of());
     if (!files.isEmpty()) {
       FileNames.check(files.stream().map(TaskFile::name).toList());
       files = files.stream().sorted(Comparator.comparing(TaskFile::name)).toList();
@@ -68,11 +69,17 @@ files = Objects.<List<TaskFile>>requireNonNullElse(files, List.of());
   }
 
   /** Work without scheduling options. */
-public Work(String operation, byte[] input, Requirements requirements, OnCutOff onCutOff, Duration timeLimit, List<TaskFile> files) {
-this(operation, input, requirements, onCutOff, timeLimit, files, null);
-}
+  public Work(
+      String operation,
+      byte[] input,
+      Requirements requirements,
+      OnCutOff onCutOff,
+      Duration timeLimit,
+      List<TaskFile> files) {
+    this(operation, input, requirements, onCutOff, timeLimit, files, null);
+  }
 
-/** Work without input files. */
+  /** Work without input files. */
   public Work(
       String operation,
       byte[] input,
@@ -82,18 +89,25 @@ this(operation, input, requirements, onCutOff, timeLimit, files, null);
     this(operation, input, requirements, onCutOff, timeLimit, List.of());
   }
 
-/** Its scheduling options. */
-public Scheduling options() { return scheduling == null ? Scheduling.NONE : scheduling; }
+  /** Its scheduling options. */
+  public Scheduling options() {
+    return scheduling == null ? Scheduling.NONE : scheduling;
+  }
 
-/** The same work with these scheduling options. */
-public Work with(Scheduling options) { return new Work(operation, input, requirements, onCutOff, timeLimit, files, options); }
+  /** The same work with these scheduling options. */
+  public Work with(Scheduling options) {
+    return new Work(operation, input, requirements, onCutOff, timeLimit, files, options);
+  }
 
-/** The same work with these input files. */
-public Work withFiles(List<TaskFile> inputs) { return new Work(operation, input, requirements, onCutOff, timeLimit, inputs, scheduling); }
+  /** The same work with these input files. */
+  public Work withFiles(List<TaskFile> inputs) {
+    return new Work(operation, input, requirements, onCutOff, timeLimit, inputs, scheduling);
+  }
 
-/** The same work with this input. */
-public Work withInput(byte[] bytes) { return new Work(operation, bytes, requirements, onCutOff, timeLimit, files, scheduling); }
-
+  /** The same work with this input. */
+  public Work withInput(byte[] bytes) {
+    return new Work(operation, bytes, requirements, onCutOff, timeLimit, files, scheduling);
+  }
 
   /**
    * What a node must have.
@@ -173,7 +187,8 @@ public Work withInput(byte[] bytes) { return new Work(operation, bytes, requirem
         && requirements.equals(that.requirements)
         && onCutOff.equals(that.onCutOff)
         && timeLimit.equals(that.timeLimit)
-        && files.equals(that.files) && Objects.equals(scheduling, that.scheduling);
+        && files.equals(that.files)
+        && Objects.equals(scheduling, that.scheduling);
   }
 
   @Override

@@ -21,6 +21,8 @@ final class CapabilityExchangeTest {
   private static final List<Capability> MISSING = List.of(new Capability("qemu", "install it"));
   private static final List<Capability> PRESENT = List.of(new Capability("qemu", ""));
 
+  private static final NodeOffer OFFER = new NodeOffer(List.of("disk=ssd"), 2_000, 0);
+
   @AfterAll
   static void stop() {
     ACTORS.shutdownTestKit();
@@ -32,10 +34,12 @@ final class CapabilityExchangeTest {
     CapabilityBoard board = new CapabilityBoard();
     ACTORS.spawn(
         CapabilityExchange.create(
-            FIRST, probed::get, new CapabilityBoard(), Duration.ofMillis(10)));
-    ACTORS.spawn(CapabilityExchange.create(SECOND, () -> PRESENT, board, Duration.ofHours(1)));
+            FIRST, probed::get, OFFER, new CapabilityBoard(), Duration.ofMillis(10)));
+    ACTORS.spawn(
+        CapabilityExchange.create(SECOND, () -> PRESENT, OFFER, board, Duration.ofHours(1)));
 
     await().untilAsserted(() -> assertThat(board.of(FIRST)).contains(MISSING));
+    await().untilAsserted(() -> assertThat(board.offerOf(FIRST)).contains(OFFER));
     probed.set(PRESENT);
     await().untilAsserted(() -> assertThat(board.of(FIRST)).contains(PRESENT));
   }
@@ -50,6 +54,6 @@ final class CapabilityExchangeTest {
         CapabilityExchange.Message.class,
         List.of(
             new CapabilityExchange.Message.Ask(ref),
-            new CapabilityExchange.Message.Report(FIRST, MISSING, ref)));
+            new CapabilityExchange.Message.Report(FIRST, MISSING, ref, OFFER)));
   }
 }

@@ -33,7 +33,7 @@ class PlacementTest {
   void of_whenOnlyANodeThatLostTheTaskHasRoom_waitsForAnUntriedOne() {
     FleetView view =
         fleet(List.of(facts(node(1)), facts(node(2))), SEARCH)
-            .with((node, _) -> new FleetView.Usage(0, false, node.equals(node(1))));
+            .with((node, _, _) -> new FleetView.Usage(0, false, node.equals(node(1))));
 
     assertThat(Placement.of(TASK, search(), view, Set.of(node(1))))
         .isEqualTo(new Placement.Nowhere(List.of(new Placement.NotHere(node(2), Placement.FULL))));

@@ -216,7 +216,7 @@ class TaskActorTest {
   void report_ofAnotherAttempt_isIgnored() {
     RunnerCommand.Start start = start();
     start.replyTo().tell(new RunnerReport.Succeeded(TASK, 2, new byte[0]));
-    start.replyTo().tell(new RunnerReport.Progress(TASK, 1, 0.25, "quarter", "{\"a\":1}"));
+    start.replyTo().tell(new RunnerReport.Progress(TASK, 1, 0.25, "quarter", "{\"a\":1}", false));
 
     await().atMost(PATIENCE).until(() -> describe().fraction() == 0.25);
     assertThat(describe().status()).isEqualTo("{\"a\":1}");

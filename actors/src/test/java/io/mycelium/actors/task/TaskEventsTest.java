@@ -17,6 +17,7 @@ import io.mycelium.api.VersionRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,8 @@ class TaskEventsTest {
             new TaskEvent.Retried(2, CAUSE.withTask(TASK)),
             new TaskEvent.IsolationRaised(2, "ran on a node when that ended"),
             new TaskEvent.Held(2),
+            new TaskEvent.AttemptFailed(2, "boom", 1, Duration.ofSeconds(1)),
+            new TaskEvent.PredecessorSucceeded(TASK, List.of(Tasks.BOOK)),
             new TaskEvent.LogKept(2, Tasks.LOG),
             new TaskEvent.Preferred(2, List.of(node(3))),
             new TaskEvent.CancelRequested(2, "ada"),
@@ -112,5 +115,20 @@ class TaskEventsTest {
     assertThat(BodyDigest.of(search()).hex())
         .isEqualTo("e00243634cc60a64886d1f59434ceb64657faa5e611a461fdbe1bab6c3936026");
     assertThat(BodyDigest.of(search(work("index")))).isNotEqualTo(BodyDigest.of(search()));
+  }
+
+  @Test
+  void submission_withOptions_keepsItsFormAndDigest() throws IOException {
+    NetworkTask body =
+        Tasks.with(
+            "retries=2 priority=-5 at=2027-01-01T03:00:00Z after=b,a cpus=0.5 where=disk=ssd");
+    TaskEvent event = new TaskEvent.Submitted(TASK, body, BodyDigest.of(body), CAUSE);
+    Path file = Path.of("src/test/resources/events/task.submitted.v3.options.cbor");
+    Payload stored = new Payload("task.submitted", 3, Files.readAllBytes(file));
+
+    assertThat(TaskActor.EVENTS.encode(event)).isEqualTo(stored);
+    assertThat(TaskActor.EVENTS.decode(stored)).isEqualTo(event);
+    assertThat(BodyDigest.of(body)).isNotEqualTo(BodyDigest.of(search()));
+    assertThat(Tasks.with("retries=0 priority=0 cpus=0")).isEqualTo(search());
   }
 }

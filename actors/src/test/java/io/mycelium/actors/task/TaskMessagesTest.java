@@ -37,7 +37,7 @@ class TaskMessagesTest {
         ACTORS.system(),
         TaskCommand.class,
         List.of(
-            new TaskCommand.Submit(Tasks.reading(Tasks.BOOK), CAUSE, replyTo),
+            new TaskCommand.Submit(Tasks.search(Tasks.with("at=2027-01-01T03:00:00Z after=a where=disk=ssd").work().withFiles(List.of(Tasks.BOOK))), CAUSE, replyTo),
             new TaskCommand.Cancel(CAUSE, replyTo),
             new TaskCommand.Describe(replyTo),
             new TaskCommand.KeepLog(1, Tasks.LOG, replyTo),
@@ -100,7 +100,9 @@ class TaskMessagesTest {
                 new byte[] {1},
                 replyTo,
                 0,
-                List.of(Tasks.BOOK)),
+                List.of(Tasks.BOOK),
+                500,
+                1),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));

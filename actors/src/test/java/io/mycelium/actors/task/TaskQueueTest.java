@@ -5,6 +5,7 @@ import static io.mycelium.actors.task.Tasks.SEARCH;
 import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.node.NodeKind;
@@ -40,12 +41,15 @@ class TaskQueueTest {
   }
 
   private Submission submit(String id) {
+    return submit(id, Tasks.search());
+  }
+
+  private Submission submit(String id, NetworkTask body) {
     QueueClient client = client(id);
     TaskState absent = new TaskState.Absent();
     Submission submission =
         client.admitted(
-            absent,
-            TaskDecisions.submit(absent, new TaskId(id), Tasks.search(), CAUSE, client.view()));
+            absent, TaskDecisions.submit(absent, new TaskId(id), body, CAUSE, client.view()));
     if (submission instanceof Submission.New(var events)) {
       states.put(id, TaskDecisions.fold(absent, events));
       place(id);
@@ -60,7 +64,7 @@ class TaskQueueTest {
     states.put(id, after);
     if (after instanceof TaskState.Waiting waiting) {
       var nowhere = (Placement.Nowhere) TaskDecisions.placement(waiting, client.view());
-      client.awaitRoom(waiting, nowhere.full());
+      client.awaitRoom(waiting, nowhere.full(), 0);
     } else {
       client.track(after);
     }
@@ -124,5 +128,74 @@ class TaskQueueTest {
     assertThat(submit("three-bytes")).isInstanceOf(Submission.New.class);
     assertThat(((Submission.Refused) submit("three-more")).text())
         .contains("5 bytes of input (mycelium.tasks.max-waiting-input)");
+  }
+
+  @Test
+  void higherPriority_getsTheNextRoom() {
+    burst(RunnerCommand.MAX_RUNNING);
+    submit("plain");
+    submit("urgent", Tasks.with("priority=1"));
+    client("t-0").leave();
+
+    assertThat(woken).containsExactly("urgent");
+    assertThat(place("plain")).isInstanceOf(TaskState.Waiting.class);
+    assertThat(place("urgent")).isInstanceOf(TaskState.Placed.class);
+  }
+
+  @Test
+  void cpus_areGivenInTurn_andHoldUpNoTaskWithoutThem() {
+    view.capabilities().putOffer(node(1), new NodeOffer(List.of(), 2_000, 0));
+    submit("first", Tasks.with("cpus=1.5"));
+    submit("large", Tasks.with("cpus=2"));
+    submit("small", Tasks.with("cpus=0.5"));
+    submit("plain");
+    assertThat(place("plain")).isInstanceOf(TaskState.Placed.class);
+    assertThat(place("small")).isInstanceOf(TaskState.Waiting.class);
+
+    client("first").leave();
+    assertThat(place("large")).isInstanceOf(TaskState.Placed.class);
+    assertThat(woken).containsExactly("large");
+    client("large").leave();
+    assertThat(woken).containsExactly("large", "small");
+  }
+
+  @Test
+  void placement_needsLabelsAndCpus_andPrefersUnclaimedOnes() {
+    view = Tasks.fleetOf(5);
+    List<String> ssd = List.of("disk=ssd");
+    view.capabilities().putOffer(node(1), new NodeOffer(List.of("disk=hdd"), 2_000, 0));
+    view.capabilities().putOffer(node(2), new NodeOffer(ssd, 1_000, 0));
+    view.capabilities().putOffer(node(3), new NodeOffer(ssd, 2_000, 1));
+    view.capabilities().putOffer(node(4), new NodeOffer(ssd, 2_000, 0));
+    List.of("a", "b", "c").forEach(id -> submit(id, Tasks.with("cpus=2 where=disk=ssd")));
+
+    assertThat(((TaskState.Placed) place("a")).node()).isEqualTo(node(4));
+    var nowhere =
+        (Placement.Nowhere)
+            TaskDecisions.placement((TaskState.Waiting) place("c"), client("c").view());
+    assertThat(nowhere.nodes())
+        .map(Placement.NotHere::reason)
+        .containsExactly(
+            "lacks the label disk=ssd (mycelium.labels)",
+            "has 1 CPUs, needed are 2 (mycelium.cpus)",
+            Placement.CPUS_TAKEN,
+            Placement.CPUS_TAKEN,
+            "has not reported its labels and CPUs yet");
+  }
+
+  @Test
+  void attempt_thatWaitsForCpusOnItsNode_movesOnlyToUnclaimedOnes() {
+    view = Tasks.fleetOf(2);
+    view.capabilities().putOffer(node(1), new NodeOffer(List.of(), 1_000, 0));
+    view.capabilities().putOffer(node(2), new NodeOffer(List.of(), 1_000, 1_000));
+    submit("a", Tasks.with("cpus=1"));
+    var running =
+        (TaskState.Running)
+            place("a").after(new TaskEvent.Running(1, List.of(Tasks.lease(1, node(1), SEARCH))));
+    assertThat(TaskMoves.toFreeCpus(running, view)).isEmpty();
+
+    view.capabilities().putOffer(node(2), new NodeOffer(List.of(), 1_000, 0));
+    assertThat(TaskMoves.toFreeCpus(running, view))
+        .endsWith(new TaskEvent.Placed(2, node(2), 1, List.of()));
   }
 }

@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Samples for the tests of tasks. */
 final class Tasks {
@@ -163,5 +165,16 @@ final class Tasks {
             new Work.OnCutOff.Stop(),
             Duration.ofHours(1),
             List.of(files)));
+  }
+
+  /** A search with scheduling options, given as {@code NAME=VALUE} and separated by spaces. */
+  static NetworkTask with(String options) {
+    return search(
+        work("search")
+            .with(
+                Scheduling.parse(
+                    Stream.of(options.split(" ", -1))
+                        .map(option -> option.split("=", 2))
+                        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])))));
   }
 }

@@ -66,9 +66,11 @@ final class FileTrail {
   }
 
   static List<TaskFile> inputs(TaskEvent event) {
-    return event instanceof TaskEvent.Submitted submitted
-        ? submitted.body().work().files()
-        : List.of();
+    return switch (event) {
+      case TaskEvent.Submitted submitted -> submitted.body().work().files();
+      case TaskEvent.PredecessorSucceeded done -> done.inputs();
+      default -> List.of();
+    };
   }
 
   static List<TaskFile> outputs(TaskEvent event) {

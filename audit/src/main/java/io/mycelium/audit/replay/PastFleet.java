@@ -178,6 +178,9 @@ final class PastFleet {
               } else if (recorded.event() instanceof TaskEvent.AttemptLost lost) {
                 last.node = "";
                 last.lostBecause = lost.reason();
+              } else if (recorded.event() instanceof TaskEvent.AttemptFailed failed) {
+                last.node = "";
+                last.lostBecause = failed.reason();
               } else if (recorded.event() instanceof TaskEvent.Retried) {
                 last.node = "";
                 last.lostBecause = "";

@@ -7,13 +7,16 @@ import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.task.TaskFailure;
 import io.mycelium.actors.task.TaskState;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.fleet.operator.Durations;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -48,12 +51,13 @@ final class Sentences {
     String task = "task " + id;
     return switch (recorded.event()) {
       case TaskEvent.Submitted e ->
-          "%s submitted %s: operation '%s' of %s%s."
+          "%s submitted %s: operation '%s' of %s%s%s."
               .formatted(
                   who(e.cause()),
                   task,
                   e.body().work().operation(),
                   needs(e.body().loads()),
+                  options(e.body().work().options()),
                   with("input", FileTrail.inputs(e)));
       case TaskEvent.Placed e ->
           "Attempt %d of %s was placed on %s (incarnation %d)%s."
@@ -68,6 +72,16 @@ final class Sentences {
       case TaskEvent.Rebound e ->
           "Attempt %d went on with %s.".formatted(e.attempt(), leased(e.leases()));
       case TaskEvent.AttemptLost e -> "Attempt %d was lost: %s.".formatted(e.attempt(), e.reason());
+      case TaskEvent.AttemptFailed e ->
+          "Attempt %d failed, so retry %d was due after %s: %s."
+              .formatted(
+                  e.attempt(),
+                  e.retry(),
+                  Durations.text(e.backoff()),
+                  TaskFailure.ofReason(e.reason()).message());
+      case TaskEvent.PredecessorSucceeded e ->
+          "Task %s, which %s waited for, had succeeded%s."
+              .formatted(e.predecessor(), task, with("output", e.inputs()));
       case TaskEvent.Retried e -> "%s retried %s.".formatted(who(e.cause()), task);
       case TaskEvent.IsolationRaised e ->
           "Later attempts get a process of their own: %s.".formatted(e.evidence());
@@ -162,6 +176,14 @@ final class Sentences {
   static String some(List<String> items, long count) {
     return items.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
         + (count > MAX_NAMED ? " and %d more".formatted(count - MAX_NAMED) : "");
+  }
+
+  private static String options(Scheduling options) {
+    return options.equals(Scheduling.NONE)
+        ? ""
+        : options.options().entrySet().stream()
+            .map(option -> "--%s %s".formatted(option.getKey(), option.getValue()))
+            .collect(Collectors.joining(" ", " (", ")"));
   }
 
   private static String lease(Lease lease) {

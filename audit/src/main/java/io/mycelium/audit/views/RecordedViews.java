@@ -70,7 +70,7 @@ public final class RecordedViews {
                 List.of(),
                 0,
                 ended == null ? null : ended.result())
-            .with(state, ""),
+            .with(state, "", null),
         node);
   }
 

@@ -109,6 +109,8 @@ public record TaskLine(
           new TaskLine(submission, "submitted", retried.attempt(), "", "", timeMs);
       case TaskEvent.AttemptLost lost ->
           new TaskLine(submission, "submitted", lost.attempt(), "", lost.reason(), timeMs);
+      case TaskEvent.AttemptFailed failed ->
+          new TaskLine(submission, "submitted", failed.attempt(), "", failed.reason(), timeMs);
       case TaskEvent.Running _ -> at("running", "", timeMs);
       case TaskEvent.CancelRequested _ -> at("cancelling", "", timeMs);
       case TaskEvent.Succeeded _ -> at("succeeded", "", timeMs);
@@ -118,6 +120,7 @@ public record TaskLine(
           TaskEvent.Rebound _,
           TaskEvent.IsolationRaised _,
           TaskEvent.Held _,
+          TaskEvent.PredecessorSucceeded _,
           TaskEvent.LogKept _,
           TaskEvent.Preferred _,
           TaskEvent.StaleRefused _ ->

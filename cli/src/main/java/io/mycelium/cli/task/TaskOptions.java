@@ -1,15 +1,16 @@
 package io.mycelium.cli.task;
 
-import org.jspecify.annotations.Nullable;
+import java.time.ZoneId;
+import io.mycelium.actors.capability.Labels;
+import io.mycelium.actors.task.Scheduling;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.api.Times;
 import java.time.Clock;
 import java.time.Instant;
-import io.mycelium.api.TaskId;
-import io.mycelium.fleet.api.Times;
-import io.mycelium.actors.capability.Labels;
-import java.util.List;
-import io.mycelium.fleet.api.TaskSubmission;
 import java.util.ArrayList;
-import io.mycelium.actors.task.Scheduling;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -24,27 +25,45 @@ public final class TaskOptions {
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
 
-  @Option(names = "--retries", paramLabel = "N", description = "Repeats a failed operation up to N times, after 1 s, 2 s, 4 s and so on.")
+  @Option(
+      names = "--retries",
+      paramLabel = "N",
+      description = "Repeats a failed operation up to N times, after 1 s, 2 s, 4 s and so on.")
   private @Nullable String retries;
 
-  @Option(names = "--priority", paramLabel = "N", description = "From -100 to 100; among waiting tasks, higher ones start first (default: 0).")
+  @Option(
+      names = "--priority",
+      paramLabel = "N",
+      description = "From -100 to 100; among waiting tasks, higher ones start first (default: 0).")
   private @Nullable String priority;
 
   @Option(names = "--at", paramLabel = "TIME", description = "The earliest start: " + TIMES + ".")
   private @Nullable String at;
 
-  @Option(names = "--after", paramLabel = "TASK", split = ",", description = "Tasks that must succeed first. Their output files become inputs; those of several tasks are named TASK/FILE.")
+  @Option(
+      names = "--after",
+      paramLabel = "TASK",
+      split = ",",
+      description =
+          "Tasks that must succeed first. Their output files become inputs; those of several tasks are named TASK/FILE.")
   private List<String> after = new ArrayList<>();
 
-  @Option(names = "--cpus", paramLabel = "N", description = "The processors to reserve on the node, such as 2 or 0.5.")
+  @Option(
+      names = "--cpus",
+      paramLabel = "N",
+      description = "The processors to reserve on the node, such as 2 or 0.5.")
   private @Nullable String cpus;
 
-  @Option(names = "--where", paramLabel = "KEY=VALUE", split = ",", description = "Labels that the node must have; 'describe node' lists them.")
+  @Option(
+      names = "--where",
+      paramLabel = "KEY=VALUE",
+      split = ",",
+      description = "Labels that the node must have; 'describe node' lists them.")
   private List<String> where = new ArrayList<>();
 
   /** The task with these options; refuses a wrong value without asking the fleet. */
   public TaskSubmission apply(TaskSubmission task) {
-    return apply(task, Clock.systemDefaultZone());
+    return apply(task, Clock.system(ZoneId.systemDefault()));
   }
 
   TaskSubmission apply(TaskSubmission plain, Clock clock) {
@@ -75,9 +94,13 @@ public final class TaskOptions {
     Instant now = Instant.ofEpochMilli(clock.millis());
     Instant time;
     try {
-      time = text.startsWith("+") ? now.plus(Times.duration(text.substring(1))) : Times.parse(text, now, clock.getZone());
+      time =
+          text.startsWith("+")
+              ? now.plus(Times.duration(text.substring(1)))
+              : Times.parse(text, now, clock.getZone());
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("--at: " + String.valueOf(e.getMessage()).replace(Times.FORMS, TIMES), e);
+      throw new IllegalArgumentException(
+          "--at: " + String.valueOf(e.getMessage()).replace(Times.FORMS, TIMES), e);
     }
     if (time.isBefore(now)) {
       spec.commandLine().getErr().printf("--at %s has passed, and causes no wait.%n", time).flush();

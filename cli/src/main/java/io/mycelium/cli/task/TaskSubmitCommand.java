@@ -40,7 +40,7 @@ final class TaskSubmitCommand implements Callable<Integer> {
   @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final FileOptions files = new FileOptions();
   @Mixin private final TaskWaiting waiting = new TaskWaiting();
-@Mixin private final TaskOptions scheduling = new TaskOptions();
+  @Mixin private final TaskOptions scheduling = new TaskOptions();
 
   @Option(names = "--id", description = "The task's id; a new one by default.")
   private @Nullable String id;

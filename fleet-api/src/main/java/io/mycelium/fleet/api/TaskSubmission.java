@@ -1,9 +1,9 @@
 package io.mycelium.fleet.api;
 
-import java.time.Instant;
-import java.util.HashMap;
 import io.mycelium.api.TaskContext;
 import io.mycelium.api.TaskId;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -81,36 +81,49 @@ public record TaskSubmission(
   }
 
   /** The same task with one option set or replaced. */
-public TaskSubmission withOption(String name, String value) {
-Map<String, String> all = new HashMap<>(options);
-all.put(name, value);
-return new TaskSubmission(id, kind, component, versions, operation, input, all, traceparent, files);
-}
+  public TaskSubmission withOption(String name, String value) {
+    Map<String, String> all = new HashMap<>(options);
+    all.put(name, value);
+    return new TaskSubmission(
+        id, kind, component, versions, operation, input, all, traceparent, files);
+  }
 
-/** The same task, whose operation is repeated up to this often if it fails. */
-public TaskSubmission withRetries(int retries) { return withOption("retries", Integer.toString(retries)); }
+  /** The same task, whose operation is repeated up to this often if it fails. */
+  public TaskSubmission withRetries(int retries) {
+    return withOption("retries", Integer.toString(retries));
+  }
 
-/** The same task with a priority from -100 to 100; higher ones leave a queue first. */
-public TaskSubmission withPriority(int priority) { return withOption("priority", Integer.toString(priority)); }
+  /** The same task with a priority from -100 to 100; higher ones leave a queue first. */
+  public TaskSubmission withPriority(int priority) {
+    return withOption("priority", Integer.toString(priority));
+  }
 
-/** The same task, which reserves this many processors on its node. */
-public TaskSubmission withCpus(double cpus) { return withOption("cpus", Double.toString(cpus)); }
+  /** The same task, which reserves this many processors on its node. */
+  public TaskSubmission withCpus(double cpus) {
+    return withOption("cpus", Double.toString(cpus));
+  }
 
-/** The same task, which does not start before this time. */
-public TaskSubmission at(Instant time) { return withOption("at", time.toString()); }
+  /** The same task, which does not start before this time. */
+  public TaskSubmission at(Instant time) {
+    return withOption("at", time.toString());
+  }
 
-/** The same task, which also waits for this one to succeed, and gets its output files. */
-public TaskSubmission after(TaskId predecessor) { return withItem("after", predecessor.value()); }
+  /** The same task, which also waits for this one to succeed, and gets its output files. */
+  public TaskSubmission after(TaskId predecessor) {
+    return withItem("after", predecessor.value());
+  }
 
-/** The same task, whose node must also have this label. */
-public TaskSubmission where(String key, String value) { return withItem("where", key + "=" + value); }
+  /** The same task, whose node must also have this label. */
+  public TaskSubmission where(String key, String value) {
+    return withItem("where", key + "=" + value);
+  }
 
-private TaskSubmission withItem(String name, String item) {
-String before = options.getOrDefault(name, "");
-return withOption(name, before.isEmpty() ? item : before + "," + item);
-}
+  private TaskSubmission withItem(String name, String item) {
+    String before = options.getOrDefault(name, "");
+    return withOption(name, before.isEmpty() ? item : before + "," + item);
+  }
 
-/** The items of an option whose value is a list separated by commas; none if it is absent. */
+  /** The items of an option whose value is a list separated by commas; none if it is absent. */
   public static List<String> items(Map<String, String> options, String name) {
     return Stream.of(options.getOrDefault(name, "").split(",", -1))
         .map(String::strip)

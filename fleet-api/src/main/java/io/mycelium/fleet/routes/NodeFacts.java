@@ -50,6 +50,9 @@ public sealed interface NodeFacts extends ApiRecord {
   record Capabilities(List<String> capabilities, List<MissingCapability> missingCapabilities)
       implements NodeFacts {}
 
+  /** Only in its details: its labels as KEY=VALUE, its CPUs, and how many of them tasks claim. */
+  record Offer(List<String> labels, double cpus, double claimedCpus) implements NodeFacts {}
+
   /** Its name, and the time of its first event. */
   record Origin(@Nullable String name, @Nullable Instant created) implements NodeFacts {}
 

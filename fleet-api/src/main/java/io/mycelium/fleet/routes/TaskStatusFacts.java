@@ -39,6 +39,17 @@ public sealed interface TaskStatusFacts extends ApiRecord {
       @Field("Why each node does not take a waiting task") @Nullable Map<String, String> whyNot)
       implements TaskStatusFacts {}
 
+  /** Its scheduling options; one that is not set is left out. */
+  record Options(
+      @Field("How often a failed operation is repeated") @Nullable Integer retries,
+      @Field(min = -100, max = 100, value = "Higher ones leave a queue first")
+          @Nullable Integer priority,
+      @Field("The earliest start") @Nullable Instant at,
+      @Field("The tasks that must succeed first") @Nullable List<String> after,
+      @Field("The processors that an attempt reserves") @Nullable Double cpus,
+      @Field("The labels that its node must have, as KEY=VALUE") @Nullable List<String> where)
+      implements TaskStatusFacts {}
+
   /** The result as text, and as bytes unless the text is exact. */
   record Result(String result, byte @Nullable [] resultBase64) implements TaskStatusFacts {}
 

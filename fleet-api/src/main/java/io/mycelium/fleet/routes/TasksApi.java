@@ -199,7 +199,10 @@ public final class TasksApi {
       @Field("Any JSON value, instead of input; the task gets it as compact UTF-8 text")
           @Nullable JsonNode inputJson,
       @Field("The only node that may run the task, by name or id") @Nullable String node,
-      @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a text or a list of texts")
+      @Field(
+              max = TaskSubmission.MAX_OPTIONS,
+              value =
+                  "node, zone, not-on, requires, where, cpus, memory-bytes, time-limit, on-cut-off, retries, priority, at and after. Each value is a text or a list of texts")
           Map<String, JsonNode> options,
       @Field(max = FileNames.MAX_FILES, value = "Input files, which must have been uploaded")
           @Nullable List<NamedFile> files)

@@ -73,6 +73,7 @@ public record NodeSettings(
     var _ = FileSettings.from(config);
     var _ = EndpointSettings.from(config);
     var _ = DeclaredCapabilities.from(config);
+    var _ = OfferSettings.from(config);
     var _ = KubernetesSettings.from(config, Path.of("node"), true);
     return new NodeSettings(
         config.getString("mycelium.zone"),

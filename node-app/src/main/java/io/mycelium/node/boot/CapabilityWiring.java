@@ -4,6 +4,7 @@ import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.CapabilityExchange;
 import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.machine.settings.DeclaredCapabilities;
+import io.mycelium.machine.settings.OfferSettings;
 import io.mycelium.node.capability.CapabilityProbe;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class CapabilityWiring {
             context.node(),
             () ->
                 with(latest.get(), List.of(kubernetes.get(), Capability.ofPlatform(Platform.HERE))),
+            OfferSettings.from(context.system().settings().config()),
             context.spores().capabilities(),
             EXCHANGE_EVERY));
   }

@@ -18,9 +18,12 @@ import io.mycelium.node.api.FleetCommands;
 import io.mycelium.runtime.port.PortNames;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The tasks of a component. They are admitted like those of the HTTP API. */
 public record FleetTaskPort(
@@ -38,7 +41,7 @@ public record FleetTaskPort(
             spec.versions().toString(),
             spec.operation(),
             spec.input().clone(),
-            spec.options());
+            withOwnPredecessors(spec.options()));
     require(commands.get().submit(task, principal(" for task " + spec.parent())));
     return id;
   }
@@ -86,6 +89,18 @@ public record FleetTaskPort(
         TaskActor.KEY,
         task.value(),
         replyTo -> new TaskCommand.Steer(component, attempt, nodes, now, replyTo));
+  }
+
+  /** A component names predecessors as it names its tasks, so it gets no outputs of others. */
+  private Map<String, String> withOwnPredecessors(Map<String, String> options) {
+    Map<String, String> own = new HashMap<>(options);
+    own.computeIfPresent(
+        "after",
+        (key, _) ->
+            TaskSubmission.items(options, key).stream()
+                .map(name -> PortNames.taskId(component, name).value())
+                .collect(Collectors.joining(",")));
+    return own;
   }
 
   private Principal principal(String purpose) {

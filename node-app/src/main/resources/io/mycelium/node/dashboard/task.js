@@ -5,7 +5,7 @@ import { fileTable } from './files.js';
 import { byText, capital, duration, localTime, named, nodeName } from './format.js';
 import { logs } from './logs.js';
 import { factsOf, need, watch } from './store.js';
-import { badge, commas, componentLink, el, facts, header, meter, nodeLink, notice, section, table, tone, whyLink } from './ui.js';
+import { badge, commas, componentLink, el, facts, header, meter, nodeLink, notice, section, table, taskLink, tone, whyLink } from './ui.js';
 
 const ENDED = ['succeeded', 'failed', 'cancelled'];
 
@@ -36,7 +36,7 @@ function timeline(attempts) {
       el('.lane', { 'aria-hidden': true }, bar('plain', 'waited', waiting, placed), bar('warn', 'prepared', placed, running),
         attempt.running && bar(tone(state), 'ran', running, end)),
       el('.right', duration(end - placed), ' ', badge(state)),
-      attempt.outcome === 'lost' && el('p.note', `Reason: ${named(attempt.reason)}`));
+      ['lost', 'failed'].includes(attempt.outcome) && el('p.note', `Reason: ${named(attempt.reason.split('\n')[0])}`));
   }),
   el('.axis', el('span', localTime(from)),
     el('span.legend', [['plain', 'waiting'], ['warn', 'fetching and loading'], ['busy', 'running'], ['bad', 'failed or lost']]
@@ -67,7 +67,9 @@ export function taskView(id) {
       whyLink('tasks', id), taskActions(task)),
     waits && section('Why it waits', notice('warn', capital(named(task.reason || 'it is being placed'))), whyNot(task['why-not'])),
     facts(['Node', nodeLink(task.node)], ['Attempt', task.attempt > 0 && task.attempt], ['Kind', task.kind],
-      ['Failure code', task.code], ['Requires', task.requires?.join(', ')],
+      ['Failure code', task.code], ['Requires', task.requires?.join(', ')], ['Where', task.where?.join(', ')],
+      ['CPUs', task.cpus], ['Priority', task.priority], ['Retries', task.retries && `up to ${task.retries}`],
+      ['Not before', task.at && localTime(Date.parse(task.at))], ['After', task.after && commas(task.after.map(taskLink))],
       ['Progress', task.state === 'running' && [`${Math.round(100 * task.progress)} % ${named(task.reason)}`, meter(task.progress, 'busy')]]),
     task.status && section('Status', facts(...Object.entries(task.status).map(([key, value]) => [key, named([value].flat().join(', '))]))),
     ENDED.includes(task.state) && task.reason && section('Reason', el('pre.card', named(task.reason, String))),

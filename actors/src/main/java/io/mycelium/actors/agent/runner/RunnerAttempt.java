@@ -23,6 +23,7 @@ final class RunnerAttempt {
   private String status = "";
   private boolean progressChanged;
   private boolean cancelled;
+  private boolean queued;
   private @Nullable RunnerReport outcome;
 
   RunnerAttempt(Lease lease, List<Lease> beside, ActorRef<RunnerReport> watcher) {
@@ -74,6 +75,13 @@ final class RunnerAttempt {
     progressChanged = true;
   }
 
+  /** Reports at once whether the attempt waits for its processors. */
+  void queued(boolean waits) {
+    queued = waits;
+    progressed(0, waits ? "not started: it waits for CPUs of the node (mycelium.cpus)" : "");
+    report();
+  }
+
   void status(String json) {
     status = json;
     progressChanged = true;
@@ -108,6 +116,7 @@ final class RunnerAttempt {
 
   private RunnerReport progress() {
     LeaseHolder holder = lease.holder();
-    return new RunnerReport.Progress(holder.task(), holder.attempt(), fraction, message, status);
+    return new RunnerReport.Progress(
+        holder.task(), holder.attempt(), fraction, message, status, queued);
   }
 }

@@ -5,13 +5,16 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -77,6 +80,8 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
   private record Said(LeaseHolder holder, Say say) implements Message {}
 
+  private record Reserved(RunnerCommand.Start start) implements Message {}
+
   private record ReportsDue() implements Message {}
 
   private record RenewalsDue() implements Message {}
@@ -99,6 +104,10 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private final ActorRef<RunnerCommand> orders;
   private final TimerScheduler<Message> timers;
   private final ContinuingAttempts continuing;
+  private final CpuLedger cpus;
+
+  /** The live attempts that wait for their processors. */
+  private final Set<LeaseHolder> claiming = new HashSet<>();
 
   /** The live attempts that wait because the slot is full; their leases bound their number. */
   private final SequencedMap<LeaseHolder, RunnerCommand.Start> deferred = new LinkedHashMap<>();
@@ -115,6 +124,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     this.orders = context.messageAdapter(RunnerCommand.class, Order::new);
     this.timers = timers;
     this.continuing = ContinuingAttempts.of(context.getSystem());
+    this.cpus = CpuLedger.of(context.getSystem());
     timers.startTimerWithFixedDelay(new RenewalsDue(), settings.renewInterval());
     started.accept(orders);
   }
@@ -139,6 +149,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
         .onMessage(Said.class, said -> handled(() -> onSaid(said.holder(), said.say())))
         .onMessage(
             ReportsDue.class, due -> handled(() -> live.values().forEach(RunnerAttempt::report)))
+        .onMessage(Reserved.class, reserved -> handled(() -> onReserved(reserved.start())))
         .onMessage(RenewalsDue.class, due -> handled(this::renew))
         .onMessage(Finish.class, finish -> Behaviors.stopped())
         .onSignal(PostStop.class, signal -> handled(this::cancelAll))
@@ -194,8 +205,28 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     RunnerAttempt attempt = new RunnerAttempt(start.lease(), start.beside(), start.replyTo());
     live.put(holder, attempt);
     begun(holder);
-    if (live.size() - deferred.size() > MAX_RUNNING) {
-      deferred.put(holder, start);
+    if (start.milliCpus() == 0) {
+      runOrDefer(start, attempt);
+    } else {
+      ActorRef<Message> self = getContext().getSelf();
+      claiming.add(holder);
+      attempt.queued(true);
+      cpus.claim(
+          attempt, start.milliCpus(), start.priority(), () -> self.tell(new Reserved(start)));
+    }
+  }
+
+  private void onReserved(RunnerCommand.Start start) {
+    if (claiming.remove(start.lease().holder())) {
+      RunnerAttempt attempt = Objects.requireNonNull(live.get(start.lease().holder()));
+      attempt.queued(false);
+      runOrDefer(start, attempt);
+    }
+  }
+
+  private void runOrDefer(RunnerCommand.Start start, RunnerAttempt attempt) {
+    if (live.size() - deferred.size() - claiming.size() > MAX_RUNNING) {
+      deferred.put(start.lease().holder(), start);
       attempt.progressed(0, "not started: the slot runs %d attempts".formatted(MAX_RUNNING));
       attempt.report();
     } else {
@@ -240,7 +271,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     if (attempt != null) {
       continuing.remove(attempt.lease());
       attempt.cancel();
-      if (deferred.containsKey(holder)) {
+      if (deferred.containsKey(holder) || claiming.contains(holder)) {
         onSaid(holder, new Say.End(new RunnerReport.Cancelled(holder.task(), holder.attempt())));
       }
     }
@@ -272,13 +303,14 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
           settings.failed().accept(new FailedAttempt(holder, attempt.beside(), failed.reason()));
         }
         continuing.remove(attempt.lease());
+        cpus.release(attempt);
         attempt.end(report);
         live.remove(holder);
         ended.put(holder, attempt);
         if (ended.size() > MAX_OUTCOMES) {
           ended.remove(ended.keySet().iterator().next());
         }
-        if (deferred.remove(holder) == null && !deferred.isEmpty()) {
+        if (!claiming.remove(holder) && deferred.remove(holder) == null && !deferred.isEmpty()) {
           RunnerCommand.Start next = deferred.pollFirstEntry().getValue();
           Objects.requireNonNull(live.get(next.lease().holder())).progressed(0, "");
           run(next);
@@ -290,6 +322,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private void cancelAll() {
     live.values().forEach(attempt -> continuing.remove(attempt.lease()));
     live.values().forEach(RunnerAttempt::cancel);
+    live.values().forEach(cpus::release);
   }
 
   /** Forwards the callbacks of an attempt to the runner as messages. */

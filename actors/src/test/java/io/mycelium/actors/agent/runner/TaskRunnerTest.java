@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -126,7 +127,7 @@ class TaskRunnerTest {
     start(1);
     slot.listener(1).status("{\"a\":1}");
     slot.listener(1).progress(0.5, "half");
-    RunnerReport report = new RunnerReport.Progress(TASK, 1, 0.5, "half", "{\"a\":1}");
+    RunnerReport report = new RunnerReport.Progress(TASK, 1, 0.5, "half", "{\"a\":1}", false);
     runner.tell(new RunnerCommand.Watch(TASK, 1, holder.ref()));
     holder.expectMessage(report);
     TIME.timePasses(Duration.ofMillis(100));
@@ -216,6 +217,33 @@ class TaskRunnerTest {
     start(1);
     KIT.stop(self.get());
     assertThat(slot.awaitCancel(1)).isTrue();
+  }
+
+  @Test
+  void attempt_waitsForItsCpus_andGivesThemBackHoweverItEnds() {
+    CpuLedger cpus = CpuLedger.of(KIT.system());
+    cpus.offer(2_000, () -> {});
+    cpus.claim("another slot", 1_500, 0, () -> {});
+    startReserving(1);
+    runner.tell(new RunnerCommand.Cancel(TASK, 1));
+    holder.expectMessageClass(RunnerReport.Cancelled.class);
+    startReserving(2);
+    assertThat(slot.started).hasValue(0);
+
+    cpus.release("another slot");
+    assertThat(holder.expectMessageClass(RunnerReport.Progress.class).queued()).isFalse();
+    assertThat(cpus.claimed()).isEqualTo(1_000);
+    KIT.stop(self.get());
+    assertThat(slot.started).hasValue(1);
+    assertThat(cpus.claimed()).isZero();
+  }
+
+  private void startReserving(long attempt) {
+    Lease lease = lease(attempt, GENERATION, INCARNATION);
+    runner.tell(
+        new RunnerCommand.Start(
+            lease, List.of(), "op", new byte[0], holder.ref(), 0, List.of(), 1_000, 0));
+    assertThat(holder.expectMessageClass(RunnerReport.Progress.class).queued()).isTrue();
   }
 
   private ActorRef<RunnerCommand> runner() {

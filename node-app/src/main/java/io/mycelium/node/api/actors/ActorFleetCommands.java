@@ -11,6 +11,7 @@ import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.Work;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -53,6 +54,7 @@ final class ActorFleetCommands implements FleetCommands {
   private final TaskAdmission admission;
   private final SubmissionPace pace;
   private final InputFiles inputs;
+  private final TaskPrerequisites prerequisites;
   private final NeededResidents needed;
   private final NodeDrains drains;
 
@@ -77,6 +79,7 @@ final class ActorFleetCommands implements FleetCommands {
     this.admission = admission;
     this.pace = pace;
     this.inputs = inputs;
+    this.prerequisites = new TaskPrerequisites(asking, inputs);
     this.needed =
         new NeededResidents(
             new NeededResidents.Residents(residents::describe, residents::list, this::addResident),
@@ -165,7 +168,7 @@ final class ActorFleetCommands implements FleetCommands {
     return admission
         .refusal(task, body, who)
         // A repeated submission is answered by its task, also after its files have expired.
-        .or(() -> inputs.refusal(body.work().files()).filter(_ -> describe(task).isEmpty()))
+        .or(() -> prerequisites.refusal(task, body.work()).filter(_ -> describe(task).isEmpty()))
         .or(() -> addResidents(body, who));
   }
 
@@ -294,7 +297,10 @@ final class ActorFleetCommands implements FleetCommands {
       return refused(
           Outcome.Reason.INVALID, "the new task needs another id than %s".formatted(task));
     }
-    NetworkTask body = TaskBodies.withVersion(known.body(), version);
+    // The description has the files of the predecessors among its inputs.
+    Work work = known.body().work();
+    NetworkTask body =
+        TaskBodies.withVersion(known.body().with(work.with(work.options().immediate())), version);
     return accept(newId, body, cause(who, "rerun"), who, UnaryOperator.identity());
   }
 

@@ -29,6 +29,7 @@ final class AttemptList implements Consumer<StoredRow> {
       case TaskEvent.Placed placed -> place(placed, time);
       case TaskEvent.Running _ -> addToOpen(new AttemptFacts.Running(time));
       case TaskEvent.AttemptLost lost -> end(time, "lost", lost.reason());
+      case TaskEvent.AttemptFailed failed -> end(time, "failed", failed.reason());
       case TaskEvent.Succeeded _ -> end(time, "succeeded", "");
       case TaskEvent.Failed failed -> end(time, "failed", failed.reason());
       case TaskEvent.Cancelled cancelled -> end(time, "cancelled", cancelled.reason());

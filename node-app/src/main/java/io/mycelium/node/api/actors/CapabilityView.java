@@ -2,6 +2,8 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.capability.CapabilityBoard;
+import io.mycelium.actors.capability.Cpus;
+import io.mycelium.actors.capability.NodeOffer;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.NodeFacts;
@@ -13,7 +15,16 @@ final class CapabilityView {
 
   /** The node with its capabilities, and a remedy for each missing one, once it has reported. */
   static Resource with(Resource node, CapabilityBoard board) {
-    return board.of(new NodeId(node.name())).map(all -> node.with(facts(all))).orElse(node);
+    NodeId id = new NodeId(node.name());
+    Resource shown = board.of(id).map(all -> node.with(facts(all))).orElse(node);
+    return board.offerOf(id).map(offer -> shown.with(facts(offer))).orElse(shown);
+  }
+
+  private static NodeFacts facts(NodeOffer offer) {
+    return new NodeFacts.Offer(
+        offer.labels(),
+        (double) offer.milliCpus() / Cpus.ONE,
+        (double) offer.claimedMilliCpus() / Cpus.ONE);
   }
 
   private static NodeFacts facts(List<Capability> all) {

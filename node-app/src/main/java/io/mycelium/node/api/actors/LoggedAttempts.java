@@ -61,6 +61,7 @@ final class LoggedAttempts implements Consumer<StoredRow> {
       case TaskEvent.Running running ->
           attempts.put(running.attempt(), new Attempt(running.attempt(), placedOn, null, null));
       case TaskEvent.AttemptLost lost -> end(lost.attempt(), time, null);
+      case TaskEvent.AttemptFailed failed -> end(failed.attempt(), time, null);
       case TaskEvent.LogKept kept -> end(kept.attempt(), time, kept.log());
       case TaskEvent.Outcome outcome -> {
         AttemptFiles files = outcome.files();

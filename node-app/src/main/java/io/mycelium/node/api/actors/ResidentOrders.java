@@ -81,6 +81,11 @@ public final class ResidentOrders {
         throw new IllegalArgumentException(
             "a resident can't continue when it is cut off, because its next task would run beside the old one; remove the option 'on-cut-off'");
       }
+      if (body.work().scheduling() != null) {
+        throw new IllegalArgumentException(
+            "a resident starts and restarts its tasks by itself, on the nodes of its selector; remove the option "
+                + String.join(" and ", body.work().options().options().keySet()));
+      }
       NetworkTask.Need need = body.loads().getFirst();
       rule = new ResidentRule(need.component(), need.range(), body.work(), order.selector());
     } catch (IllegalArgumentException e) {

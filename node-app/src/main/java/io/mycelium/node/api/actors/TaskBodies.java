@@ -1,10 +1,8 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.task.Scheduling;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -18,6 +16,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Tasks as the fleet knows them, from tasks as they are submitted. */
 final class TaskBodies {
@@ -32,7 +32,10 @@ final class TaskBodies {
   private static final String TIME_LIMIT = "time-limit";
   private static final String ON_CUT_OFF = "on-cut-off";
   private static final Set<String> OPTIONS =
-      Stream.concat(Stream.of(NODE, ZONE, NOT_ON, REQUIRES, MEMORY, TIME_LIMIT, ON_CUT_OFF), Scheduling.OPTIONS.stream()).collect(Collectors.toCollection(TreeSet::new));
+      Stream.concat(
+              Stream.of(NODE, ZONE, NOT_ON, REQUIRES, MEMORY, TIME_LIMIT, ON_CUT_OFF),
+              Scheduling.OPTIONS.stream())
+          .collect(Collectors.toCollection(TreeSet::new));
 
   private TaskBodies() {}
 
@@ -79,7 +82,8 @@ final class TaskBodies {
         options.containsKey(TIME_LIMIT)
             ? duration(TIME_LIMIT, options.get(TIME_LIMIT))
             : DEFAULT_TIME_LIMIT,
-        task.files().stream().map(TaskBodies::file).toList(), Scheduling.parse(options));
+        task.files().stream().map(TaskBodies::file).toList(),
+        Scheduling.parse(options));
   }
 
   private static TaskFile file(NamedFile file) {

@@ -14,8 +14,9 @@ import io.mycelium.fleet.routes.TasksApi.TaskBatch;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import io.mycelium.node.api.FleetCommands;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -75,7 +76,7 @@ final class SubmitRoutes {
     }
   }
 
-  /** Submits the tasks of a batch side by side. */
+  /** Submits the tasks of a batch side by side, but each after its predecessors. */
   BatchAnswer many(ApiRequest request, TaskBatch batch) {
     int size = batch.tasks().size();
     if (size == 0 || size > TasksApi.MAX_BATCH_TASKS) {
@@ -99,16 +100,37 @@ final class SubmitRoutes {
 
   private BatchAnswer submitAll(ApiRequest request, TaskBatch batch) {
     long end = nanos.getAsLong() + BATCH_LIMIT.toNanos();
-    List<CompletableFuture<Submitted>> answers = new ArrayList<>();
-    for (TaskBody task : batch.tasks()) {
-      answers.add(
-          acquire(end - nanos.getAsLong())
-              ? CompletableFuture.supplyAsync(
-                      () -> submit(task, request), Thread::startVirtualThread)
-                  .whenComplete((_, _) -> permits.release())
-              : CompletableFuture.completedFuture(notBegun(task)));
+    BatchOrder order = new BatchOrder(batch.tasks());
+    Map<Integer, CompletableFuture<Submitted>> answers = new TreeMap<>();
+    for (int index : order.indexes()) {
+      TaskBody task = batch.tasks().get(index);
+      answers.put(
+          index,
+          order.predecessors(index).stream()
+              .map(before -> Objects.requireNonNull(answers.get(before)).join())
+              .filter(before -> !before.wasAccepted())
+              .findFirst()
+              .map(before -> CompletableFuture.completedFuture(withoutPredecessor(task, before)))
+              .orElseGet(() -> begin(task, request, end)));
     }
-    return new BatchAnswer(answers.stream().map(CompletableFuture::join).toList());
+    return new BatchAnswer(answers.values().stream().map(CompletableFuture::join).toList());
+  }
+
+  private CompletableFuture<Submitted> begin(TaskBody task, ApiRequest request, long endNanos) {
+    return acquire(endNanos - nanos.getAsLong())
+        ? CompletableFuture.supplyAsync(() -> submit(task, request), Thread::startVirtualThread)
+            .whenComplete((_, _) -> permits.release())
+        : CompletableFuture.completedFuture(notBegun(task));
+  }
+
+  /** Has the predecessor's code, so that a client repeats both or neither. */
+  private static Submitted withoutPredecessor(TaskBody task, Submitted predecessor) {
+    return new Submitted(
+        task.id(),
+        null,
+        predecessor.code(),
+        "its predecessor %s was not accepted; see the answer for that task"
+            .formatted(predecessor.id()));
   }
 
   private boolean acquire(long leftNanos) {

@@ -1,0 +1,34 @@
+package io.mycelium.actors.capability;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The labels and processors of a node.
+ *
+ * @param milliCpus the thousandths of processors that tasks may reserve
+ * @param claimedMilliCpus those that attempts on the node hold or wait for
+ */
+public record NodeOffer(List<String> labels, int milliCpus, long claimedMilliCpus) {
+  /** Copies the list. */
+  public NodeOffer {
+    labels = List.copyOf(labels);
+  }
+
+  NodeOffer claiming(long claimed) {
+    return new NodeOffer(labels, milliCpus, claimed);
+  }
+
+  /** Why the node can't run a task with these demands even when idle; empty if it can. */
+  public Optional<String> lack(List<String> where, int wantedMilliCpus) {
+    if (wantedMilliCpus > milliCpus) {
+      return Optional.of(
+          "has %s CPUs, needed are %s (mycelium.cpus)"
+              .formatted(Cpus.text(milliCpus), Cpus.text(wantedMilliCpus)));
+    }
+    return where.stream()
+        .filter(label -> !labels.contains(label))
+        .findFirst()
+        .map("lacks the label %s (mycelium.labels)"::formatted);
+  }
+}

@@ -1,0 +1,92 @@
+package io.mycelium.actors.queue;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue by priority, and then by age. After {@value #MAX_PASSES} turns in a row have passed the
+ * oldest item, that item is next, so none waits forever. Not thread-safe.
+ */
+public final class FairLine<T> {
+  static final int MAX_PASSES = 4;
+
+  private record Place<T>(T item, int priority, long sinceMs, long arrival) {}
+
+  private final Comparator<Place<T>> oldestFirst =
+      Comparator.<Place<T>>comparingLong(Place::sinceMs).thenComparingLong(Place::arrival);
+  private final Map<T, Place<T>> places = new HashMap<>();
+  private final NavigableSet<Place<T>> byAge = new TreeSet<>(oldestFirst);
+  private final NavigableSet<Place<T>> byPriority =
+      new TreeSet<>(
+          Comparator.<Place<T>>comparingInt(Place::priority).reversed().thenComparing(oldestFirst));
+  private long arrivals;
+  private int passes;
+
+  /** Adds an item; one that is in the line keeps its place. Arrival orders equal times. */
+  public void add(T item, int priority, long sinceMs) {
+    Place<T> place = new Place<>(item, priority, sinceMs, arrivals++);
+    if (places.putIfAbsent(item, place) == null) {
+      byAge.add(place);
+      byPriority.add(place);
+    }
+  }
+
+  /** Removes an item that has had its turn, if it is in the line. */
+  public void take(T item) {
+    if (places.containsKey(item)) {
+      passes = byAge.first().item().equals(item) ? 0 : passes + 1;
+      remove(item);
+    }
+  }
+
+  /** Removes an item without a turn; false if it was not in the line. */
+  public boolean remove(T item) {
+    Place<T> place = places.remove(item);
+    return place != null && byAge.remove(place) && byPriority.remove(place);
+  }
+
+  /** The number of items. */
+  public int size() {
+    return places.size();
+  }
+
+  /** The items of the next turns: at most {@code count}, as far as their weights fit the room. */
+  public List<T> next(int count, long room, ToLongFunction<T> weight) {
+    if (count <= 0 || places.isEmpty()) {
+      return List.of();
+    }
+    Set<T> turns = new LinkedHashSet<>();
+    Place<T> oldest = byAge.first();
+    Place<T> highest = byPriority.first();
+    int passed = passes;
+    long left = room;
+    while (oldest != null && highest != null && turns.size() < count) {
+      T item = (passed < MAX_PASSES ? highest : oldest).item();
+      left -= weight.applyAsLong(item);
+      if (left < 0) {
+        break;
+      }
+      turns.add(item);
+      passed = item.equals(oldest.item()) ? 0 : passed + 1;
+      oldest = skip(turns, oldest, byAge);
+      highest = skip(turns, highest, byPriority);
+    }
+    return List.copyOf(turns);
+  }
+
+  private @Nullable Place<T> skip(Set<T> taken, Place<T> from, NavigableSet<Place<T>> order) {
+    Place<T> place = from;
+    while (place != null && taken.contains(place.item())) {
+      place = order.higher(place);
+    }
+    return place;
+  }
+}

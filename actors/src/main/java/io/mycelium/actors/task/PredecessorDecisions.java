@@ -1,0 +1,81 @@
+package io.mycelium.actors.task;
+
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.api.FileNames;
+import io.mycelium.api.TaskId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What the end of a task in the option {@code after} means for the task that waits for it. */
+public final class PredecessorDecisions {
+  private static final String FAILED = "predecessor-failed";
+  private static final String UNAVAILABLE = "inputs-unavailable";
+
+  private PredecessorDecisions() {}
+
+  /** The event for a predecessor's reply; empty while that task is open. */
+  static Optional<TaskEvent> heard(TaskState.Waiting waiting, TaskId predecessor, TaskReply reply) {
+    if (!(reply instanceof TaskReply.Description task)) {
+      return failed(FAILED, "predecessor %s does not exist".formatted(predecessor));
+    }
+    return switch (task.phase()) {
+      case SUBMITTED, PLACED, PREPARING, RUNNING, CANCELLING -> Optional.empty();
+      case CANCELLED ->
+          failed(FAILED, "predecessor %s was cancelled: %s".formatted(predecessor, task.detail()));
+      case FAILED -> {
+        TaskFailure why = TaskFailure.ofReason(task.detail());
+        // The first failure is passed on as it is, so that a long chain does not cut it off.
+        yield failed(
+            FAILED,
+            why.code().equals(FAILED)
+                ? why.message()
+                : "predecessor %s failed: %s".formatted(predecessor, why.message()));
+      }
+      case SUCCEEDED -> {
+        try {
+          yield Optional.of(
+              new TaskEvent.PredecessorSucceeded(
+                  predecessor, inputs(waiting.order().body().work(), task)));
+        } catch (IllegalArgumentException e) {
+          yield failed(UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
+      }
+    };
+  }
+
+  /**
+   * The input files that a successful predecessor adds to the work. With several predecessors, each
+   * has a folder of its name, because tasks of one operation name their outputs alike.
+   *
+   * @throws IllegalArgumentException if its outputs are unknown or can't be added
+   */
+  public static List<TaskFile> inputs(Work work, TaskReply.Description predecessor) {
+    TaskId id = predecessor.task();
+    if (predecessor.past() == null) {
+      throw new IllegalArgumentException(
+          "predecessor %s is archived, and no longer lists its output files; submit its work under a new id, or give the files with --file"
+              .formatted(id));
+    }
+    String folder = work.options().after().size() == 1 ? "" : id + "/";
+    Set<TaskFile> present = Set.copyOf(work.files());
+    List<TaskFile> added =
+        predecessor.outputs().stream()
+            .map(file -> TaskFile.of(folder + file.name(), file.content()))
+            .filter(file -> !present.contains(file))
+            .toList();
+    try {
+      FileNames.check(
+          Stream.concat(work.files().stream(), added.stream()).map(TaskFile::name).toList());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "the outputs of predecessor %s can't become inputs: %s".formatted(id, e.getMessage()), e);
+    }
+    return added;
+  }
+
+  private static Optional<TaskEvent> failed(String code, String text) {
+    return Optional.of(new TaskEvent.Failed(0, TaskDecisions.cut("[%s] %s".formatted(code, text))));
+  }
+}

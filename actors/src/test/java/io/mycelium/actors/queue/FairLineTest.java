@@ -1,0 +1,54 @@
+package io.mycelium.actors.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class FairLineTest {
+  private final FairLine<String> line = new FairLine<>();
+
+  private String take() {
+    String item = line.next(1, 0, _ -> 0).getFirst();
+    line.take(item);
+    return item;
+  }
+
+  @Test
+  void order_isByPriorityAndAge_notByArrival() {
+    line.add("low", -1, 1);
+    line.add("young", 0, 3);
+    line.add("old", 0, 2);
+    line.add("high", 1, 4);
+
+    assertThat(line.next(9, 0, _ -> 0)).containsExactly("high", "old", "young", "low");
+    assertThat(line.next(9, 11, String::length))
+        .as("no small item passes a large one")
+        .containsExactly("high", "old");
+  }
+
+  @Test
+  void oldest_underAStreamOfUrgentItems_hasEveryFifthTurn() {
+    line.add("a", -100, 0);
+    line.add("b", -100, 0);
+    List<String> turns = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      line.add("" + i, 100, 1);
+      turns.add(take());
+    }
+    assertThat(String.join("", turns)).isEqualTo("0123a4567b");
+  }
+
+  @Test
+  void next_predictsTheSingleTurns() {
+    SplittableRandom random = new SplittableRandom(45);
+    for (int i = 0; i < 500; i++) {
+      line.add("" + i, random.nextInt(-3, 4), random.nextInt(100));
+    }
+    List<String> predicted = line.next(999, 0, _ -> 0);
+    assertThat(Stream.generate(this::take).limit(500).toList()).isEqualTo(predicted);
+  }
+}

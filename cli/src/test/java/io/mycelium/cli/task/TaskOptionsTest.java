@@ -1,0 +1,67 @@
+package io.mycelium.cli.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.TaskSubmission;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class TaskOptionsTest {
+@CommandLine.Command
+private static final class Host { @CommandLine.Mixin final TaskOptions options = new TaskOptions(); }
+
+  private static Map<String, String> options(String line) {
+    TaskOptions options = new TaskOptions();
+    new CommandLine(CommandLine.Model.CommandSpec.create())
+        .addMixin("options", options)
+        .parseArgs(line.split(" ", -1));
+    Clock clock = Clock.fixed(Instant.parse("2027-01-01T00:00:00Z"), ZoneId.of("Europe/Berlin"));
+    return options
+        .apply(TaskSubmission.of(new TaskId("t"), "c", "o", new byte[0]), clock)
+        .options();
+  }
+
+  @Test
+  void flags_becomeOptions_withAnAbsoluteTime() {
+    assertThat(options("--priority -3 --after a --after b --where x=1,y=2 --at 2027-01-01T03:00"))
+        .isEqualTo(
+            Map.of(
+                "priority",
+                "-3",
+                "after",
+                "a,b",
+                "where",
+                "x=1,y=2",
+                "at",
+                "2027-01-01T02:00:00Z"));
+    assertThat(options("--at +1h30m")).containsEntry("at", "2027-01-01T01:30:00Z");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--retries -1|from 0 to 100",
+        "--priority high|from -100 to 100",
+        "--cpus 0.0001|three decimals",
+        "--cpus NaN|from 0 to 4096",
+        "--where ssd|KEY=VALUE",
+        "--where a=1,a=2|one value for each key",
+        "--after=|task id",
+        "--at soon|+2h",
+        "--at 2027-03-28T02:30|does not exist"
+      })
+  void wrongValue_isRefusedWithWhatIsAllowed(String line, String message) {
+    assertThatThrownBy(() -> options(line))
+        .isInstanceOf(CommandLine.ParameterException.class)
+        .hasMessageContaining(message);
+  }
+}

@@ -1,0 +1,66 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.PredecessorDecisions;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.fleet.api.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Checks that the fleet has what new work refers to: its options, files and predecessors. */
+record TaskPrerequisites(EntityClient asking, InputFiles inputs) {
+  private static final Version SINCE = Version.parse("0.2.0");
+
+  /** Why the work can't be accepted; empty if it can. Blocks, and renews its files' retention. */
+  Optional<Outcome> refusal(TaskId task, Work work) {
+    if (work.scheduling() == null) {
+      return inputs.refusal(work.files());
+    }
+    String what =
+        "a task with the option " + String.join(" and ", work.options().options().keySet());
+    return inputs
+        .gate()
+        .refusal(what, SINCE)
+        .map(Outcome.class::cast)
+        .or(() -> refusalOfInputs(task, work));
+  }
+
+  /** A predecessor must exist before its dependant does, which rules out cycles. */
+  private Optional<Outcome> refusalOfInputs(TaskId task, Work work) {
+    Work known = work;
+    for (TaskId id : work.options().after()) {
+      if (id.equals(task)) {
+        return refused(
+            Outcome.Reason.INVALID,
+            "option after forms a cycle: task %s would wait for itself; name another task"
+                .formatted(task));
+      }
+      if (!(asking.untilAnswered(TaskActor.KEY, id.value(), TaskCommand.Describe::new)
+          instanceof TaskReply.Description predecessor)) {
+        return refused(
+            Outcome.Reason.NOT_FOUND,
+            "option after: there is no task '%s'; submit it first, or take a whole id from 'mycelium get tasks'"
+                .formatted(id));
+      }
+      if (predecessor.phase() == TaskReply.Phase.SUCCEEDED) {
+        try {
+          List<TaskFile> added = PredecessorDecisions.inputs(known, predecessor);
+          known = known.withFiles(Stream.concat(known.files().stream(), added.stream()).toList());
+        } catch (IllegalArgumentException e) {
+          return refused(Outcome.Reason.CONFLICT, String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return inputs.refusal(known.files());
+  }
+
+  private static Optional<Outcome> refused(Outcome.Reason reason, String message) {
+    return Optional.of(new Outcome.Refused(reason, message));
+  }
+}
