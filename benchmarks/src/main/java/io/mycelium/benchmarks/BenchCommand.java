@@ -38,6 +38,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new TaskBench(program))
         .addSubcommand(new ProgramBench(program))
         .addSubcommand(new ThroughputBench(program))
+        .addSubcommand(new JobsBench(program))
         .addSubcommand(new JoinBench())
         .addSubcommand(new RevokeBench(program))
         .addSubcommand(new HealBench())

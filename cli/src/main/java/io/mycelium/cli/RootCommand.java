@@ -1,7 +1,5 @@
 package io.mycelium.cli;
 
-import io.mycelium.cli.task.ScheduleVerbsCommand;
-import io.mycelium.cli.task.JobVerbsCommand;
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.bundle.BundleCommand;
 import io.mycelium.cli.client.FleetOptions;
@@ -43,8 +41,10 @@ import io.mycelium.cli.resident.ResidentVerbsCommand;
 import io.mycelium.cli.secret.SecretCommand;
 import io.mycelium.cli.security.CertificateCommand;
 import io.mycelium.cli.security.PolicyCommand;
+import io.mycelium.cli.task.JobVerbsCommand;
 import io.mycelium.cli.task.LogsCommand;
 import io.mycelium.cli.task.RunCommand;
+import io.mycelium.cli.task.ScheduleVerbsCommand;
 import io.mycelium.cli.task.TaskCommand;
 import io.mycelium.cli.vm.VmConsoleCommand;
 import io.mycelium.distribution.extension.BundledExtensions;
@@ -99,7 +99,9 @@ public final class RootCommand implements Callable<Integer> {
           PublishCommand.class,
           RunCommand.class,
           TaskCommand.class,
-          JobVerbsCommand.class, ScheduleVerbsCommand.class, ResidentVerbsCommand.class,
+          JobVerbsCommand.class,
+          ScheduleVerbsCommand.class,
+          ResidentVerbsCommand.class,
           SecretCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,

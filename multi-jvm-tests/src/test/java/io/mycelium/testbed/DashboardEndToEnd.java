@@ -117,7 +117,7 @@ final class DashboardEndToEnd {
     assertThat(cookie.path("httpOnly").asBoolean()).isTrue();
     assertThat(cookie.path("sameSite").asText()).isEqualTo("Strict");
     assertThat(status("GET", "/components/greeter/page")).isEqualTo(401);
-    for (String view : List.of("tasks", "transfers", "machines", "volumes")) {
+    for (String view : List.of("tasks", "jobs", "transfers", "machines", "volumes")) {
       show(view, ".empty", "No ");
     }
 
@@ -326,6 +326,22 @@ final class DashboardEndToEnd {
 
   @Test
   @Order(8)
+  void jobsAndSchedules_areListed_andExplained() throws IOException {
+    Path names = Files.writeString(fleet.work().resolve("names"), "Ada\n" + MARKUP);
+    verbs.refused("run", "greeter", "fail", "--each-line", names.toString(), "--job", "letters");
+    verbs.done(
+        "schedule add yearly --cron @yearly --component greeter --operation greet".split(" "));
+    verbs.done("schedule", "trigger", "yearly");
+    logIn("node-2");
+
+    look("jobs", "letters", "2 failed", "yearly.manual-1");
+    look("jobs/letters", "line-2", MARKUP);
+    show("why/jobs/letters", "main", "submitted job letters");
+    show("why/schedules/yearly", "main", "triggered run");
+  }
+
+  @Test
+  @Order(9)
   void page_reconnectsAfterAnOutage_andSaysThatARestartHasEndedItsLogin() {
     logIn("node-3");
     setOffline(true);

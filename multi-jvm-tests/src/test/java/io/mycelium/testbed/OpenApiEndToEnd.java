@@ -62,6 +62,7 @@ final class OpenApiEndToEnd {
     tasks(node);
     releases(node);
     files();
+    jobs();
     reads(node);
     others(node);
 
@@ -109,6 +110,26 @@ final class OpenApiEndToEnd {
     call("copyBundle", NETWORK, VERSION);
     send("uploadPart", "bytes", "up", "0");
     call("discardUpload", "up");
+  }
+
+  private void jobs() {
+    Object task = work("operation", "monitor.watch");
+    List<Object> items = List.of(Map.of("name", "a", "input-json", Map.of()));
+    send("storeJobItems", Map.of("items", items));
+    send("submitJob", Map.of("name", "batch", "task", task, "items", items));
+    call("cancelJob", "batch");
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> call("getJob", "batch").at("/facts/state").asText().equals("cancelled"));
+    Stream.of("listJobItems", "explainJob", "retryJob", "cancelJob")
+        .forEach(id -> call(id, "batch"));
+    send(
+        "addSchedule",
+        Map.of("name", "yearly", "cron", "@yearly", "task", work("operation", "monitor.sample")));
+    Stream.of("pause", "trigger", "resume", "get", "explain")
+        .forEach(verb -> call(verb + "Schedule", "yearly"));
+    call("listSchedules");
+    call("removeSchedule", "yearly");
   }
 
   private void files() {

@@ -86,8 +86,9 @@ final class TaskOptionsEndToEnd {
             done(
                 "task submit --id flaky --component script --operation flaky --retries 2 --where disk=ssd --wait"))
         .contains("at last");
-    assertThat(done("run script flaky --retries 2 --priority -1 --at +1s --after flaky")).contains("at last");
-assertThat(done("describe task flaky"))
+    assertThat(done("run script flaky --retries 2 --priority -1 --at +1s --after flaky"))
+        .contains("at last");
+    assertThat(done("describe task flaky"))
         .containsPattern("retries: +2")
         .containsPattern("where: +disk=ssd")
         .containsPattern("node: +node-2");

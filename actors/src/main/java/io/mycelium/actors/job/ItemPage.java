@@ -1,12 +1,13 @@
 package io.mycelium.actors.job;
 
-import io.mycelium.actors.task.Work;
-import io.mycelium.actors.task.NetworkTask;
-import java.util.stream.Stream;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Work;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** Consecutive items of jobs; the only event of an {@link ItemPageActor}. */
 @EventType(name = "job.item-page")
 public record ItemPage(List<Item> items) {
@@ -25,7 +26,9 @@ public record ItemPage(List<Item> items) {
     /** The body of the item's task; refuses input or files beyond the limits of a task. */
     public NetworkTask task(NetworkTask template) {
       Work work = template.work();
-      return template.with(work.withInput(input == null ? work.input() : input).withFiles(Stream.concat(work.files().stream(), files.stream()).toList()));
+      return template.with(
+          work.withInput(input == null ? work.input() : input)
+              .withFiles(Stream.concat(work.files().stream(), files.stream()).toList()));
     }
   }
 }

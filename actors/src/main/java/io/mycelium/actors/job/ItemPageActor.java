@@ -1,22 +1,24 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.AuditedEntity;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import io.mycelium.actors.event.EventCodec;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import io.mycelium.actors.event.Cause;
-import org.apache.pekko.persistence.typed.PersistenceId;
-import java.util.List;
-import io.mycelium.distribution.Digest;
 import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.EventCodec;
+import io.mycelium.distribution.Digest;
 import java.time.InstantSource;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
 /** Stores one page of items, once. Readers take the page from the journal. */
 public final class ItemPageActor extends AuditedEntity<ItemPageCommand, ItemPage, Boolean> {
   /** The type; the entity id is the {@link #digest} of the page. */
-  public static final EntityTypeKey<ItemPageCommand> KEY = EntityTypeKey.create(ItemPageCommand.class, "ItemPage");
+  public static final EntityTypeKey<ItemPageCommand> KEY =
+      EntityTypeKey.create(ItemPageCommand.class, "ItemPage");
 
   /** The codec of the stored event. */
   public static final EventCodec<ItemPage> EVENTS = EventCodec.of(ItemPage.class);
@@ -29,8 +31,14 @@ public final class ItemPageActor extends AuditedEntity<ItemPageCommand, ItemPage
   }
 
   /** The entity of a page; {@code shard} is asked to passivate it after each answer. */
-  public static Behavior<ItemPageCommand> create(String digest, InstantSource clock, ActorRef<ClusterSharding.ShardCommand> shard) {
-    return Behaviors.setup(context -> new ItemPageActor(digest, clock, () -> shard.tell(new ClusterSharding.Passivate<>(context.getSelf()))));
+  public static Behavior<ItemPageCommand> create(
+      String digest, InstantSource clock, ActorRef<ClusterSharding.ShardCommand> shard) {
+    return Behaviors.setup(
+        context ->
+            new ItemPageActor(
+                digest,
+                clock,
+                () -> shard.tell(new ClusterSharding.Passivate<>(context.getSelf()))));
   }
 
   /** The digest of a page's stored form. */
@@ -50,7 +58,9 @@ public final class ItemPageActor extends AuditedEntity<ItemPageCommand, ItemPage
 
   @Override
   protected Cause causeOf(ItemPageCommand command) {
-    return command instanceof ItemPageCommand.Store store ? store.cause() : Cause.of("core:job", "stop");
+    return command instanceof ItemPageCommand.Store store
+        ? store.cause()
+        : Cause.of("core:job", "stop");
   }
 
   @Override

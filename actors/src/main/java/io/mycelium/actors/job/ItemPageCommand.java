@@ -1,8 +1,9 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Cause;
-import org.apache.pekko.actor.typed.ActorRef;
 import io.mycelium.actors.event.WireMessage;
+import org.apache.pekko.actor.typed.ActorRef;
+
 /** The commands of {@link ItemPageActor}. */
 public sealed interface ItemPageCommand extends WireMessage {
   /** Stores the page, unless it is stored. */

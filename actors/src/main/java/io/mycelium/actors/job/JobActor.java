@@ -1,22 +1,23 @@
 package io.mycelium.actors.job;
 
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.persistence.typed.PersistenceId;
-import java.util.Optional;
-import io.mycelium.actors.event.AuditedEntity;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import io.mycelium.actors.event.EventCodec;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import io.mycelium.actors.task.TaskReply;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
 /**
- * The event-sourced entity of one job. {@link JobDecisions} decides the events, and {@link JobTasks}
- * drives the open items. Items that end during one write share the next.
+ * The event-sourced entity of one job. {@link JobDecisions} decides the events, and {@link
+ * JobTasks} drives the open items. Items that end during one write share the next.
  */
 public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState> {
   /** The type; the entity id is the job's name. */
@@ -39,18 +40,33 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
   /** Whether the job was described since the last tick, which keeps an ended one in memory. */
   private boolean watched;
 
-  private JobActor(JobName name, JobPorts ports, ActorContext<JobCommand> context, ActorRef<ClusterSharding.ShardCommand> shard) {
+  private JobActor(
+      JobName name,
+      JobPorts ports,
+      ActorContext<JobCommand> context,
+      ActorRef<ClusterSharding.ShardCommand> shard) {
     super(PersistenceId.of(KEY.name(), name.value()), EVENTS, ports.clock());
     this.name = name;
     this.ports = ports;
     this.self = context.getSelf();
     this.shard = shard;
-    this.tasks = new JobTasks(name, ports, context.messageAdapter(TaskReply.class, JobCommand.FromTask::new), this::wake);
+    this.tasks =
+        new JobTasks(
+            name,
+            ports,
+            context.messageAdapter(TaskReply.class, JobCommand.FromTask::new),
+            this::wake);
   }
 
   /** The entity of a job; {@code shard} is asked to passivate it while it is not open. */
-  public static Behavior<JobCommand> create(JobName name, JobPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
-    return Behaviors.setup(context -> Behaviors.withTimers(timers -> new JobActor(name, ports, context, shard).repeating(timers, new JobCommand.Tick(), ports.tick())));
+  public static Behavior<JobCommand> create(
+      JobName name, JobPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new JobActor(name, ports, context, shard)
+                        .repeating(timers, new JobCommand.Tick(), ports.tick())));
   }
 
   @Override
@@ -86,8 +102,12 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
   @Override
   protected Decision<JobEvent, JobState> decide(JobState state, JobCommand command) {
     return switch (command) {
-      case JobCommand.Submit(var plan, var by, var replyTo) -> answer(JobDecisions.submit(state, new JobEvent.Submitted(plan, by, ports.clock().instant())), replyTo);
-      case JobCommand.Cancel(var by, var replyTo) -> answer(JobDecisions.cancel(state, by), replyTo);
+      case JobCommand.Submit(var plan, var by, var replyTo) ->
+          answer(
+              JobDecisions.submit(state, new JobEvent.Submitted(plan, by, ports.clock().instant())),
+              replyTo);
+      case JobCommand.Cancel(var by, var replyTo) ->
+          answer(JobDecisions.cancel(state, by), replyTo);
       case JobCommand.Retry(var by, var replyTo) -> answer(JobDecisions.retry(state, by), replyTo);
       case JobCommand.Describe(var replyTo) -> {
         watched = true;
@@ -109,10 +129,14 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
     };
   }
 
-  private Decision<JobEvent, JobState> answer(JobDecisions.Verdict verdict, ActorRef<JobReply> replyTo) {
+  private Decision<JobEvent, JobState> answer(
+      JobDecisions.Verdict verdict, ActorRef<JobReply> replyTo) {
     return verdict.refusal().isEmpty()
-        ? Decision.<JobEvent, JobState>persistAll(verdict.events()).thenRun(tasks::repeat).thenReply(replyTo::tell, this::described)
-        : Decision.reply(replyTo::tell, new JobReply.Refused("job %s %s".formatted(name, verdict.refusal())));
+        ? Decision.<JobEvent, JobState>persistAll(verdict.events())
+            .thenRun(tasks::repeat)
+            .thenReply(replyTo::tell, this::described)
+        : Decision.reply(
+            replyTo::tell, new JobReply.Refused("job %s %s".formatted(name, verdict.refusal())));
   }
 
   private Decision<JobEvent, JobState> tick(JobState state) {
@@ -127,7 +151,8 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
   private Decision<JobEvent, JobState> collect(JobState state) {
     waking.set(false);
     tasks.advance(state);
-    return Decision.<JobEvent, JobState>persistAll(JobDecisions.collect(state, tasks.known())).thenRun(tasks::advance);
+    return Decision.<JobEvent, JobState>persistAll(JobDecisions.collect(state, tasks.known()))
+        .thenRun(tasks::advance);
   }
 
   private void wake() {
@@ -137,6 +162,8 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
   }
 
   private JobReply described(JobState state) {
-    return state.submitted() == null ? new JobReply.Unknown() : new JobReply.Description(state, tasks.delay());
+    return state.submitted() == null
+        ? new JobReply.Unknown()
+        : new JobReply.Description(state, tasks.delay());
   }
 }

@@ -1,8 +1,9 @@
 package io.mycelium.actors.job;
 
+import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.task.TaskReply;
 import org.apache.pekko.actor.typed.ActorRef;
-import io.mycelium.actors.event.WireMessage;
+
 /** The commands of {@link JobActor}. Every command may be repeated. */
 public sealed interface JobCommand extends WireMessage {
   /** Starts the job. */

@@ -1,8 +1,9 @@
 package io.mycelium.actors.job;
 
-import java.util.Map;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
 /** The rules of {@link JobActor}, as pure functions. */
 final class JobDecisions {
   private JobDecisions() {}
@@ -22,14 +23,18 @@ final class JobDecisions {
     if (state.submitted() == null) {
       return Verdict.of(request);
     }
-    return state.plan().equals(request.plan()) ? Verdict.of() : Verdict.refused("exists with other items or options; choose another name");
+    return state.plan().equals(request.plan())
+        ? Verdict.of()
+        : Verdict.refused("exists with other items or options; choose another name");
   }
 
   static Verdict cancel(JobState state, Submitter by) {
     if (state.submitted() == null || state.cancelledBy() != null) {
       return Verdict.of();
     }
-    return state.isOpen() ? Verdict.of(new JobEvent.CancelRequested(by)) : Verdict.refused("has ended, so there is nothing to cancel");
+    return state.isOpen()
+        ? Verdict.of(new JobEvent.CancelRequested(by))
+        : Verdict.refused("has ended, so there is nothing to cancel");
   }
 
   static Verdict retry(JobState state, Submitter by) {
@@ -39,7 +44,9 @@ final class JobDecisions {
     if (state.isOpen()) {
       return Verdict.refused("has not ended; wait for its end, or cancel it first");
     }
-    return state.status() == JobState.Status.SUCCEEDED ? Verdict.refused("has succeeded, so there is nothing to retry") : Verdict.of(new JobEvent.Retried(by));
+    return state.status() == JobState.Status.SUCCEEDED
+        ? Verdict.refused("has succeeded, so there is nothing to retry")
+        : Verdict.of(new JobEvent.Retried(by));
   }
 
   /** Records the ends that are known of open items, and the job's end with the last. */

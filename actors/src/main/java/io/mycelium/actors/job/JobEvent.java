@@ -1,9 +1,10 @@
 package io.mycelium.actors.job;
 
-import io.mycelium.actors.event.Openness;
-import java.util.List;
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Openness;
 import java.time.Instant;
+import java.util.List;
+
 /** The events of {@link JobActor}. */
 public sealed interface JobEvent {
   /** The job exists, and its first items are open. */

@@ -1,11 +1,12 @@
 package io.mycelium.actors.job;
 
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
-import java.util.Arrays;
 import java.util.Objects;
-import java.util.ArrayList;
+import java.util.Set;
+
 /**
  * The progress of a job through its items, with at most one bit for each.
  *
@@ -32,7 +33,8 @@ public record JobItems(int reached, int next, List<Integer> open, byte[] failedB
   }
 
   boolean hasFailed(int item) {
-    return item / Byte.SIZE < failedBits.length && (failedBits[item / Byte.SIZE] & (1 << (item % Byte.SIZE))) != 0;
+    return item / Byte.SIZE < failedBits.length
+        && (failedBits[item / Byte.SIZE] & (1 << (item % Byte.SIZE))) != 0;
   }
 
   /** Opens items until the plan allows no more. */
@@ -58,7 +60,8 @@ public record JobItems(int reached, int next, List<Integer> open, byte[] failedB
     BitSet failed = failed();
     ended.failed().forEach(failure -> failed.set(failure.item()));
     Set<Integer> succeeded = Set.copyOf(ended.succeeded());
-    List<Integer> rest = open.stream().filter(item -> !failed.get(item) && !succeeded.contains(item)).toList();
+    List<Integer> rest =
+        open.stream().filter(item -> !failed.get(item) && !succeeded.contains(item)).toList();
     return new JobItems(reached, next, rest, failed.toByteArray());
   }
 
@@ -68,7 +71,11 @@ public record JobItems(int reached, int next, List<Integer> open, byte[] failedB
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof JobItems that && reached == that.reached && next == that.next && open.equals(that.open) && Arrays.equals(failedBits, that.failedBits);
+    return other instanceof JobItems that
+        && reached == that.reached
+        && next == that.next
+        && open.equals(that.open)
+        && Arrays.equals(failedBits, that.failedBits);
   }
 
   @Override

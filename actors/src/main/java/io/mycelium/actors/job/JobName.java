@@ -1,9 +1,10 @@
 package io.mycelium.actors.job;
 
-import java.util.regex.Matcher;
-import java.util.Optional;
 import io.mycelium.api.TaskId;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 /** The name of a job, and the ids of its tasks. Items count from 0, and their tasks from 1. */
 public record JobName(String value) {
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
@@ -13,7 +14,9 @@ public record JobName(String value) {
   /** Refuses a malformed name. */
   public JobName {
     if (!VALID.matcher(value).matches()) {
-      throw new IllegalArgumentException("job name '%s' is not 1 to 100 letters, digits, '.', '_' and '-', like books-2027".formatted(value));
+      throw new IllegalArgumentException(
+          "job name '%s' is not 1 to 100 letters, digits, '.', '_' and '-', like books-2027"
+              .formatted(value));
     }
   }
 

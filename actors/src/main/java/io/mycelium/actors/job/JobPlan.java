@@ -1,8 +1,9 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.task.NetworkTask;
-import java.util.List;
 import io.mycelium.distribution.Digest;
+import java.util.List;
+
 /**
  * The tasks of a job, or of each run of a schedule.
  *

@@ -1,17 +1,19 @@
 package io.mycelium.actors.job;
 
-import java.util.function.Function;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.time.InstantSource;
 import io.mycelium.actors.event.Entities;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
 /**
  * The ports of jobs to their node.
  *
  * @param launchers makes the launcher of one entity
  * @param tick how often an open job repeats its requests
  */
-public record JobPorts(Entities entities, Function<JobName, Launcher> launchers, InstantSource clock, Duration tick) {
+public record JobPorts(
+    Entities entities, Function<JobName, Launcher> launchers, InstantSource clock, Duration tick) {
   /** Admits and submits the tasks of one job. */
   @FunctionalInterface
   public interface Launcher {

@@ -1,6 +1,7 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.WireMessage;
+
 /** The replies of {@link JobActor} and {@link ItemPageActor}. */
 public sealed interface JobReply extends WireMessage {
   /** There is no job of this name. */

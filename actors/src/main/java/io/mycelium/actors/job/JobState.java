@@ -1,13 +1,14 @@
 package io.mycelium.actors.job;
 
-import java.util.stream.Stream;
-import java.util.Locale;
 import io.mycelium.actors.event.EventType;
-import java.util.Collections;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
 import io.mycelium.actors.event.Folding;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state of {@link JobActor}.
  *
@@ -17,7 +18,13 @@ import io.mycelium.actors.event.Folding;
  * @param failures the first failures since then
  */
 @EventType(name = "job.state")
-public record JobState(JobEvent.@Nullable Submitted submitted, @Nullable Submitter retriedBy, @Nullable Submitter cancelledBy, JobItems items, List<JobEvent.Failure> failures) implements Folding<JobEvent, JobState> {
+public record JobState(
+    JobEvent.@Nullable Submitted submitted,
+    @Nullable Submitter retriedBy,
+    @Nullable Submitter cancelledBy,
+    JobItems items,
+    List<JobEvent.Failure> failures)
+    implements Folding<JobEvent, JobState> {
   /** Before the first event. */
   public static final JobState EMPTY = new JobState(null, null, null, JobItems.NONE, List.of());
 
@@ -47,15 +54,22 @@ public record JobState(JobEvent.@Nullable Submitted submitted, @Nullable Submitt
   @Override
   public JobState after(JobEvent event) {
     return switch (event) {
-      case JobEvent.Submitted first -> new JobState(first, null, null, items.filled(first.plan()), failures);
+      case JobEvent.Submitted first ->
+          new JobState(first, null, null, items.filled(first.plan()), failures);
       case JobEvent.ItemsEnded ended -> {
         JobItems rest = items.without(ended);
-        yield new JobState(submitted, retriedBy, cancelledBy, cancelledBy == null ? rest.filled(plan()) : rest,
+        yield new JobState(
+            submitted,
+            retriedBy,
+            cancelledBy,
+            cancelledBy == null ? rest.filled(plan()) : rest,
             Stream.concat(failures.stream(), ended.failed().stream()).limit(MAX_FAILURES).toList());
       }
-      case JobEvent.CancelRequested(var by) -> new JobState(submitted, retriedBy, by, items, failures);
+      case JobEvent.CancelRequested(var by) ->
+          new JobState(submitted, retriedBy, by, items, failures);
       case JobEvent.Ended() -> this;
-      case JobEvent.Retried(var by) -> new JobState(submitted, by, null, items.rewound().filled(plan()), List.of());
+      case JobEvent.Retried(var by) ->
+          new JobState(submitted, by, null, items.rewound().filled(plan()), List.of());
     };
   }
 
@@ -104,6 +118,7 @@ public record JobState(JobEvent.@Nullable Submitted submitted, @Nullable Submitt
 
   /** The counts of a job that exists, in words. */
   public String tally() {
-    return "%d of %d items succeeded, %d failed".formatted(items.succeeded(), plan().items(), failed());
+    return "%d of %d items succeeded, %d failed"
+        .formatted(items.succeeded(), plan().items(), failed());
   }
 }

@@ -1,17 +1,18 @@
 package io.mycelium.actors.job;
 
-import java.util.HashMap;
-import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.event.Entities;
-import java.util.Map;
+import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
-import org.apache.pekko.actor.typed.ActorRef;
-import java.util.concurrent.CompletableFuture;
-import java.util.Set;
-import java.util.Comparator;
+import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.TaskId;
 import java.util.Collections;
-import io.mycelium.actors.task.TaskActor;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorRef;
+
 /** Launches, follows and cancels the tasks of a job's open items. Only the entity calls it. */
 final class JobTasks {
   /** The most launches under way, so that a wide job sends no burst to the journal. */
@@ -41,7 +42,11 @@ final class JobTasks {
 
   /** Why an open item does not run; empty if no reason is known. */
   String delay() {
-    return known.values().stream().filter(JobTasks::isDelayed).map(Launch::reason).findFirst().orElse(delay);
+    return known.values().stream()
+        .filter(JobTasks::isDelayed)
+        .map(Launch::reason)
+        .findFirst()
+        .orElse(delay);
   }
 
   /** Forgets the items whose ends are stored, and takes the next step for each open one. */
@@ -63,7 +68,8 @@ final class JobTasks {
       // The task may have been submitted before a recovery.
       launched(state, item, Launch.OPEN);
     } else if (launching.size() < MAX_LAUNCHING) {
-      CompletableFuture<Launch> launch = launcher.launch(state, item).exceptionally(e -> Launch.delayed(e.toString()));
+      CompletableFuture<Launch> launch =
+          launcher.launch(state, item).exceptionally(e -> Launch.delayed(e.toString()));
       launching.put(item, launch);
       var _ = launch.thenRun(wake);
     }
@@ -81,7 +87,9 @@ final class JobTasks {
   void repeat(JobState state) {
     known.values().removeIf(JobTasks::isDelayed);
     followed.keySet().forEach(task -> follow(state, task));
-    followed.values().stream().min(Comparator.naturalOrder()).ifPresent(oldest -> tell(name.task(oldest), new TaskCommand.Describe(replyTo)));
+    followed.values().stream()
+        .min(Comparator.naturalOrder())
+        .ifPresent(oldest -> tell(name.task(oldest), new TaskCommand.Describe(replyTo)));
     advance(state);
   }
 
@@ -96,10 +104,18 @@ final class JobTasks {
   void answered(JobState state, TaskReply reply) {
     switch (reply) {
       case TaskReply.Description task -> {
-        delay = task.phase() == TaskReply.Phase.SUBMITTED ? "task %s: %s".formatted(task.task(), task.detail()) : "";
+        delay =
+            task.phase() == TaskReply.Phase.SUBMITTED
+                ? "task %s: %s".formatted(task.task(), task.detail())
+                : "";
         settle(task.task(), Launch.of(task));
       }
-      case TaskReply.Unknown(var task) -> settle(task, state.cancelledBy() == null ? Launch.delayed("task %s is submitted again".formatted(task)) : Launch.failed("cancelled before it started"));
+      case TaskReply.Unknown(var task) ->
+          settle(
+              task,
+              state.cancelledBy() == null
+                  ? Launch.delayed("task %s is submitted again".formatted(task))
+                  : Launch.failed("cancelled before it started"));
       case TaskReply.Accepted _, TaskReply.Refused _ -> {}
     }
   }

@@ -1,6 +1,7 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.task.TaskReply;
+
 /** The result of an attempt to submit an item of a job or a run of a schedule. */
 public record Launch(Status status, String reason) {
   /** The work is submitted. */
@@ -23,7 +24,8 @@ public record Launch(Status status, String reason) {
 
   /** Keeps the beginning of the reason's first line. */
   public Launch {
-    int[] kept = reason.lines().findFirst().orElse("").codePoints().limit(MAX_REASON_LENGTH).toArray();
+    int[] kept =
+        reason.lines().findFirst().orElse("").codePoints().limit(MAX_REASON_LENGTH).toArray();
     reason = new String(kept, 0, kept.length);
   }
 

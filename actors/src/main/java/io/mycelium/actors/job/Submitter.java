@@ -1,6 +1,7 @@
 package io.mycelium.actors.job;
 
 import io.mycelium.actors.event.Cause;
+
 /**
  * The principal in whose name tasks are submitted later, and whom the security policy judges.
  *

@@ -1,31 +1,43 @@
 package io.mycelium.actors.schedule;
 
-import java.time.ZoneId;
-import java.time.DateTimeException;
-import java.time.zone.ZoneOffsetTransition;
-import java.time.ZoneOffset;
-import java.util.Map;
-import java.time.temporal.ChronoUnit;
-import java.util.stream.Stream;
-import java.util.Locale;
-import java.time.LocalDateTime;
-import java.util.Comparator;
-import java.time.Instant;
-import java.time.OffsetDateTime;
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * The times of a cron line in a time zone. The library matches local times, and this class maps them
- * to instants: a time that the zone skips is due when the clocks change, and one that it repeats is
- * due the first time. A line for every hour keeps its rhythm instead.
+ * The times of a cron line in a time zone. The library matches local times, and this class maps
+ * them to instants: a time that the zone skips is due when the clocks change, and one that it
+ * repeats is due the first time. A line for every hour keeps its rhythm instead.
  */
 public final class CronTimes {
-  private static final CronParser PARSER = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
+  private static final CronParser PARSER =
+      new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
   private static final int MAX_LENGTH = 400;
-  private static final Map<String, String> NICKNAMES = Map.of("@hourly", "0 * * * *", "@daily", "0 0 * * *", "@weekly", "0 0 * * 0", "@monthly", "0 0 1 * *", "@yearly", "0 0 1 1 *");
+  private static final Map<String, String> NICKNAMES =
+      Map.of(
+          "@hourly",
+          "0 * * * *",
+          "@daily",
+          "0 0 * * *",
+          "@weekly",
+          "0 0 * * 0",
+          "@monthly",
+          "0 0 1 * *",
+          "@yearly",
+          "0 0 1 1 *");
 
   private final String line;
   private final ExecutionTime times;
@@ -35,7 +47,9 @@ public final class CronTimes {
   /** Refuses a malformed line, one that never fires, and an unknown zone. */
   public CronTimes(String line, String timeZone) {
     if (line.length() > MAX_LENGTH) {
-      throw new IllegalArgumentException("the cron line has %d characters, the limit is %d; use ranges and steps".formatted(line.length(), MAX_LENGTH));
+      throw new IllegalArgumentException(
+          "the cron line has %d characters, the limit is %d; use ranges and steps"
+              .formatted(line.length(), MAX_LENGTH));
     }
     String fields = NICKNAMES.getOrDefault(line.strip(), line.strip().replaceAll("\\s+", " "));
     this.line = line;
@@ -49,7 +63,10 @@ public final class CronTimes {
     try {
       return ExecutionTime.forCron(PARSER.parse(fields));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      throw new IllegalArgumentException("cron line '%s' is wrong (%s); give minute, hour, day, month and weekday, like '30 2 * * *'".formatted(fields, e.getMessage()), e);
+      throw new IllegalArgumentException(
+          "cron line '%s' is wrong (%s); give minute, hour, day, month and weekday, like '30 2 * * *'"
+              .formatted(fields, e.getMessage()),
+          e);
     }
   }
 
@@ -57,9 +74,15 @@ public final class CronTimes {
     try {
       return ZoneId.of(name);
     } catch (DateTimeException e) {
-      String part = name.substring(name.lastIndexOf('/') + 1).replace(' ', '_').toLowerCase(Locale.ROOT);
-      String like = ZoneId.getAvailableZoneIds().stream().filter(id -> id.toLowerCase(Locale.ROOT).contains("/" + part)).min(Comparator.naturalOrder()).orElse("Europe/Berlin");
-      throw new IllegalArgumentException("there is no time zone '%s'; give UTC or a name like %s".formatted(name, like), e);
+      String part =
+          name.substring(name.lastIndexOf('/') + 1).replace(' ', '_').toLowerCase(Locale.ROOT);
+      String like =
+          ZoneId.getAvailableZoneIds().stream()
+              .filter(id -> id.toLowerCase(Locale.ROOT).contains("/" + part))
+              .min(Comparator.naturalOrder())
+              .orElse("Europe/Berlin");
+      throw new IllegalArgumentException(
+          "there is no time zone '%s'; give UTC or a name like %s".formatted(name, like), e);
     }
   }
 
@@ -92,8 +115,12 @@ public final class CronTimes {
   }
 
   private LocalDateTime match(LocalDateTime after) {
-    return times.nextExecution(after.atZone(ZoneOffset.UTC))
-        .orElseThrow(() -> new IllegalArgumentException("cron line '%s' never fires; give a day that its months have".formatted(line)))
+    return times
+        .nextExecution(after.atZone(ZoneOffset.UTC))
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "cron line '%s' never fires; give a day that its months have".formatted(line)))
         .toLocalDateTime();
   }
 }

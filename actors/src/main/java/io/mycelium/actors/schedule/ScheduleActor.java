@@ -1,31 +1,34 @@
 package io.mycelium.actors.schedule;
 
-import java.util.HashMap;
-import java.time.Duration;
 import io.mycelium.actors.event.AuditedEntity;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import io.mycelium.actors.event.EventCodec;
-import java.util.Map;
-import org.apache.pekko.actor.typed.ActorRef;
-import java.time.Instant;
-import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import io.mycelium.actors.event.Cause;
-import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.persistence.typed.PersistenceId;
-import java.util.Optional;
-import io.mycelium.actors.job.Launch;
-import java.util.List;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.job.Launch;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
 /**
  * The event-sourced entity of one schedule. Each round launches the active runs, which also tells
  * their status, and then stores the step that {@link ScheduleDecisions} decides.
  */
-public final class ScheduleActor extends AuditedEntity<ScheduleCommand, ScheduleEvent, ScheduleState> {
+public final class ScheduleActor
+    extends AuditedEntity<ScheduleCommand, ScheduleEvent, ScheduleState> {
   /** The type; the entity id is the schedule's name. */
-  public static final EntityTypeKey<ScheduleCommand> KEY = EntityTypeKey.create(ScheduleCommand.class, "Schedule");
+  public static final EntityTypeKey<ScheduleCommand> KEY =
+      EntityTypeKey.create(ScheduleCommand.class, "Schedule");
 
   /** The codec of the stored events. */
   public static final EventCodec<ScheduleEvent> EVENTS = EventCodec.of(ScheduleEvent.class);
@@ -45,7 +48,12 @@ public final class ScheduleActor extends AuditedEntity<ScheduleCommand, Schedule
   private final Map<String, CompletableFuture<Launch>> round = new HashMap<>();
   private String delay = "";
 
-  private ScheduleActor(ScheduleName name, SchedulePorts ports, ActorRef<ScheduleCommand> self, TimerScheduler<ScheduleCommand> timers, ActorRef<ClusterSharding.ShardCommand> shard) {
+  private ScheduleActor(
+      ScheduleName name,
+      SchedulePorts ports,
+      ActorRef<ScheduleCommand> self,
+      TimerScheduler<ScheduleCommand> timers,
+      ActorRef<ClusterSharding.ShardCommand> shard) {
     super(PersistenceId.of(KEY.name(), name.value()), EVENTS, ports.clock());
     this.name = name;
     this.ports = ports;
@@ -55,8 +63,12 @@ public final class ScheduleActor extends AuditedEntity<ScheduleCommand, Schedule
   }
 
   /** The entity of a schedule; {@code shard} is asked to passivate it while it has no rule. */
-  public static Behavior<ScheduleCommand> create(ScheduleName name, SchedulePorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
-    return Behaviors.setup(context -> Behaviors.withTimers(timers -> new ScheduleActor(name, ports, context.getSelf(), timers, shard)));
+  public static Behavior<ScheduleCommand> create(
+      ScheduleName name, SchedulePorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new ScheduleActor(name, ports, context.getSelf(), timers, shard)));
   }
 
   @Override
@@ -92,12 +104,15 @@ public final class ScheduleActor extends AuditedEntity<ScheduleCommand, Schedule
   }
 
   @Override
-  protected Decision<ScheduleEvent, ScheduleState> decide(ScheduleState state, ScheduleCommand command) {
+  protected Decision<ScheduleEvent, ScheduleState> decide(
+      ScheduleState state, ScheduleCommand command) {
     return switch (command) {
       case ScheduleCommand.Add add -> add(state, add);
-      case ScheduleCommand.Pause(boolean paused, _, var replyTo) -> store(ScheduleDecisions.pause(state, paused, now()), replyTo);
+      case ScheduleCommand.Pause(boolean paused, _, var replyTo) ->
+          store(ScheduleDecisions.pause(state, paused, now()), replyTo);
       case ScheduleCommand.Trigger(var cause, var replyTo) -> trigger(state, cause, replyTo);
-      case ScheduleCommand.Remove(_, var replyTo) -> store(state.set() == null ? List.of() : List.of(new ScheduleEvent.Removed()), replyTo);
+      case ScheduleCommand.Remove(_, var replyTo) ->
+          store(state.set() == null ? List.of() : List.of(new ScheduleEvent.Removed()), replyTo);
       case ScheduleCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case ScheduleCommand.Tick() -> tick(state);
       case ScheduleCommand.Wake() -> Decision.none();
@@ -115,18 +130,32 @@ public final class ScheduleActor extends AuditedEntity<ScheduleCommand, Schedule
     if (state.set() == null || add.replace()) {
       return store(ScheduleDecisions.set(state, add.rule(), add.by(), now()), add.replyTo());
     }
-    return Decision.reply(add.replyTo()::tell, state.rule().equals(add.rule()) ? described(state) : new ScheduleReply.Refused("schedule %s exists with another rule; give --replace, or choose another name".formatted(name)));
+    return Decision.reply(
+        add.replyTo()::tell,
+        state.rule().equals(add.rule())
+            ? described(state)
+            : new ScheduleReply.Refused(
+                "schedule %s exists with another rule; give --replace, or choose another name"
+                    .formatted(name)));
   }
 
-  private Decision<ScheduleEvent, ScheduleState> trigger(ScheduleState state, Cause cause, ActorRef<ScheduleReply> replyTo) {
+  private Decision<ScheduleEvent, ScheduleState> trigger(
+      ScheduleState state, Cause cause, ActorRef<ScheduleReply> replyTo) {
     List<ScheduleEvent> events = ScheduleDecisions.trigger(name, state, cause.trace());
     return events.isEmpty() || state.runs().open().size() < ScheduleDecisions.MAX_OPEN_RUNS
         ? store(events, replyTo)
-        : Decision.reply(replyTo::tell, new ScheduleReply.Refused("schedule %s has %d open runs, which is the limit; wait for one to end".formatted(name, ScheduleDecisions.MAX_OPEN_RUNS)));
+        : Decision.reply(
+            replyTo::tell,
+            new ScheduleReply.Refused(
+                "schedule %s has %d open runs, which is the limit; wait for one to end"
+                    .formatted(name, ScheduleDecisions.MAX_OPEN_RUNS)));
   }
 
-  private Decision<ScheduleEvent, ScheduleState> store(List<ScheduleEvent> events, ActorRef<ScheduleReply> replyTo) {
-    return Decision.<ScheduleEvent, ScheduleState>persistAll(events).thenRun(_ -> tickAfter(Duration.ZERO)).thenReply(replyTo::tell, this::described);
+  private Decision<ScheduleEvent, ScheduleState> store(
+      List<ScheduleEvent> events, ActorRef<ScheduleReply> replyTo) {
+    return Decision.<ScheduleEvent, ScheduleState>persistAll(events)
+        .thenRun(_ -> tickAfter(Duration.ZERO))
+        .thenReply(replyTo::tell, this::described);
   }
 
   private Decision<ScheduleEvent, ScheduleState> tick(ScheduleState state) {
@@ -138,30 +167,44 @@ public final class ScheduleActor extends AuditedEntity<ScheduleCommand, Schedule
       launch(state);
       return Decision.none();
     }
-    return round.values().stream().allMatch(CompletableFuture::isDone) ? step(state) : Decision.none();
+    return round.values().stream().allMatch(CompletableFuture::isDone)
+        ? step(state)
+        : Decision.none();
   }
 
   private void launch(ScheduleState state) {
     for (String run : state.active()) {
-      round.put(run, ports.launcher().apply(state, run).exceptionally(e -> Launch.delayed(e.toString())));
+      round.put(
+          run, ports.launcher().apply(state, run).exceptionally(e -> Launch.delayed(e.toString())));
     }
-    var _ = CompletableFuture.allOf(round.values().toArray(CompletableFuture<?>[]::new)).thenRun(() -> self.tell(new ScheduleCommand.Tick()));
+    var _ =
+        CompletableFuture.allOf(round.values().toArray(CompletableFuture<?>[]::new))
+            .thenRun(() -> self.tell(new ScheduleCommand.Tick()));
   }
 
   private Decision<ScheduleEvent, ScheduleState> step(ScheduleState state) {
     Map<String, Launch> seen = new HashMap<>();
     round.forEach((run, launch) -> seen.put(run, launch.join()));
     round.clear();
-    delay = seen.values().stream().filter(launch -> launch.status() == Launch.Status.DELAYED).map(Launch::reason).findFirst().orElse("");
+    delay =
+        seen.values().stream()
+            .filter(launch -> launch.status() == Launch.Status.DELAYED)
+            .map(Launch::reason)
+            .findFirst()
+            .orElse("");
     List<ScheduleEvent> events = ScheduleDecisions.step(name, state, seen, now());
-    return Decision.<ScheduleEvent, ScheduleState>persistAll(events).thenRun(after -> tickAfter(events.isEmpty() ? untilNextRound(after) : Duration.ZERO));
+    return Decision.<ScheduleEvent, ScheduleState>persistAll(events)
+        .thenRun(after -> tickAfter(events.isEmpty() ? untilNextRound(after) : Duration.ZERO));
   }
 
   private Duration untilNextRound(ScheduleState state) {
     if (!state.active().isEmpty()) {
       return WHILE_RUNNING;
     }
-    Duration untilDue = state.paused() ? WHILE_IDLE : Duration.between(now(), state.rule().times().after(state.through()));
+    Duration untilDue =
+        state.paused()
+            ? WHILE_IDLE
+            : Duration.between(now(), state.rule().times().after(state.through()));
     return Duration.ofMillis(Math.clamp(untilDue.toMillis() + 1, 1, WHILE_IDLE.toMillis()));
   }
 
@@ -174,6 +217,8 @@ public final class ScheduleActor extends AuditedEntity<ScheduleCommand, Schedule
   }
 
   private ScheduleReply described(ScheduleState state) {
-    return state.set() == null ? new ScheduleReply.Unknown() : new ScheduleReply.Description(state, delay);
+    return state.set() == null
+        ? new ScheduleReply.Unknown()
+        : new ScheduleReply.Description(state, delay);
   }
 }

@@ -1,16 +1,19 @@
 package io.mycelium.actors.schedule;
 
 import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.job.Submitter;
 import org.apache.pekko.actor.typed.ActorRef;
-import io.mycelium.actors.event.WireMessage;
+
 /** The commands of {@link ScheduleActor}. Every command may be repeated. */
 public sealed interface ScheduleCommand extends WireMessage {
   /** Sets the rule; an existing rule or owner is replaced only if {@code replace} is set. */
-  record Add(ScheduleRule rule, boolean replace, Submitter by, ActorRef<ScheduleReply> replyTo) implements ScheduleCommand {}
+  record Add(ScheduleRule rule, boolean replace, Submitter by, ActorRef<ScheduleReply> replyTo)
+      implements ScheduleCommand {}
 
   /** Pauses or resumes the schedule. */
-  record Pause(boolean paused, Cause cause, ActorRef<ScheduleReply> replyTo) implements ScheduleCommand {}
+  record Pause(boolean paused, Cause cause, ActorRef<ScheduleReply> replyTo)
+      implements ScheduleCommand {}
 
   /** Adds one run for the cause's trace. */
   record Trigger(Cause cause, ActorRef<ScheduleReply> replyTo) implements ScheduleCommand {}

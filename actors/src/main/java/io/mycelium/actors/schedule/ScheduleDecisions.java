@@ -1,13 +1,14 @@
 package io.mycelium.actors.schedule;
 
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-import java.util.Map;
-import io.mycelium.actors.job.Submitter;
-import java.util.List;
 import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.job.Submitter;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
 /** The rules of {@link ScheduleActor}, as pure functions. */
 final class ScheduleDecisions {
   /** The most runs of one schedule that run or are queued. */
@@ -19,18 +20,32 @@ final class ScheduleDecisions {
   private ScheduleDecisions() {}
 
   /** A rule with the same times takes over the runs that are just becoming due. */
-  static List<ScheduleEvent> set(ScheduleState state, ScheduleRule rule, Submitter by, Instant now) {
-    boolean sameTimes = state.set() != null && state.rule().cron().equals(rule.cron()) && state.rule().timeZone().equals(rule.timeZone());
-    boolean same = sameTimes && state.rule().equals(rule) && state.owner().name().equals(by.name()) && state.owner().role().equals(by.role());
-    return same ? List.of() : List.of(new ScheduleEvent.RuleSet(rule, by, sameTimes ? state.through() : now));
+  static List<ScheduleEvent> set(
+      ScheduleState state, ScheduleRule rule, Submitter by, Instant now) {
+    boolean sameTimes =
+        state.set() != null
+            && state.rule().cron().equals(rule.cron())
+            && state.rule().timeZone().equals(rule.timeZone());
+    boolean same =
+        sameTimes
+            && state.rule().equals(rule)
+            && state.owner().name().equals(by.name())
+            && state.owner().role().equals(by.role());
+    return same
+        ? List.of()
+        : List.of(new ScheduleEvent.RuleSet(rule, by, sameTimes ? state.through() : now));
   }
 
   static List<ScheduleEvent> pause(ScheduleState state, boolean paused, Instant now) {
-    return state.set() == null || state.paused() == paused ? List.of() : List.of(paused ? new ScheduleEvent.Paused() : new ScheduleEvent.Resumed(now));
+    return state.set() == null || state.paused() == paused
+        ? List.of()
+        : List.of(paused ? new ScheduleEvent.Paused() : new ScheduleEvent.Resumed(now));
   }
 
   static List<ScheduleEvent> trigger(ScheduleName name, ScheduleState state, String trace) {
-    return state.set() == null || state.runs().triggeredBy(trace).isPresent() ? List.of() : List.of(new ScheduleEvent.Triggered(name.manualRun(state.runs().triggered() + 1), trace));
+    return state.set() == null || state.runs().triggeredBy(trace).isPresent()
+        ? List.of()
+        : List.of(new ScheduleEvent.Triggered(name.manualRun(state.runs().triggered() + 1), trace));
   }
 
   /**
@@ -38,12 +53,15 @@ final class ScheduleDecisions {
    *
    * @param seen the present status of the active runs
    */
-  static List<ScheduleEvent> step(ScheduleName name, ScheduleState state, Map<String, Launch> seen, Instant now) {
+  static List<ScheduleEvent> step(
+      ScheduleName name, ScheduleState state, Map<String, Launch> seen, Instant now) {
     List<ScheduleEvent> ends = new ArrayList<>();
     for (String run : state.runs().open()) {
       Launch launch = seen.getOrDefault(run, Launch.OPEN);
       if (launch.hasEnded()) {
-        ends.add(new ScheduleEvent.RunEnded(run, launch.status() == Launch.Status.SUCCEEDED, launch.reason()));
+        ends.add(
+            new ScheduleEvent.RunEnded(
+                run, launch.status() == Launch.Status.SUCCEEDED, launch.reason()));
       }
     }
     if (!ends.isEmpty() || state.set() == null || state.paused()) {
@@ -55,11 +73,14 @@ final class ScheduleDecisions {
     }
     Instant due = state.rule().times().after(state.through());
     // A run that does not answer may have ended, and is no reason to skip the next.
-    boolean unsure = state.rule().overlap() == ScheduleRule.Overlap.SKIP && !state.active().stream().allMatch(run -> Launch.OPEN.equals(seen.get(run)));
+    boolean unsure =
+        state.rule().overlap() == ScheduleRule.Overlap.SKIP
+            && !state.active().stream().allMatch(run -> Launch.OPEN.equals(seen.get(run)));
     return due.isAfter(now) || unsure ? List.of() : due(name, state, due, now.minus(MAX_LATENESS));
   }
 
-  private static List<ScheduleEvent> due(ScheduleName name, ScheduleState state, Instant due, Instant missedUpTo) {
+  private static List<ScheduleEvent> due(
+      ScheduleName name, ScheduleState state, Instant due, Instant missedUpTo) {
     if (due.isAfter(missedUpTo)) {
       return List.of(runOrSkip(state, name.run(due), due));
     }
@@ -68,18 +89,28 @@ final class ScheduleDecisions {
     }
     ScheduleEvent first = runOrSkip(state, name.run(due), due);
     Instant second = state.rule().times().after(due);
-    return second.isAfter(missedUpTo) ? List.of(first) : List.of(first, missed(name.run(second), missedUpTo));
+    return second.isAfter(missedUpTo)
+        ? List.of(first)
+        : List.of(first, missed(name.run(second), missedUpTo));
   }
 
   private static ScheduleEvent missed(String run, Instant upTo) {
-    return new ScheduleEvent.RunsSkipped(run, upTo, "missed in an outage or a step of the clock, like any other up to " + upTo.truncatedTo(ChronoUnit.SECONDS));
+    return new ScheduleEvent.RunsSkipped(
+        run,
+        upTo,
+        "missed in an outage or a step of the clock, like any other up to "
+            + upTo.truncatedTo(ChronoUnit.SECONDS));
   }
 
   private static ScheduleEvent runOrSkip(ScheduleState state, String run, Instant due) {
     List<String> open = state.runs().open();
     if (!open.isEmpty() && state.rule().overlap() == ScheduleRule.Overlap.SKIP) {
-      return new ScheduleEvent.RunsSkipped(run, due, "run %s had not ended".formatted(open.getFirst()));
+      return new ScheduleEvent.RunsSkipped(
+          run, due, "run %s had not ended".formatted(open.getFirst()));
     }
-    return open.size() < MAX_OPEN_RUNS ? new ScheduleEvent.RunDue(run, due) : new ScheduleEvent.RunsSkipped(run, due, "%d runs were open, which is the limit".formatted(MAX_OPEN_RUNS));
+    return open.size() < MAX_OPEN_RUNS
+        ? new ScheduleEvent.RunDue(run, due)
+        : new ScheduleEvent.RunsSkipped(
+            run, due, "%d runs were open, which is the limit".formatted(MAX_OPEN_RUNS));
   }
 }

@@ -1,9 +1,10 @@
 package io.mycelium.actors.schedule;
 
+import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.job.Submitter;
-import io.mycelium.actors.event.EventType;
 import java.time.Instant;
+
 /** The events of {@link ScheduleActor}. Due times up to {@code through} are dealt with. */
 public sealed interface ScheduleEvent {
   /** The rule was added, or has replaced another. */

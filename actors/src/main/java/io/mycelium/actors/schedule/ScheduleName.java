@@ -1,23 +1,28 @@
 package io.mycelium.actors.schedule;
 
-import java.time.format.DateTimeFormatter;
-import java.time.ZoneOffset;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.util.Locale;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 /** The name of a schedule, and the ids of its runs. A run's id names its task or its job. */
 public record ScheduleName(String value) {
   private static final String NAME = "[a-z0-9][a-z0-9-]{0,62}";
-  private static final Pattern RUN = Pattern.compile("(" + NAME + ")\\.([0-9]{8}T[0-9]{4}Z|manual-[0-9]+)");
-  private static final DateTimeFormatter DUE = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmm'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final Pattern RUN =
+      Pattern.compile("(" + NAME + ")\\.([0-9]{8}T[0-9]{4}Z|manual-[0-9]+)");
+  private static final DateTimeFormatter DUE =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmm'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /** Converts to lower case, and refuses a malformed name. */
   public ScheduleName {
     value = value.toLowerCase(Locale.ROOT);
     if (!value.matches(NAME)) {
-      throw new IllegalArgumentException("schedule name '%s' is not 1 to 63 letters, digits and hyphens, like nightly-report".formatted(value));
+      throw new IllegalArgumentException(
+          "schedule name '%s' is not 1 to 63 letters, digits and hyphens, like nightly-report"
+              .formatted(value));
     }
   }
 

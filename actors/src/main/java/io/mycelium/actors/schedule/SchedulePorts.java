@@ -1,10 +1,11 @@
 package io.mycelium.actors.schedule;
 
-import java.util.concurrent.CompletableFuture;
-import java.time.InstantSource;
-import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.job.Launch;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+
 /**
  * The ports of schedules to their node.
  *
@@ -12,4 +13,8 @@ import java.util.function.BiFunction;
  * @param clock stamps events, and never goes back
  * @param wallClock decides which runs are due
  */
-public record SchedulePorts(Entities entities, BiFunction<ScheduleState, String, CompletableFuture<Launch>> launcher, InstantSource clock, InstantSource wallClock) {}
+public record SchedulePorts(
+    Entities entities,
+    BiFunction<ScheduleState, String, CompletableFuture<Launch>> launcher,
+    InstantSource clock,
+    InstantSource wallClock) {}

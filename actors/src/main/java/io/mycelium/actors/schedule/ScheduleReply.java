@@ -1,6 +1,7 @@
 package io.mycelium.actors.schedule;
 
 import io.mycelium.actors.event.WireMessage;
+
 /** The replies of {@link ScheduleActor}. */
 public sealed interface ScheduleReply extends WireMessage {
   /** There is no schedule of this name, or no longer. */

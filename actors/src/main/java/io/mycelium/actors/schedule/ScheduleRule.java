@@ -1,8 +1,10 @@
 package io.mycelium.actors.schedule;
 
 import io.mycelium.actors.job.JobPlan;
+
 /** When a schedule runs which tasks. */
-public record ScheduleRule(String cron, String timeZone, Overlap overlap, Missed missed, JobPlan plan) {
+public record ScheduleRule(
+    String cron, String timeZone, Overlap overlap, Missed missed, JobPlan plan) {
   /** The fate of a run that is due while an earlier one is open. */
   public enum Overlap {
     /** The run does not happen. */

@@ -1,8 +1,9 @@
 package io.mycelium.actors.schedule;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.List;
+
 /**
  * The runs of a schedule.
  *
@@ -11,7 +12,8 @@ import java.util.List;
  * @param triggered the number of manual runs under this name, also before a removal
  * @param triggers the latest of them, by which a repeated request is recognised
  */
-public record ScheduleRuns(List<String> open, List<Past> past, long triggered, List<ScheduleEvent.Triggered> triggers) {
+public record ScheduleRuns(
+    List<String> open, List<Past> past, long triggered, List<ScheduleEvent.Triggered> triggers) {
   static final ScheduleRuns NONE = new ScheduleRuns(List.of(), List.of(), 0, List.of());
 
   private static final int MAX_PAST = 10;
@@ -21,15 +23,24 @@ public record ScheduleRuns(List<String> open, List<Past> past, long triggered, L
 
   /** The run that the request with this trace has triggered. */
   public Optional<String> triggeredBy(String trace) {
-    return triggers.stream().filter(each -> each.trace().equals(trace)).map(ScheduleEvent.Triggered::run).findFirst();
+    return triggers.stream()
+        .filter(each -> each.trace().equals(trace))
+        .map(ScheduleEvent.Triggered::run)
+        .findFirst();
   }
 
   ScheduleRuns opened(String run) {
-    return new ScheduleRuns(Stream.concat(open.stream(), Stream.of(run)).distinct().toList(), past, triggered, triggers);
+    return new ScheduleRuns(
+        Stream.concat(open.stream(), Stream.of(run)).distinct().toList(),
+        past,
+        triggered,
+        triggers);
   }
 
   ScheduleRuns opened(ScheduleEvent.Triggered trigger) {
-    return new ScheduleRuns(open, past, triggered + 1, latest(triggers, trigger, ScheduleDecisions.MAX_OPEN_RUNS)).opened(trigger.run());
+    return new ScheduleRuns(
+            open, past, triggered + 1, latest(triggers, trigger, ScheduleDecisions.MAX_OPEN_RUNS))
+        .opened(trigger.run());
   }
 
   ScheduleRuns noted(Past run) {
@@ -37,7 +48,12 @@ public record ScheduleRuns(List<String> open, List<Past> past, long triggered, L
   }
 
   ScheduleRuns closed(Past run) {
-    return new ScheduleRuns(open.stream().filter(each -> !each.equals(run.run())).toList(), past, triggered, triggers).noted(run);
+    return new ScheduleRuns(
+            open.stream().filter(each -> !each.equals(run.run())).toList(),
+            past,
+            triggered,
+            triggers)
+        .noted(run);
   }
 
   ScheduleRuns cleared() {
@@ -45,6 +61,7 @@ public record ScheduleRuns(List<String> open, List<Past> past, long triggered, L
   }
 
   private static <T> List<T> latest(List<T> earlier, T last, int limit) {
-    return Stream.concat(earlier.stream().skip(earlier.size() < limit ? 0 : 1), Stream.of(last)).toList();
+    return Stream.concat(earlier.stream().skip(earlier.size() < limit ? 0 : 1), Stream.of(last))
+        .toList();
   }
 }

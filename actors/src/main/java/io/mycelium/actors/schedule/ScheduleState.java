@@ -1,12 +1,13 @@
 package io.mycelium.actors.schedule;
 
+import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.job.Submitter;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.mycelium.actors.event.EventType;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state of {@link ScheduleActor}.
  *
@@ -14,9 +15,12 @@ import java.util.Objects;
  * @param through the due times up to this one are dealt with
  */
 @EventType(name = "schedule.state")
-public record ScheduleState(ScheduleEvent.@Nullable RuleSet set, boolean paused, Instant through, ScheduleRuns runs) implements Folding<ScheduleEvent, ScheduleState> {
+public record ScheduleState(
+    ScheduleEvent.@Nullable RuleSet set, boolean paused, Instant through, ScheduleRuns runs)
+    implements Folding<ScheduleEvent, ScheduleState> {
   /** Before the first event. */
-  public static final ScheduleState EMPTY = new ScheduleState(null, false, Instant.EPOCH, ScheduleRuns.NONE);
+  public static final ScheduleState EMPTY =
+      new ScheduleState(null, false, Instant.EPOCH, ScheduleRuns.NONE);
 
   @Override
   public ScheduleState after(ScheduleEvent event) {
@@ -24,8 +28,12 @@ public record ScheduleState(ScheduleEvent.@Nullable RuleSet set, boolean paused,
       case ScheduleEvent.RuleSet next -> new ScheduleState(next, paused, next.through(), runs);
       case ScheduleEvent.RunDue(var run, var time) -> with(time, runs.opened(run));
       case ScheduleEvent.Triggered trigger -> with(through, runs.opened(trigger));
-      case ScheduleEvent.RunsSkipped(var run, var time, var reason) -> with(time, runs.noted(new ScheduleRuns.Past(run, "skipped", reason)));
-      case ScheduleEvent.RunEnded(var run, boolean succeeded, var reason) -> with(through, runs.closed(new ScheduleRuns.Past(run, succeeded ? "succeeded" : "failed", reason)));
+      case ScheduleEvent.RunsSkipped(var run, var time, var reason) ->
+          with(time, runs.noted(new ScheduleRuns.Past(run, "skipped", reason)));
+      case ScheduleEvent.RunEnded(var run, boolean succeeded, var reason) ->
+          with(
+              through,
+              runs.closed(new ScheduleRuns.Past(run, succeeded ? "succeeded" : "failed", reason)));
       case ScheduleEvent.Rewound(var time) -> with(time, runs);
       case ScheduleEvent.Paused() -> new ScheduleState(set, true, through, runs);
       case ScheduleEvent.Resumed(var time) -> new ScheduleState(set, false, time, runs);
@@ -45,7 +53,9 @@ public record ScheduleState(ScheduleEvent.@Nullable RuleSet set, boolean paused,
 
   /** The open runs that need not wait for another. */
   public List<String> active() {
-    return runs.open().isEmpty() || rule().overlap() == ScheduleRule.Overlap.ALLOW ? runs.open() : List.of(runs.open().getFirst());
+    return runs.open().isEmpty() || rule().overlap() == ScheduleRule.Overlap.ALLOW
+        ? runs.open()
+        : List.of(runs.open().getFirst());
   }
 
   private ScheduleState with(Instant time, ScheduleRuns next) {

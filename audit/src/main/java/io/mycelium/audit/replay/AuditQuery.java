@@ -1,11 +1,11 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.job.JobName;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.agent.memory.MemorySettings;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ResourceKind;
@@ -77,11 +77,11 @@ public sealed interface AuditQuery {
   /** The rule of a resident, and why it started and stopped its tasks, up to a time. */
   record WhyResident(ResidentName resident, Instant time) implements AuditQuery {}
 
-/** Who started a job, and which items failed, up to a time. */
-record WhyJob(JobName job, Instant time) implements AuditQuery {}
+  /** Who started a job, and which items failed, up to a time. */
+  record WhyJob(JobName job, Instant time) implements AuditQuery {}
 
-/** The rule of a schedule, and why its runs happened or not, up to a time. */
-record WhySchedule(ScheduleName schedule, Instant time) implements AuditQuery {}
+  /** The rule of a schedule, and why its runs happened or not, up to a time. */
+  record WhySchedule(ScheduleName schedule, Instant time) implements AuditQuery {}
 
   /**
    * The use up to a time, replayed under other limits. A limit that is null stays as recorded.

@@ -112,7 +112,8 @@ final class CauseChain {
     if (!(state instanceof TaskState.Known task)) {
       throw Lookup.missing(ResourceKind.TASKS, id, time);
     }
-    addResident(task.order().task()); jobs().addOrigin(task.order().task());
+    addResident(task.order().task());
+    jobs().addOrigin(task.order().task());
     ReplayPoint point = history.pointBefore(first.getFirst());
     for (InstanceId instance : instances) {
       InstanceTrail trail = new InstanceTrail(task.order().task());
@@ -138,9 +139,11 @@ final class CauseChain {
   }
 
   /** Collects the steps of jobs and schedules. */
-JobTrail jobs() { return new JobTrail(history, time, this::add, notes::add); }
+  JobTrail jobs() {
+    return new JobTrail(history, time, this::add, notes::add);
+  }
 
-/** Collects the last steps of a resident, and returns its state in a sentence. */
+  /** Collects the last steps of a resident, and returns its state in a sentence. */
   String ofResident(ResidentName name) {
     ResidentTrail trail = new ResidentTrail(name, null);
     ResidentState state = history.replay(Kind.RESIDENT, name.value(), time, trail);

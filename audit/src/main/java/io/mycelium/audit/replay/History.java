@@ -1,11 +1,5 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.schedule.ScheduleEvent;
-import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.job.JobEvent;
-import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
@@ -17,6 +11,9 @@ import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentEvent;
 import io.mycelium.actors.instance.ComponentState;
 import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobEvent;
+import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.node.NodeState;
@@ -26,6 +23,9 @@ import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.resident.ResidentState;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleEvent;
+import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
@@ -75,11 +75,13 @@ final class History {
     static final Kind<ResidentEvent, ResidentState> RESIDENT =
         new Kind<>(prefixOf(ResidentActor.KEY), ResidentActor.EVENTS, ResidentState.EMPTY);
 
-    static final Kind<JobEvent, JobState> JOB = new Kind<>(prefixOf(JobActor.KEY), JobActor.EVENTS, JobState.EMPTY);
+    static final Kind<JobEvent, JobState> JOB =
+        new Kind<>(prefixOf(JobActor.KEY), JobActor.EVENTS, JobState.EMPTY);
 
-static final Kind<ScheduleEvent, ScheduleState> SCHEDULE = new Kind<>(prefixOf(ScheduleActor.KEY), ScheduleActor.EVENTS, ScheduleState.EMPTY);
+    static final Kind<ScheduleEvent, ScheduleState> SCHEDULE =
+        new Kind<>(prefixOf(ScheduleActor.KEY), ScheduleActor.EVENTS, ScheduleState.EMPTY);
 
-static String prefixOf(EntityTypeKey<?> key) {
+    static String prefixOf(EntityTypeKey<?> key) {
       return key.name() + "|";
     }
   }

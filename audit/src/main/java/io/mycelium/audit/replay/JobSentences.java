@@ -1,14 +1,14 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.actors.schedule.ScheduleEvent;
-import java.util.stream.Collectors;
 import io.mycelium.actors.job.JobEvent;
-import io.mycelium.actors.job.JobPlan;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.schedule.ScheduleEvent;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.audit.replay.History.Recorded;
+import java.util.stream.Collectors;
 
 /** Puts the events of jobs and schedules in words. */
 final class JobSentences {
@@ -19,25 +19,46 @@ final class JobSentences {
   static String of(JobName name, Recorded<JobEvent, JobState> recorded) {
     String who = Sentences.who(recorded.envelope().cause());
     return switch (recorded.event()) {
-      case JobEvent.Submitted(var plan, _, _) -> "%s submitted job %s: %s.".formatted(who, name, work(plan));
+      case JobEvent.Submitted(var plan, _, _) ->
+          "%s submitted job %s: %s.".formatted(who, name, work(plan));
       case JobEvent.ItemsEnded(_, var failed) ->
-          failed.stream().limit(MAX_FAILURES).map(each -> "Task %s did not succeed: %s.".formatted(name.task(each.item()), each.reason())).collect(Collectors.joining(" "))
-              + (failed.size() > MAX_FAILURES ? " Nor did %d more.".formatted(failed.size() - MAX_FAILURES) : "");
+          failed.stream()
+                  .limit(MAX_FAILURES)
+                  .map(
+                      each ->
+                          "Task %s did not succeed: %s."
+                              .formatted(name.task(each.item()), each.reason()))
+                  .collect(Collectors.joining(" "))
+              + (failed.size() > MAX_FAILURES
+                  ? " Nor did %d more.".formatted(failed.size() - MAX_FAILURES)
+                  : "");
       case JobEvent.CancelRequested _ -> "%s cancelled job %s.".formatted(who, name);
-      case JobEvent.Ended() -> "Job %s ended: %s.".formatted(name, recorded.after().tally());
-      case JobEvent.Retried _ -> "%s retried the items of job %s that had not succeeded.".formatted(who, name);
+      case JobEvent.Ended() -> "Job %s ended: %s.".formatted(name, recorded.before().tally());
+      case JobEvent.Retried _ ->
+          "%s retried the items of job %s that had not succeeded.".formatted(who, name);
     };
   }
 
   static String of(ScheduleName name, Recorded<ScheduleEvent, ScheduleState> recorded) {
     String who = Sentences.who(recorded.envelope().cause());
     return switch (recorded.event()) {
-      case ScheduleEvent.RuleSet(var rule, _, _) -> "%s %s schedule %s at '%s' in %s: %s.".formatted(who, recorded.before().set() == null ? "added" : "replaced", name, rule.cron(), rule.timeZone(), work(rule.plan()));
+      case ScheduleEvent.RuleSet(var rule, _, _) ->
+          "%s %s schedule %s at '%s' in %s: %s."
+              .formatted(
+                  who,
+                  recorded.before().set() == null ? "added" : "replaced",
+                  name,
+                  rule.cron(),
+                  rule.timeZone(),
+                  work(rule.plan()));
       case ScheduleEvent.RunDue(var run, var due) -> "Run %s was due at %s.".formatted(run, due);
       case ScheduleEvent.Triggered(var run, _) -> "%s triggered run %s.".formatted(who, run);
-      case ScheduleEvent.RunsSkipped(var run, _, var reason) -> "Run %s was skipped: %s.".formatted(run, reason);
-      case ScheduleEvent.RunEnded(var run, boolean succeeded, var reason) -> "Run %s %s.".formatted(run, succeeded ? "succeeded" : "failed: " + reason);
-      case ScheduleEvent.Rewound(var time) -> "The clock went back, and schedule %s continued from %s.".formatted(name, time);
+      case ScheduleEvent.RunsSkipped(var run, _, var reason) ->
+          "Run %s was skipped: %s.".formatted(run, reason);
+      case ScheduleEvent.RunEnded(var run, boolean succeeded, var reason) ->
+          "Run %s %s.".formatted(run, succeeded ? "succeeded" : "failed: " + reason);
+      case ScheduleEvent.Rewound(var time) ->
+          "The clock went back, and schedule %s continued from %s.".formatted(name, time);
       case ScheduleEvent.Paused() -> "%s paused schedule %s.".formatted(who, name);
       case ScheduleEvent.Resumed _ -> "%s resumed schedule %s.".formatted(who, name);
       case ScheduleEvent.Removed() -> "%s removed schedule %s.".formatted(who, name);
@@ -45,7 +66,12 @@ final class JobSentences {
   }
 
   private static String work(JobPlan plan) {
-    return "operation '%s' of %s%s".formatted(plan.template().work().operation(), plan.template().loads().getFirst().component(),
-        plan.pages().isEmpty() ? "" : " for %d items, %d at a time".formatted(plan.items(), plan.parallel()));
+    return "operation '%s' of %s%s"
+        .formatted(
+            plan.template().work().operation(),
+            plan.template().loads().getFirst().component(),
+            plan.pages().isEmpty()
+                ? ""
+                : " for %d items, %d at a time".formatted(plan.items(), plan.parallel()));
   }
 }

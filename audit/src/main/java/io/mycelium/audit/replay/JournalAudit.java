@@ -93,9 +93,15 @@ public final class JournalAudit implements FleetAudit {
               CauseChain chain = chain(history, time, notes);
               yield why(resident.value(), time, chain.ofResident(resident), chain, notes);
             }
-            case AuditQuery.WhyJob(var job, Instant time) -> { CauseChain chain = chain(history, time, notes); yield why(job.value(), time, chain.jobs().ofJob(job), chain, notes); }
-case AuditQuery.WhySchedule(var schedule, Instant time) -> { CauseChain chain = chain(history, time, notes); yield why(schedule.value(), time, chain.jobs().ofSchedule(schedule), chain, notes); }
-case AuditQuery.WhyFile(String digest, Instant time) -> {
+            case AuditQuery.WhyJob(var job, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              yield why(job.value(), time, chain.jobs().ofJob(job), chain, notes);
+            }
+            case AuditQuery.WhySchedule(var schedule, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              yield why(schedule.value(), time, chain.jobs().ofSchedule(schedule), chain, notes);
+            }
+            case AuditQuery.WhyFile(String digest, Instant time) -> {
               CauseChain chain = chain(history, time, notes);
               FileTrail trail = FileTrail.find(history, digest, time);
               yield why(trail.digest(), time, chain.ofFile(trail), chain, notes);

@@ -120,9 +120,11 @@ final class AuditSource implements NameSource {
           AuditApi.EXPLAIN_INSTANCE.at(node, component).query("at", time);
       case AuditQuery.WhyResident(var resident, Instant time) ->
           AuditApi.EXPLAIN_RESIDENT.at(resident).query("at", time);
-      case AuditQuery.WhyJob(var job, Instant time) -> AuditApi.EXPLAIN_JOB.at(job).query("at", time);
-case AuditQuery.WhySchedule(var schedule, Instant time) -> AuditApi.EXPLAIN_SCHEDULE.at(schedule).query("at", time);
-case AuditQuery.WhyFile(String digest, Instant time) ->
+      case AuditQuery.WhyJob(var job, Instant time) ->
+          AuditApi.EXPLAIN_JOB.at(job).query("at", time);
+      case AuditQuery.WhySchedule(var schedule, Instant time) ->
+          AuditApi.EXPLAIN_SCHEDULE.at(schedule).query("at", time);
+      case AuditQuery.WhyFile(String digest, Instant time) ->
           AuditApi.EXPLAIN_FILE.at(digest).query("at", time);
       case AuditQuery.WhatIf limits ->
           AuditApi.REPLAY_WHAT_IF

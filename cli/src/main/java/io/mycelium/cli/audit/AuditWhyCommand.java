@@ -1,9 +1,9 @@
 package io.mycelium.cli.audit;
 
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.job.JobName;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.AuditQuery;
@@ -122,9 +122,13 @@ final class AuditWhyCommand implements Callable<Integer> {
     if (kind.equals(Optional.of(ResourceKind.RESIDENTS))) {
       return new AuditQuery.WhyResident(new ResidentName(subject.getLast()), time);
     }
-    if (kind.equals(Optional.of(ResourceKind.JOBS))) { return new AuditQuery.WhyJob(new JobName(subject.getLast()), time); }
-if (kind.equals(Optional.of(ResourceKind.SCHEDULES))) { return new AuditQuery.WhySchedule(new ScheduleName(subject.getLast()), time); }
-if (kind.equals(Optional.of(ResourceKind.TASKS))) {
+    if (kind.equals(Optional.of(ResourceKind.JOBS))) {
+      return new AuditQuery.WhyJob(new JobName(subject.getLast()), time);
+    }
+    if (kind.equals(Optional.of(ResourceKind.SCHEDULES))) {
+      return new AuditQuery.WhySchedule(new ScheduleName(subject.getLast()), time);
+    }
+    if (kind.equals(Optional.of(ResourceKind.TASKS))) {
       return new AuditQuery.WhyTask(new TaskId(subject.getLast()), time);
     }
     if (kind.equals(Optional.of(ResourceKind.NODES))) {

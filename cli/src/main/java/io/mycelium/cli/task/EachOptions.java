@@ -1,35 +1,36 @@
 package io.mycelium.cli.task;
 
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.mycelium.fleet.routes.JobsApi.JobItem;
-import picocli.CommandLine.Spec;
-import org.jspecify.annotations.Nullable;
-import java.io.InputStream;
-import io.mycelium.distribution.TextFile;
-import picocli.CommandLine.ParameterException;
-import java.nio.file.Files;
-import io.mycelium.fleet.routes.JobsApi;
-import java.io.IOException;
-import java.util.Objects;
-import java.util.function.Consumer;
-import picocli.CommandLine.Option;
+import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskContext;
 import io.mycelium.cli.output.ProgressLines;
-import io.mycelium.fleet.operator.Ticker;
-import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.client.JobClient;
 import io.mycelium.cli.output.TransferProgress;
-import java.util.function.Function;
-import java.util.List;
-import java.util.stream.Gatherers;
-import java.util.function.BiFunction;
-import picocli.CommandLine.Model.CommandSpec;
-import io.mycelium.fleet.client.FileTransfers;
-import io.mycelium.api.FileNames;
-import java.nio.file.Path;
+import io.mycelium.distribution.TextFile;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.FileTransfers;
+import io.mycelium.fleet.client.JobClient;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.routes.JobsApi;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
 /** The options that turn a task into a job with one task for each file or line. */
 final class EachOptions {
   private static final int MAX_ITEMS = JobsApi.MAX_PAGES * JobsApi.MAX_PAGE_ITEMS;
@@ -40,20 +41,35 @@ final class EachOptions {
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
 
-  @Option(names = "--each", paramLabel = "GLOB", description = "Makes a job with one task for each matching file, its input file. Quote the glob.")
+  @Option(
+      names = "--each",
+      paramLabel = "GLOB",
+      description =
+          "Makes a job with one task for each matching file, its input file. Quote the glob.")
   private @Nullable String glob;
 
-  @Option(names = "--each-line", paramLabel = "FILE", description = "Makes a job with one task for each line that is not blank, as line=TEXT.")
+  @Option(
+      names = "--each-line",
+      paramLabel = "FILE",
+      description = "Makes a job with one task for each line that is not blank, as line=TEXT.")
   private @Nullable Path list;
 
-  @Option(names = "--as", paramLabel = "KEY", description = "The field of the input that gets the line (default: line).")
+  @Option(
+      names = "--as",
+      paramLabel = "KEY",
+      description = "The field of the input that gets the line (default: line).")
   private @Nullable String key;
 
-  @Option(names = "--parallel", paramLabel = "N", description = "The most tasks of the job at a time (default: " + JobsApi.DEFAULT_PARALLEL + ").")
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      description =
+          "The most tasks of the job at a time (default: " + JobsApi.DEFAULT_PARALLEL + ").")
   private @Nullable Integer parallel;
 
   /** Checked items, whose files are uploaded as the stream is read. */
-  record Items(byte[] commonInput, BiFunction<FileTransfers, Consumer<String>, Stream<JobItem>> stream) {}
+  record Items(
+      byte[] commonInput, BiFunction<FileTransfers, Consumer<String>, Stream<JobItem>> stream) {}
 
   /** Whether there are items; refuses options that do not go together. */
   boolean isJob() {
@@ -72,22 +88,32 @@ final class EachOptions {
   }
 
   int parallel() {
-    return RunInput.refusing(() -> JobsApi.checkedParallel(Objects.requireNonNullElse(parallel, JobsApi.DEFAULT_PARALLEL)));
+    return RunInput.refusing(
+        () ->
+            JobsApi.checkedParallel(
+                Objects.requireNonNullElse(parallel, JobsApi.DEFAULT_PARALLEL)));
   }
 
   /** Finds and checks all items, before anything is uploaded. */
   Items read(Function<List<String>, byte[]> inputs, List<String> fields) {
     if (glob == null) {
       String prefix = Objects.requireNonNullElse(key, "line") + "=";
-      return lines(Objects.requireNonNull(list), line -> inputs.apply(Stream.concat(fields.stream(), Stream.of(prefix + line)).toList()));
+      return lines(
+          Objects.requireNonNull(list),
+          line -> inputs.apply(Stream.concat(fields.stream(), Stream.of(prefix + line)).toList()));
     }
-    require(fields.stream().allMatch(field -> field.contains("=") || !Files.exists(Path.of(field))), "the shell has expanded the glob; quote it, like --each 'books/*.txt'");
+    require(
+        fields.stream().allMatch(field -> field.contains("=") || !Files.exists(Path.of(field))),
+        "the shell has expanded the glob; quote it, like --each 'books/*.txt'");
     return files(FileGlob.of(glob), inputs.apply(fields));
   }
 
   /** Uploads the items with progress, and returns the digests of their pages. */
   List<String> store(ApiClient client, Items items) {
-    return Ticker.during(status -> new JobClient(client).store(items.stream().apply(new FileTransfers(client), status)), new ProgressLines(spec.commandLine().getErr(), ""));
+    return Ticker.during(
+        status ->
+            new JobClient(client).store(items.stream().apply(new FileTransfers(client), status)),
+        new ProgressLines(spec.commandLine().getErr(), ""));
   }
 
   private static Items files(FileGlob found, byte[] input) {
@@ -98,41 +124,64 @@ final class EachOptions {
       throw new RefusedException("--each: " + e.getMessage(), e);
     }
     names.forEach(name -> FileTransfers.check(found.base().resolve(name)));
-    return new Items(input, (transfers, status) -> IntStream.range(0, names.size()).boxed().gather(Gatherers.mapConcurrent(UPLOADS_AT_ONCE, index -> {
-      String name = names.get(index);
-      FileTransfers.Stored file = transfers.upload(found.base().resolve(name), new TransferProgress(status, name, index, names.size()));
-      return JobItem.of(name, file.named(name.substring(name.lastIndexOf('/') + 1)));
-    })));
+    return new Items(
+        input,
+        (transfers, status) ->
+            IntStream.range(0, names.size())
+                .boxed()
+                .gather(
+                    Gatherers.mapConcurrent(
+                        UPLOADS_AT_ONCE,
+                        index -> {
+                          String name = names.get(index);
+                          FileTransfers.Stored file =
+                              transfers.upload(
+                                  found.base().resolve(name),
+                                  new TransferProgress(status, name, index, names.size()));
+                          return JobItem.of(
+                              name, file.named(name.substring(name.lastIndexOf('/') + 1)));
+                        })));
   }
 
   static Items lines(Path file, Function<String, byte[]> input) {
     String text = text(file);
     long count = items(text, file, input, _ -> {}).count();
     if (count == 0 || count > MAX_ITEMS) {
-      throw new RefusedException("%s has %d lines that are not blank; give a file with 1 to %d".formatted(file, count, MAX_ITEMS));
+      throw new RefusedException(
+          "%s has %d lines that are not blank; give a file with 1 to %d"
+              .formatted(file, count, MAX_ITEMS));
     }
     return new Items(new byte[0], (_, status) -> items(text, file, input, status));
   }
 
-  private static Stream<JobItem> items(String text, Path file, Function<String, byte[]> input, Consumer<String> status) {
+  private static Stream<JobItem> items(
+      String text, Path file, Function<String, byte[]> input, Consumer<String> status) {
     AtomicInteger read = new AtomicInteger();
-    return text.lines().mapMulti((line, items) -> {
-      int number = read.incrementAndGet();
-      status.accept("Uploading line " + number);
-      try {
-        if (!line.isBlank()) {
-          items.accept(JobItem.of("line-" + number, withinLimit(input.apply(line))));
-        }
-      } catch (RefusedException e) {
-        String remedy = String.valueOf(e.getMessage()).startsWith("there is no input 'line'") ? "; name one with --as KEY" : "";
-        throw new RefusedException("line %d of %s: %s%s".formatted(number, file, e.getMessage(), remedy), e);
-      }
-    });
+    return text.lines()
+        .mapMulti(
+            (line, items) -> {
+              int number = read.incrementAndGet();
+              status.accept("Uploading line " + number);
+              try {
+                if (!line.isBlank()) {
+                  items.accept(JobItem.of("line-" + number, withinLimit(input.apply(line))));
+                }
+              } catch (RefusedException e) {
+                String remedy =
+                    String.valueOf(e.getMessage()).startsWith("there is no input 'line'")
+                        ? "; name one with --as KEY"
+                        : "";
+                throw new RefusedException(
+                    "line %d of %s: %s%s".formatted(number, file, e.getMessage(), remedy), e);
+              }
+            });
   }
 
   private static byte[] withinLimit(byte[] input) {
     if (input.length > TaskContext.MAX_INPUT_BYTES) {
-      throw new RefusedException("the input has %d bytes, the limit is %d; use files and --each".formatted(input.length, TaskContext.MAX_INPUT_BYTES));
+      throw new RefusedException(
+          "the input has %d bytes, the limit is %d; use files and --each"
+              .formatted(input.length, TaskContext.MAX_INPUT_BYTES));
     }
     return input;
   }
@@ -141,7 +190,9 @@ final class EachOptions {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(MAX_LIST_BYTES + 1);
       if (bytes.length > MAX_LIST_BYTES) {
-        throw new RefusedException("%s has more than %d bytes, which is the limit; split it into several jobs".formatted(file, MAX_LIST_BYTES));
+        throw new RefusedException(
+            "%s has more than %d bytes, which is the limit; split it into several jobs"
+                .formatted(file, MAX_LIST_BYTES));
       }
       return TextFile.decode(bytes, file);
     } catch (IOException e) {

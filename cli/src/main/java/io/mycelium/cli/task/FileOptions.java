@@ -1,6 +1,5 @@
 package io.mycelium.cli.task;
 
-import java.util.Optional;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
@@ -15,6 +14,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -44,9 +44,11 @@ final class FileOptions {
   @Option(names = "--overwrite", description = OVERWRITE)
   private boolean overwrite;
 
-  Optional<OutputFolder> outputFolder() { return Optional.ofNullable(folder).map(root -> new OutputFolder(root, overwrite)); }
+  Optional<OutputFolder> outputFolder() {
+    return Optional.ofNullable(folder).map(root -> new OutputFolder(root, overwrite));
+  }
 
-boolean wantsOutputs() {
+  boolean wantsOutputs() {
     return folder != null;
   }
 

@@ -1,17 +1,18 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.fleet.client.FleetClient;
-import java.time.Duration;
-import java.util.function.Consumer;
-import java.io.PrintWriter;
-import io.mycelium.cli.output.ProgressLines;
-import io.mycelium.fleet.operator.Ticker;
-import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.client.Task;
-import java.util.Iterator;
 import io.mycelium.api.TaskId;
-import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
+import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.Task;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
+import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.function.Consumer;
+
 /** Fetches the outputs of a job's succeeded items, each into a folder with the item's name. */
 record JobOutputs(FleetClient fleet, OutputFolder folder) {
   /** The file of an item's result; a program's large standard output has the same name. */
@@ -20,15 +21,19 @@ record JobOutputs(FleetClient fleet, OutputFolder folder) {
   /** Fetches with progress, and returns a sentence that says so. */
   String fetch(JobFacts job, PrintWriter err) {
     folder.create();
-    return Ticker.during(status -> {
-      int fetched = 0;
-      for (Iterator<JobItemFacts> items = fleet.jobs().items(job.job(), "succeeded").iterator(); items.hasNext(); fetched++) {
-        String progress = "Fetching item %d of %d".formatted(fetched + 1, job.succeeded());
-        status.accept(progress);
-        fetchItem(items.next(), file -> status.accept(progress + ": " + file));
-      }
-      return "Fetched the outputs of %d items into %s".formatted(fetched, folder.root());
-    }, new ProgressLines(err, ""));
+    return Ticker.during(
+        status -> {
+          int fetched = 0;
+          for (Iterator<JobItemFacts> items = fleet.jobs().items(job.job(), "succeeded").iterator();
+              items.hasNext();
+              fetched++) {
+            String progress = "Fetching item %d of %d".formatted(fetched + 1, job.succeeded());
+            status.accept(progress);
+            fetchItem(items.next(), file -> status.accept(progress + ": " + file));
+          }
+          return "Fetched the outputs of %d items into %s".formatted(fetched, folder.root());
+        },
+        new ProgressLines(err, ""));
   }
 
   private void fetchItem(JobItemFacts item, Consumer<String> status) {
@@ -38,7 +43,8 @@ record JobOutputs(FleetClient fleet, OutputFolder folder) {
     }
     OutputFolder own = folder.below(item.item());
     own.fetch(task.outputs(), fleet.files(), status);
-    if (task.result().length > 0 && task.outputs().stream().noneMatch(file -> file.name().equals(RESULT))) {
+    if (task.result().length > 0
+        && task.outputs().stream().noneMatch(file -> file.name().equals(RESULT))) {
       own.write(RESULT, task.result());
     }
   }

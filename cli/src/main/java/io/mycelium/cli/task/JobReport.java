@@ -1,36 +1,37 @@
 package io.mycelium.cli.task;
 
-import java.util.UUID;
-import java.time.Duration;
-import java.time.InstantSource;
-import io.mycelium.fleet.api.Json;
-import io.mycelium.cli.output.OutputOptions;
-import org.jspecify.annotations.Nullable;
-import java.time.format.DateTimeFormatter;
-import io.mycelium.fleet.client.FleetClient;
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.cli.output.ProgressBar;
-import java.io.PrintWriter;
-import java.time.ZoneOffset;
 import io.mycelium.actors.job.JobName;
-import io.mycelium.fleet.routes.TasksApi;
-import java.util.ArrayList;
-import java.util.Objects;
-import java.util.function.Supplier;
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.ProgressBar;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.ApiError;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.fleet.client.JobClient;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.LogQuery;
-import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
-import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.client.JobClient;
+import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
+import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
+import io.mycelium.fleet.routes.TasksApi;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+
 /** Shows a job's progress, and its end with the failures and their logs. */
 final class JobReport {
   /** The time limit of a wait that has none. */
@@ -38,7 +39,8 @@ final class JobReport {
 
   private static final Duration PROGRESS_EVERY = Duration.ofSeconds(1);
   private static final LogQuery LOG_END = new LogQuery(0, 0, 5L, null);
-  private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private final FleetOptions fleet;
   private final FleetClient client;
@@ -56,7 +58,11 @@ final class JobReport {
 
   /** The chosen name, or a new one that sorts by time. */
   static String name(@Nullable String chosen) {
-    return chosen == null ? STAMP.format(InstantSource.system().instant()) + "-" + UUID.randomUUID().toString().substring(0, 6) : RunInput.refusing(() -> new JobName(chosen)).value();
+    return chosen == null
+        ? STAMP.format(InstantSource.system().instant())
+            + "-"
+            + UUID.randomUUID().toString().substring(0, 6)
+        : RunInput.refusing(() -> new JobName(chosen)).value();
   }
 
   JobClient jobs() {
@@ -82,10 +88,15 @@ final class JobReport {
     String fetch = command("output", job) + " --output-dir DIR";
     try {
       if (job.succeeded() > 0) {
-        err.println(TerminalText.line(folder == null ? "To fetch the results: " + fetch : new JobOutputs(client, folder).fetch(job, err)));
+        err.println(
+            TerminalText.line(
+                folder == null
+                    ? "To fetch the results: " + fetch
+                    : new JobOutputs(client, folder).fetch(job, err)));
       }
     } catch (RefusedException e) {
-      throw new RefusedException("%s. To fetch the other outputs: %s".formatted(e.getMessage(), fetch), e);
+      throw new RefusedException(
+          "%s. To fetch the other outputs: %s".formatted(e.getMessage(), fetch), e);
     }
     err.flush();
     return job.hasSucceeded() ? ExitCodes.DONE : ExitCodes.FAILED;
@@ -94,16 +105,22 @@ final class JobReport {
   private JobFacts await(JobFacts first, Duration limit) {
     ProgressLines lines = new ProgressLines(err, "");
     String resume = command("status", first) + " --wait";
-    lines.accept("Job %s goes on if you stop this command. To return: %s".formatted(first.job(), resume));
+    lines.accept(
+        "Job %s goes on if you stop this command. To return: %s".formatted(first.job(), resume));
     long end = System.nanoTime() + limit.toNanos();
     JobFacts job = first;
     while (!job.hasEnded()) {
       if (System.nanoTime() - end > 0) {
-        throw new RefusedException("job %s has not ended after %d s, and goes on. To wait longer: %s".formatted(job.job(), limit.toSeconds(), resume));
+        throw new RefusedException(
+            "job %s has not ended after %d s, and goes on. To wait longer: %s"
+                .formatted(job.job(), limit.toSeconds(), resume));
       }
       try {
         job = jobs().await(job.job(), PROGRESS_EVERY);
-        lines.accept(ProgressBar.of((double) (job.succeeded() + job.failed()) / job.items()) + " " + counts(job));
+        lines.accept(
+            ProgressBar.of((double) (job.succeeded() + job.failed()) / job.items())
+                + " "
+                + counts(job));
       } catch (RefusedException e) {
         if (!JobClient.isPassing(e)) {
           throw e;
@@ -118,7 +135,10 @@ final class JobReport {
     List<String> lines = new ArrayList<>(List.of(summary(job)));
     List<JobItemFacts> failures = Objects.requireNonNullElse(job.failures(), List.of());
     for (JobItemFacts failure : failures) {
-      lines.add("  %s (task %s): %s".formatted(TerminalText.line(failure.item()), failure.task(), line(failure.reason())));
+      lines.add(
+          "  %s (task %s): %s"
+              .formatted(
+                  TerminalText.line(failure.item()), failure.task(), line(failure.reason())));
       log(failure).forEach(text -> lines.add("    | " + TerminalText.line(text)));
     }
     if (job.failed() > failures.size()) {
@@ -135,7 +155,9 @@ final class JobReport {
       return client.log(new TaskId(item.task()), LOG_END).map(TasksApi.LogLineFacts::line).toList();
     } catch (RefusedException e) {
       // An item that was refused has no task.
-      return ApiError.NOT_FOUND.caused(e) ? List.of() : List.of("(no log: %s)".formatted(e.getMessage()));
+      return ApiError.NOT_FOUND.caused(e)
+          ? List.of()
+          : List.of("(no log: %s)".formatted(e.getMessage()));
     }
   }
 
@@ -144,7 +166,11 @@ final class JobReport {
   }
 
   private String counts(JobFacts job) {
-    return "%d of %d succeeded".formatted(job.succeeded(), job.items()) + count(job.failed(), "failed") + count(job.running(), "running") + count(job.waiting(), "not started") + (job.reason().isEmpty() ? "" : "; " + line(job.reason()));
+    return "%d of %d succeeded".formatted(job.succeeded(), job.items())
+        + count(job.failed(), "failed")
+        + count(job.running(), "running")
+        + count(job.waiting(), "not started")
+        + (job.reason().isEmpty() ? "" : "; " + line(job.reason()));
   }
 
   private static String count(int items, String state) {
@@ -160,7 +186,10 @@ final class JobReport {
   }
 
   private void print(JobFacts job, Supplier<String> text) {
-    out.println(output.isForPrograms() ? output.one(Json.MAPPER.valueToTree(Resource.of(job.job(), job))) : text.get());
+    out.println(
+        output.isForPrograms()
+            ? output.one(Json.MAPPER.valueToTree(Resource.of(job.job(), job)))
+            : text.get());
     out.flush();
   }
 }

@@ -1,27 +1,33 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.fleet.api.Json;
-import io.mycelium.cli.output.OutputOptions;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import io.mycelium.fleet.client.FleetClient;
-import picocli.CommandLine.ParameterException;
-import io.mycelium.fleet.api.Resource;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Option;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.cli.output.TerminalText;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.TerminalText;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
-import picocli.CommandLine.Model.CommandSpec;
 import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
 /** The verbs of jobs. */
-@Command(name = "job", description = "Follows, cancels and retries jobs, and gets their outputs.", footer = "%n'mycelium run --each' starts a job, and 'mycelium get jobs' lists them.", mixinStandardHelpOptions = true)
+@Command(
+    name = "job",
+    description = "Follows, cancels and retries jobs, and gets their outputs.",
+    footer = "%n'mycelium run --each' starts a job, and 'mycelium get jobs' lists them.",
+    mixinStandardHelpOptions = true)
 public final class JobVerbsCommand implements Runnable {
   private static final String NAME = "The job's whole name.";
-  private static final String WAIT = "Waits for the job's end, and fails unless every item succeeded.";
+  private static final String WAIT =
+      "Waits for the job's end, and fails unless every item succeeded.";
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -29,43 +35,92 @@ public final class JobVerbsCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: status, items, output, cancel or retry");
+    throw new ParameterException(
+        spec.commandLine(), "missing command: status, items, output, cancel or retry");
   }
 
-  @Command(name = "status", description = "Shows a job's progress, and its first failures with their logs.", mixinStandardHelpOptions = true)
-  int status(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Parameters(paramLabel = "NAME", description = NAME) String name, @Option(names = "--wait", description = WAIT) boolean wait) {
+  @Command(
+      name = "status",
+      description = "Shows a job's progress, and its first failures with their logs.",
+      mixinStandardHelpOptions = true)
+  int status(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Option(names = "--wait", description = WAIT) boolean wait) {
     JobReport report = new JobReport(spec, fleet, output);
     JobFacts job = report.jobs().status(name);
     return wait ? report.follow(job, JobReport.NO_LIMIT, null) : report.show(job);
   }
 
-  @Command(name = "items", description = "Prints a line for each item of a job: its state, task and name.", mixinStandardHelpOptions = true)
-  int items(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Parameters(paramLabel = "NAME", description = NAME) String name,
-      @Option(names = "--state", paramLabel = "STATE", defaultValue = "", description = "Only those that are waiting, running, succeeded or failed.") String state) {
-    new JobClient(fleet.client()).items(name, state)
-        .map(item -> output.each(Json.MAPPER.valueToTree(Resource.of(item.item(), item)), _ -> "%-9s  %s  %s".formatted(item.state(), item.task(), item.item())))
+  @Command(
+      name = "items",
+      description = "Prints a line for each item of a job: its state, task and name.",
+      mixinStandardHelpOptions = true)
+  int items(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Option(
+              names = "--state",
+              paramLabel = "STATE",
+              defaultValue = "",
+              description = "Only those that are waiting, running, succeeded or failed.")
+          String state) {
+    new JobClient(fleet.client())
+        .items(name, state)
+        .map(
+            item ->
+                output.each(
+                    Json.MAPPER.valueToTree(Resource.of(item.item(), item)),
+                    _ -> "%-9s  %s  %s".formatted(item.state(), item.task(), item.item())))
         .forEach(spec.commandLine().getOut()::println);
     return ExitCodes.DONE;
   }
 
-  @Command(name = "output", description = "Fetches the result and the output files of each item that has succeeded.", mixinStandardHelpOptions = true)
-  int output(@Mixin FleetOptions fleet, @Parameters(paramLabel = "NAME", description = NAME) String name,
-      @Option(names = "--output-dir", paramLabel = "DIR", required = true, description = "Gets a folder for each item.") Path folder,
+  @Command(
+      name = "output",
+      description = "Fetches the result and the output files of each item that has succeeded.",
+      mixinStandardHelpOptions = true)
+  int output(
+      @Mixin FleetOptions fleet,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Option(
+              names = "--output-dir",
+              paramLabel = "DIR",
+              required = true,
+              description = "Gets a folder for each item.")
+          Path folder,
       @Option(names = "--overwrite", description = FileOptions.OVERWRITE) boolean overwrite) {
     FleetClient client = new FleetClient(fleet.client());
-    String done = new JobOutputs(client, new OutputFolder(folder, overwrite)).fetch(client.jobs().status(name), spec.commandLine().getErr());
+    String done =
+        new JobOutputs(client, new OutputFolder(folder, overwrite))
+            .fetch(client.jobs().status(name), spec.commandLine().getErr());
     spec.commandLine().getOut().println(TerminalText.line(done));
     return ExitCodes.DONE;
   }
 
-  @Command(name = "cancel", description = "Cancels a job's open tasks, and starts no others.", mixinStandardHelpOptions = true)
-  int cancel(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+  @Command(
+      name = "cancel",
+      description = "Cancels a job's open tasks, and starts no others.",
+      mixinStandardHelpOptions = true)
+  int cancel(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME) String name) {
     JobReport report = new JobReport(spec, fleet, output);
     return report.started(report.jobs().cancel(name));
   }
 
-  @Command(name = "retry", description = "Runs the items of an ended job that have not succeeded.", mixinStandardHelpOptions = true)
-  int retry(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Parameters(paramLabel = "NAME", description = NAME) String name, @Option(names = "--wait", description = WAIT) boolean wait) {
+  @Command(
+      name = "retry",
+      description = "Runs the items of an ended job that have not succeeded.",
+      mixinStandardHelpOptions = true)
+  int retry(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Option(names = "--wait", description = WAIT) boolean wait) {
     JobReport report = new JobReport(spec, fleet, output);
     JobFacts job = report.jobs().retry(name);
     return wait ? report.follow(job, JobReport.NO_LIMIT, null) : report.started(job);

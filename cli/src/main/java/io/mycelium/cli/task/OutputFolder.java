@@ -1,11 +1,11 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.distribution.Digest;
-import io.mycelium.distribution.AtomicFile;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.mycelium.api.FileNames;
 import io.mycelium.cli.output.TransferProgress;
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.operator.RefusedException;
@@ -54,25 +54,38 @@ record OutputFolder(Path root, boolean overwrite) {
   }
 
   /** The folder of one item of a job. */
-OutputFolder below(String item) {
-try { FileNames.check(List.of(item)); } catch (IllegalArgumentException e) { throw new RefusedException("an output can't be stored here: " + e.getMessage(), e); }
-Path folder = root;
-for (Path part : Path.of(item)) {
-folder = folder.resolve(part);
-if (Files.isSymbolicLink(folder)) { throw inTheWay(folder, "is a link, but the item '%s' needs a folder there".formatted(item)); }
-}
-return new OutputFolder(folder, overwrite);
-}
+  OutputFolder below(String item) {
+    try {
+      FileNames.check(List.of(item));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException("an output can't be stored here: " + e.getMessage(), e);
+    }
+    Path folder = root;
+    for (Path part : Path.of(item)) {
+      folder = folder.resolve(part);
+      if (Files.isSymbolicLink(folder)) {
+        throw inTheWay(folder, "is a link, but the item '%s' needs a folder there".formatted(item));
+      }
+    }
+    return new OutputFolder(folder, overwrite);
+  }
 
-/** Stores bytes by the same rules as a downloaded output. */
-void write(String name, byte[] content) {
-Path target = root.resolve(name);
-try {
-if (needs(new NamedFile(name, content.length, Digest.of(content).hex()), FileTransfers.Listener.NONE)) { AtomicFile.replaceShared(target, draft -> Files.write(draft, content)); }
-} catch (IOException e) { throw new RefusedException("%s can't be written: %s".formatted(target, RefusedException.reason(e)), e); }
-}
+  /** Stores bytes by the same rules as a downloaded output. */
+  void write(String name, byte[] content) {
+    Path target = root.resolve(name);
+    try {
+      if (needs(
+          new NamedFile(name, content.length, Digest.of(content).hex()),
+          FileTransfers.Listener.NONE)) {
+        AtomicFile.replaceShared(target, draft -> Files.write(draft, content));
+      }
+    } catch (IOException e) {
+      throw new RefusedException(
+          "%s can't be written: %s".formatted(target, RefusedException.reason(e)), e);
+    }
+  }
 
-private boolean needs(NamedFile file, FileTransfers.Listener listener) {
+  private boolean needs(NamedFile file, FileTransfers.Listener listener) {
     Path target = root;
     for (Path part : Path.of(file.name())) {
       if (!target.equals(root)

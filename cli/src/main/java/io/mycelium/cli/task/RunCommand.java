@@ -1,15 +1,8 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
-import picocli.CommandLine.ParameterException;
-import java.util.function.Function;
-import io.mycelium.fleet.client.JobClient;
-import io.mycelium.fleet.routes.JobsApi.JobFacts;
-import io.mycelium.fleet.routes.JobsApi.JobBody;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.client.Names;
@@ -18,26 +11,29 @@ import io.mycelium.cli.output.Display;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
 import io.mycelium.cli.output.TerminalText;
-import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.JobsApi.JobBody;
+import io.mycelium.fleet.routes.JobsApi.JobFacts;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -59,13 +55,17 @@ public final class RunCommand implements Callable<Integer> {
 
   @Mixin private final EachOptions each = new EachOptions();
 
-@Option(names = "--job", paramLabel = "NAME", description = "The job's name; the same command then continues the same job (default: a new name).")
-private @Nullable String job;
+  @Option(
+      names = "--job",
+      paramLabel = "NAME",
+      description =
+          "The job's name; the same command then continues the same job (default: a new name).")
+  private @Nullable String job;
 
-@Option(names = "--detach", description = "Submits the job, and does not wait for it.")
-private boolean detach;
+  @Option(names = "--detach", description = "Submits the job, and does not wait for it.")
+  private boolean detach;
 
-@Parameters(index = "0", paramLabel = "COMPONENT")
+  @Parameters(index = "0", paramLabel = "COMPONENT")
   private String component = "";
 
   @Parameters(index = "1", paramLabel = "OPERATION")
@@ -86,16 +86,23 @@ private boolean detach;
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long to wait; the task goes on afterwards (default: ${DEFAULT-VALUE}; for a job, no limit).",
+      description =
+          "How long to wait; the task goes on afterwards (default: ${DEFAULT-VALUE}; for a job, no limit).",
       converter = SecondsConverter.class,
       defaultValue = "300")
   private Duration limit = Duration.ZERO;
 
   @Override
   public Integer call() throws InterruptedException {
-    if (each.isJob()) { return runJob(); }
-if (job != null || detach) { throw new ParameterException(spec.commandLine(), "--job and --detach need --each or --each-line; for one task, use 'task submit'"); }
-ApiClient client = fleet.client();
+    if (each.isJob()) {
+      return runJob();
+    }
+    if (job != null || detach) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--job and --detach need --each or --each-line; for one task, use 'task submit'");
+    }
+    ApiClient client = fleet.client();
     TaskSubmission task = files.upload(client, task(inputs(client).apply(fields)));
     JsonNode ended = new TaskWaiting(limit, spec).run(client, task, spec.commandLine().getErr());
     boolean succeeded = Names.fact(ended, "state").equals("succeeded");
@@ -127,26 +134,53 @@ ApiClient client = fleet.client();
     return succeeded ? ExitCodes.DONE : ExitCodes.FAILED;
   }
 
-private int runJob() {
-if (detach && files.wantsOutputs()) { throw new ParameterException(spec.commandLine(), "give --detach or --output-dir; 'mycelium job output' fetches outputs later"); }
-String name = JobReport.name(job);
-ApiClient client = fleet.client();
-EachOptions.Items items = each.read(inputs(client), fields);
-TaskSubmission task = files.upload(client, task(items.commonInput()));
-JobFacts submitted = new JobClient(client).submit(new JobBody(name, TaskTemplate.of(task), each.parallel(), List.of(), each.store(client, items)));
-JobReport report = new JobReport(spec, fleet, output);
-if (detach) { return report.started(submitted); }
-boolean limited = spec.commandLine().getParseResult().hasMatchedOption("--timeout");
-return report.follow(submitted, limited ? limit : JobReport.NO_LIMIT, files.outputFolder().orElse(null));
-}
+  private int runJob() {
+    if (detach && files.wantsOutputs()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "give --detach or --output-dir; 'mycelium job output' fetches outputs later");
+    }
+    String name = JobReport.name(job);
+    ApiClient client = fleet.client();
+    EachOptions.Items items = each.read(inputs(client), fields);
+    TaskSubmission task = files.upload(client, task(items.commonInput()));
+    JobFacts submitted =
+        new JobClient(client)
+            .submit(
+                new JobBody(
+                    name,
+                    TaskTemplate.of(task),
+                    each.parallel(),
+                    List.of(),
+                    each.store(client, items)));
+    JobReport report = new JobReport(spec, fleet, output);
+    if (detach) {
+      return report.started(submitted);
+    }
+    boolean limited = spec.commandLine().getParseResult().hasMatchedOption("--timeout");
+    return report.follow(
+        submitted, limited ? limit : JobReport.NO_LIMIT, files.outputFolder().orElse(null));
+  }
 
-private Function<List<String>, byte[]> inputs(ApiClient client) { return RunInput.reader(client, component, versions, operation); }
+  private Function<List<String>, byte[]> inputs(ApiClient client) {
+    return RunInput.reader(client, component, versions, operation);
+  }
 
-private TaskSubmission task(byte[] input) {
-try {
-return scheduling.apply(new TaskSubmission(new TaskId("task-" + UUID.randomUUID()), "run-component", component, versions, operation, input, on == null ? Map.of() : Map.of("node", fleet.nodeId(on))));
-} catch (IllegalArgumentException e) { throw new RefusedException(String.valueOf(e.getMessage()), e); }
-}
+  private TaskSubmission task(byte[] input) {
+    try {
+      return scheduling.apply(
+          new TaskSubmission(
+              new TaskId("task-" + UUID.randomUUID()),
+              "run-component",
+              component,
+              versions,
+              operation,
+              input,
+              on == null ? Map.of() : Map.of("node", fleet.nodeId(on))));
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
 
   /** The result of a task that has succeeded, as text. */
   public static String result(JsonNode task) {

@@ -1,23 +1,23 @@
 package io.mycelium.cli.task;
 
-import java.util.function.Supplier;
-import io.mycelium.api.ComponentId;
-import io.mycelium.fleet.routes.ResourcesApi;
-import io.mycelium.fleet.client.ApiClient;
-import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.api.ResourceKind;
-import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.json.Json;
 import io.mycelium.distribution.bundle.OperationInput;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.ResourcesApi;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,17 +29,32 @@ final class RunInput {
 
   private RunInput() {}
 
-/** Asks the fleet for a component's operations, and returns the reader of one's arguments. */
-static Function<List<String>, byte[]> reader(ApiClient client, String component, String versions, String operation) {
-JsonNode operations = client.json(ResourcesApi.one(ResourceKind.COMPONENTS, refusing(() -> new ComponentId(component)))).at("/facts/operations");
-// The operations are those of the latest release, and say nothing about another.
-return fields -> refusing(() -> versions.equals("*") ? of(operations, operation, fields) : of(Optional.empty(), fields));
-}
+  /** Asks the fleet for a component's operations, and returns the reader of one's arguments. */
+  static Function<List<String>, byte[]> reader(
+      ApiClient client, String component, String versions, String operation) {
+    JsonNode operations =
+        client
+            .json(
+                ResourcesApi.one(
+                    ResourceKind.COMPONENTS, refusing(() -> new ComponentId(component))))
+            .at("/facts/operations");
+    // The operations are those of the latest release, and say nothing about another.
+    return fields ->
+        refusing(
+            () ->
+                versions.equals("*")
+                    ? of(operations, operation, fields)
+                    : of(Optional.empty(), fields));
+  }
 
-/** The value; a wrong argument becomes a refusal. */
-static <T> T refusing(Supplier<T> value) {
-try { return value.get(); } catch (IllegalArgumentException e) { throw new RefusedException(String.valueOf(e.getMessage()), e); }
-}
+  /** The value; a wrong argument becomes a refusal. */
+  static <T> T refusing(Supplier<T> value) {
+    try {
+      return value.get();
+    } catch (IllegalArgumentException e) {
+      throw new RefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
 
   /**
    * The input for one of the operations that {@code describe component} lists. A component that

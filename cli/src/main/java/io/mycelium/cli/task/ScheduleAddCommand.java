@@ -1,36 +1,42 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.fleet.api.TaskSubmission;
-import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import io.mycelium.actors.schedule.CronTimes;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.schedule.ScheduleRule;
+import io.mycelium.api.TaskId;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import picocli.CommandLine.Spec;
+import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.FileTransfers;
+import io.mycelium.fleet.client.ScheduleClient;
+import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
-import java.util.ArrayList;
-import io.mycelium.actors.schedule.CronTimes;
-import picocli.CommandLine.Option;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.fleet.operator.Ticker;
-import io.mycelium.cli.output.ProgressLines;
-import io.mycelium.actors.schedule.ScheduleRule;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.api.TaskId;
-import java.util.function.Function;
-import java.util.List;
-import java.util.concurrent.Callable;
-import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
-import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
-import java.util.HashMap;
-import java.util.Map;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.fleet.client.FileTransfers;
-import java.nio.file.Path;
-import io.mycelium.fleet.client.ApiClient;
-import io.mycelium.fleet.client.ScheduleClient;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
 /** Adds a schedule. */
-@Command(name = "add", description = "Adds a schedule, and shows its next times.", footer = "%nFiles and lines are read now; add the schedule with --replace when they change. --at and --after do not apply.", mixinStandardHelpOptions = true)
+@Command(
+    name = "add",
+    description = "Adds a schedule, and shows its next times.",
+    footer =
+        "%nFiles and lines are read now; add the schedule with --replace when they change. --at and --after do not apply.",
+    mixinStandardHelpOptions = true)
 final class ScheduleAddCommand implements Callable<Integer> {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -41,16 +47,29 @@ final class ScheduleAddCommand implements Callable<Integer> {
   @Mixin private final TaskOptions scheduling = new TaskOptions();
   @Mixin private final EachOptions each = new EachOptions();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "Up to 63 letters, digits and hyphens.")
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      description = "Up to 63 letters, digits and hyphens.")
   private String name = "";
 
-  @Parameters(index = "1..*", paramLabel = "KEY=VALUE", description = "A field of the input; KEY:=JSON gives its value as JSON.")
+  @Parameters(
+      index = "1..*",
+      paramLabel = "KEY=VALUE",
+      description = "A field of the input; KEY:=JSON gives its value as JSON.")
   private List<String> fields = new ArrayList<>();
 
-  @Option(names = "--cron", required = true, paramLabel = "LINE", description = "Minute, hour, day, month and weekday, like '30 2 * * *'.")
+  @Option(
+      names = "--cron",
+      required = true,
+      paramLabel = "LINE",
+      description = "Minute, hour, day, month and weekday, like '30 2 * * *'.")
   private String cron = "";
 
-  @Option(names = "--time-zone", paramLabel = "ZONE", description = "The zone of the cron line, like Europe/Berlin (default: UTC).")
+  @Option(
+      names = "--time-zone",
+      paramLabel = "ZONE",
+      description = "The zone of the cron line, like Europe/Berlin (default: UTC).")
   private String timeZone = "UTC";
 
   @Option(names = "--component", required = true, description = "The component to run.")
@@ -62,16 +81,30 @@ final class ScheduleAddCommand implements Callable<Integer> {
   @Option(names = "--versions", description = "The range of acceptable versions.")
   private String versions = "*";
 
-  @Option(names = "--file", paramLabel = "PATH", description = "An input file of every task, or a folder of them; may be repeated.")
+  @Option(
+      names = "--file",
+      paramLabel = "PATH",
+      description = "An input file of every task, or a folder of them; may be repeated.")
   private List<Path> paths = new ArrayList<>();
 
-  @Option(names = "--option", paramLabel = "KEY=VALUE", description = "An option of its tasks, for example time-limit=1h.")
+  @Option(
+      names = "--option",
+      paramLabel = "KEY=VALUE",
+      description = "An option of its tasks, for example time-limit=1h.")
   private Map<String, String> options = new HashMap<>();
 
-  @Option(names = "--overlap", paramLabel = "RULE", description = "For a run that is due before the last has ended: skip (default), queue or allow.")
+  @Option(
+      names = "--overlap",
+      paramLabel = "RULE",
+      description =
+          "For a run that is due before the last has ended: skip (default), queue or allow.")
   private ScheduleRule.Overlap overlap = ScheduleRule.Overlap.SKIP;
 
-  @Option(names = "--missed", paramLabel = "RULE", description = "For the runs of an outage: once (default) catches up with one run, skip with none.")
+  @Option(
+      names = "--missed",
+      paramLabel = "RULE",
+      description =
+          "For the runs of an outage: once (default) catches up with one run, skip with none.")
   private ScheduleRule.Missed missed = ScheduleRule.Missed.ONCE;
 
   @Option(names = "--replace", description = "Replaces another rule of this name.")
@@ -85,15 +118,44 @@ final class ScheduleAddCommand implements Callable<Integer> {
     ApiClient client = fleet.client();
     Function<List<String>, byte[]> inputs = RunInput.reader(client, component, versions, operation);
     EachOptions.Items items = isJob ? each.read(inputs, fields) : null;
-    TaskTemplate task = template(client, items == null ? inputs.apply(fields) : items.commonInput());
-    ScheduleBody body = new ScheduleBody(name, cron, timeZone, overlap.name().toLowerCase(Locale.ROOT), missed.name().toLowerCase(Locale.ROOT), replace, task, each.parallel(), List.of(), items == null ? List.of() : each.store(client, items));
-    spec.commandLine().getOut().println(ScheduleVerbsCommand.shown(output, new ScheduleClient(client).add(body)));
+    TaskTemplate task =
+        template(client, items == null ? inputs.apply(fields) : items.commonInput());
+    ScheduleBody body =
+        new ScheduleBody(
+            name,
+            cron,
+            timeZone,
+            overlap.name().toLowerCase(Locale.ROOT),
+            missed.name().toLowerCase(Locale.ROOT),
+            replace,
+            task,
+            each.parallel(),
+            List.of(),
+            items == null ? List.of() : each.store(client, items));
+    spec.commandLine()
+        .getOut()
+        .println(ScheduleVerbsCommand.shown(output, new ScheduleClient(client).add(body)));
     return ExitCodes.DONE;
   }
 
   private TaskTemplate template(ApiClient client, byte[] input) {
-    TaskSubmission task = scheduling.apply(RunInput.refusing(() -> new TaskSubmission(new TaskId(name), "run-component", component, versions, operation, input, options)));
+    TaskSubmission task =
+        scheduling.apply(
+            RunInput.refusing(
+                () ->
+                    new TaskSubmission(
+                        new TaskId(name),
+                        "run-component",
+                        component,
+                        versions,
+                        operation,
+                        input,
+                        options)));
     LocalInputs files = LocalInputs.of(paths);
-    return TaskTemplate.of(task.withFiles(Ticker.during(status -> files.upload(new FileTransfers(client), status), new ProgressLines(spec.commandLine().getErr(), ""))));
+    return TaskTemplate.of(
+        task.withFiles(
+            Ticker.during(
+                status -> files.upload(new FileTransfers(client), status),
+                new ProgressLines(spec.commandLine().getErr(), ""))));
   }
 }

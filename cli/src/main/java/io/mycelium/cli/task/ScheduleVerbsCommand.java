@@ -1,24 +1,31 @@
 package io.mycelium.cli.task;
 
-import io.mycelium.fleet.api.Json;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import picocli.CommandLine.Spec;
+import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.client.ScheduleClient;
+import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
+import io.mycelium.fleet.routes.SchedulesApi.ScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.ParameterException;
-import io.mycelium.fleet.api.Resource;
-import picocli.CommandLine.Parameters;
-import io.mycelium.fleet.routes.SchedulesApi.ScheduleFacts;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.fleet.api.ApiRecord;
-import io.mycelium.cli.client.FleetOptions;
-import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
-import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Model.CommandSpec;
-import io.mycelium.fleet.client.ScheduleClient;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
 /** The verbs of schedules. */
-@Command(name = "schedule", description = "Runs tasks and jobs at the times of a cron line.", footer = "%n'mycelium get schedules' lists them, and 'mycelium describe schedule NAME' shows the runs.", mixinStandardHelpOptions = true, subcommands = ScheduleAddCommand.class)
+@Command(
+    name = "schedule",
+    description = "Runs tasks and jobs at the times of a cron line.",
+    footer =
+        "%n'mycelium get schedules' lists them, and 'mycelium describe schedule NAME' shows the runs.",
+    mixinStandardHelpOptions = true,
+    subcommands = ScheduleAddCommand.class)
 public final class ScheduleVerbsCommand implements Runnable {
   private static final String NAME = "The schedule's whole name.";
 
@@ -28,36 +35,75 @@ public final class ScheduleVerbsCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "missing command: add, pause, resume, trigger or remove");
+    throw new ParameterException(
+        spec.commandLine(), "missing command: add, pause, resume, trigger or remove");
   }
 
-  @Command(name = "pause", description = "Lets no further run become due.", mixinStandardHelpOptions = true)
-  int pause(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+  @Command(
+      name = "pause",
+      description = "Lets no further run become due.",
+      mixinStandardHelpOptions = true)
+  int pause(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME) String name) {
     return print(shown(output, new ScheduleClient(fleet.client()).pause(name)));
   }
 
-  @Command(name = "resume", description = "Continues a paused schedule with its next time.", mixinStandardHelpOptions = true)
-  int resume(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+  @Command(
+      name = "resume",
+      description = "Continues a paused schedule with its next time.",
+      mixinStandardHelpOptions = true)
+  int resume(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME) String name) {
     return print(shown(output, new ScheduleClient(fleet.client()).resume(name)));
   }
 
-  @Command(name = "trigger", description = "Adds a run now, also while the schedule is paused.", mixinStandardHelpOptions = true)
-  int trigger(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+  @Command(
+      name = "trigger",
+      description = "Adds a run now, also while the schedule is paused.",
+      mixinStandardHelpOptions = true)
+  int trigger(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME) String name) {
     ScheduleRunFacts run = new ScheduleClient(fleet.client()).trigger(name);
-    print(output.done(json(run.run(), run), "Run %s: %s%s".formatted(run.run(), run.state(), run.reason().isEmpty() ? "" : "; " + run.reason())));
+    print(
+        output.done(
+            json(run.run(), run),
+            "Run %s: %s%s"
+                .formatted(
+                    run.run(), run.state(), run.reason().isEmpty() ? "" : "; " + run.reason())));
     return run.state().equals("failed") ? ExitCodes.FAILED : ExitCodes.DONE;
   }
 
-  @Command(name = "remove", description = "Removes a schedule; runs that have started go on.", mixinStandardHelpOptions = true)
-  int remove(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Parameters(paramLabel = "NAME", description = NAME) String name) {
+  @Command(
+      name = "remove",
+      description = "Removes a schedule; runs that have started go on.",
+      mixinStandardHelpOptions = true)
+  int remove(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
+      @Parameters(paramLabel = "NAME", description = NAME) String name) {
     RemovedScheduleFacts removed = new ScheduleClient(fleet.client()).remove(name);
-    return print(output.done(json(removed.schedule(), removed), "Schedule %s is removed.".formatted(removed.schedule())));
+    return print(
+        output.done(
+            json(removed.schedule(), removed),
+            "Schedule %s is removed.".formatted(removed.schedule())));
   }
 
   /** The schedule's state with its next times. */
   static String shown(OutputOptions output, ScheduleFacts schedule) {
-    String times = schedule.nextTimes().isEmpty() ? "" : " Its next times in %s:\n  %s".formatted(schedule.timeZone(), String.join("\n  ", schedule.nextTimes()));
-    return output.done(json(schedule.schedule(), schedule), "Schedule %s is %s.%s".formatted(schedule.schedule(), schedule.state(), times));
+    String times =
+        schedule.nextTimes().isEmpty()
+            ? ""
+            : " Its next times in %s:\n  %s"
+                .formatted(schedule.timeZone(), String.join("\n  ", schedule.nextTimes()));
+    return output.done(
+        json(schedule.schedule(), schedule),
+        "Schedule %s is %s.%s".formatted(schedule.schedule(), schedule.state(), times));
   }
 
   private static JsonNode json(String name, ApiRecord facts) {

@@ -15,8 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class TaskOptionsTest {
-@CommandLine.Command
-private static final class Host { @CommandLine.Mixin final TaskOptions options = new TaskOptions(); }
+  @CommandLine.Command
+  private static final class Host {
+    @CommandLine.Mixin final TaskOptions options = new TaskOptions();
+  }
 
   private static Map<String, String> options(String line) {
     TaskOptions options = new TaskOptions();

@@ -30,10 +30,10 @@ public enum ResourceKind {
           + " elapsed-ms"),
   /** The newer versions of what is loaded, and what is done about each. */
   UPDATES("update from to decision reason"),
-/** The jobs, each of which runs one task for each of its items. */
-JOBS("job component state items succeeded failed running reason"),
-/** The rules that start a task or a job at the times of a cron line. */
-SCHEDULES("schedule component cron time-zone state next last reason");
+  /** The jobs, each of which runs one task for each of its items. */
+  JOBS("job component state items succeeded failed running reason"),
+  /** The rules that start a task or a job at the times of a cron line. */
+  SCHEDULES("schedule component cron time-zone state next last reason");
 
   private final String columns;
 

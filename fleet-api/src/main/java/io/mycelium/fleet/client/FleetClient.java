@@ -90,12 +90,16 @@ public final class FleetClient {
   }
 
   /** Runs one task for each of many items. */
-public JobClient jobs() { return new JobClient(api); }
+  public JobClient jobs() {
+    return new JobClient(api);
+  }
 
-/** Runs tasks and jobs at the times of cron lines. */
-public ScheduleClient schedules() { return new ScheduleClient(api); }
+  /** Runs tasks and jobs at the times of cron lines. */
+  public ScheduleClient schedules() {
+    return new ScheduleClient(api);
+  }
 
-/** Submits a task, and returns its present state. */
+  /** Submits a task, and returns its present state. */
   public Task submit(TaskSubmission task) {
     return post(task, Duration.ZERO);
   }

@@ -1,24 +1,26 @@
 package io.mycelium.fleet.client;
 
-import java.util.UUID;
-import java.time.Duration;
-import io.mycelium.fleet.routes.JobsApi.JobItemPage;
-import java.util.stream.Stream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.Json;
-import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
-import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
-import java.util.ArrayList;
-import io.mycelium.fleet.operator.RefusedException;
-import io.mycelium.fleet.api.ApiError;
-import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
 import io.mycelium.fleet.routes.JobsApi.JobFacts;
-import java.util.List;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
+import io.mycelium.fleet.routes.JobsApi.JobItemPage;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.fleet.routes.ResourcesApi;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
 /** Submits and follows jobs. Calls block, and fail as those of {@link FleetClient} do. */
 public final class JobClient {
   private static final Duration POLL_EVERY = Duration.ofMillis(200);
@@ -49,7 +51,8 @@ public final class JobClient {
     for (Iterator<JobItem> rest = items.iterator(); rest.hasNext(); ) {
       JobItem item = rest.next();
       int bytes = Json.write(item).getBytes(UTF_8).length;
-      if (page.size() == JobsApi.MAX_PAGE_ITEMS || (pageBytes > 0 && pageBytes + bytes > PAGE_BYTES)) {
+      if (page.size() == JobsApi.MAX_PAGE_ITEMS
+          || (pageBytes > 0 && pageBytes + bytes > PAGE_BYTES)) {
         digests.add(storePage(page));
         page.clear();
         pageBytes = 0;
@@ -90,12 +93,15 @@ public final class JobClient {
 
   /** Whether a request for a job's status may succeed when it is repeated. */
   public static boolean isPassing(RefusedException failure) {
-    return (FleetClient.mayPass(failure) || ApiError.OVERLOADED.caused(failure)) && !Thread.currentThread().isInterrupted();
+    return (FleetClient.mayPass(failure) || ApiError.OVERLOADED.caused(failure))
+        && !Thread.currentThread().isInterrupted();
   }
 
   /** The items in a state, or all for an empty one. Pages are fetched as the stream is read. */
   public Stream<JobItemFacts> items(String job, String state) {
-    return new FleetClient(api).pages(JobsApi.LIST_ITEMS.at(job).query("state", state)).map(item -> item.as(JobItemFacts.class));
+    return new FleetClient(api)
+        .pages(JobsApi.LIST_ITEMS.at(job).query("state", state))
+        .map(item -> item.as(JobItemFacts.class));
   }
 
   /** Cancels the open tasks, and starts no others. */

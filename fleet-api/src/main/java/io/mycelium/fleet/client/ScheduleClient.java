@@ -1,13 +1,14 @@
 package io.mycelium.fleet.client;
 
-import java.util.UUID;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.fleet.routes.SchedulesApi;
 import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleFacts;
-import io.mycelium.fleet.routes.SchedulesApi;
-import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
-import io.mycelium.fleet.api.ResourceKind;
+import java.util.UUID;
+
 /** Adds and changes schedules. Calls block, and fail as those of {@link FleetClient} do. */
 public final class ScheduleClient {
   private final ApiClient api;
@@ -39,7 +40,8 @@ public final class ScheduleClient {
 
   /** Adds a run now. */
   public ScheduleRunFacts trigger(String schedule) {
-    return api.send(SchedulesApi.TRIGGER_SCHEDULE.at(schedule).query("id", UUID.randomUUID())).as(ScheduleRunFacts.class);
+    return api.send(SchedulesApi.TRIGGER_SCHEDULE.at(schedule).query("id", UUID.randomUUID()))
+        .as(ScheduleRunFacts.class);
   }
 
   /** Removes a schedule; runs that have started go on. */

@@ -106,11 +106,25 @@ public final class AuditApi {
           .with(time("at"), PROGRESS)
           .fails(INVALID);
 
-  public static final Operation<Void, Explanation> EXPLAIN_JOB = API.get("/v1/audit/why/jobs/{job}", "explainJob", json(Explanation.class), "Who started a job, and which of its items failed").with(time("at"), PROGRESS).fails(INVALID);
+  public static final Operation<Void, Explanation> EXPLAIN_JOB =
+      API.get(
+              "/v1/audit/why/jobs/{job}",
+              "explainJob",
+              json(Explanation.class),
+              "Who started a job, and which of its items failed")
+          .with(time("at"), PROGRESS)
+          .fails(INVALID);
 
-public static final Operation<Void, Explanation> EXPLAIN_SCHEDULE = API.get("/v1/audit/why/schedules/{schedule}", "explainSchedule", json(Explanation.class), "Why the runs of a schedule happened or were skipped").with(time("at"), PROGRESS).fails(INVALID);
+  public static final Operation<Void, Explanation> EXPLAIN_SCHEDULE =
+      API.get(
+              "/v1/audit/why/schedules/{schedule}",
+              "explainSchedule",
+              json(Explanation.class),
+              "Why the runs of a schedule happened or were skipped")
+          .with(time("at"), PROGRESS)
+          .fails(INVALID);
 
-public static final Operation<Void, Explanation> EXPLAIN_FILE =
+  public static final Operation<Void, Explanation> EXPLAIN_FILE =
       API.get(
               "/v1/audit/why/files/{digest}",
               "explainFile",

@@ -1,18 +1,19 @@
 package io.mycelium.fleet.routes;
 
-import io.mycelium.fleet.api.TaskSubmission;
-import org.jspecify.annotations.Nullable;
-import io.mycelium.fleet.api.ListPage;
-import java.time.Instant;
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.api.NamedFile;
-import io.mycelium.fleet.api.ApiRecord;
-import io.mycelium.fleet.api.ApiError;
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Map;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /** The routes that submit and change jobs, and list their items. */
 public final class JobsApi {
   /** The most items of one page. */
@@ -34,27 +35,57 @@ public final class JobsApi {
   public static final int MAX_BYTES = 768 << 10;
 
   private static final Group API = new Group("jobs");
-  private static final String REQUEST = "Any text of up to 256 characters; a request that repeats it has no further effect";
+  private static final String REQUEST =
+      "Any text of up to 256 characters; a request that repeats it has no further effect";
 
   static final Detail REQUEST_ID = Detail.query("id", String.class, REQUEST);
 
   public static final Operation<JobItemPage, Resource> STORE_ITEMS =
-      API.order("/v1/job-items", "storeJobItems", JobPageFacts.class, "Stores a page of items for jobs and schedules, and answers with its digest")
-          .takes(Body.json(JobItemPage.class), MAX_BYTES).with(Detail.IDEMPOTENT);
+      API.order(
+              "/v1/job-items",
+              "storeJobItems",
+              JobPageFacts.class,
+              "Stores a page of items for jobs and schedules, and answers with its digest")
+          .takes(Body.json(JobItemPage.class), MAX_BYTES)
+          .with(Detail.IDEMPOTENT);
 
   public static final Operation<JobBody, Resource> SUBMIT_JOB =
-      API.order("/v1/jobs", "submitJob", JobFacts.class, "Submits a job; repeating the same name with the same body is idempotent")
-          .takes(Body.json(JobBody.class), MAX_BYTES).with(Detail.IDEMPOTENT);
+      API.order(
+              "/v1/jobs",
+              "submitJob",
+              JobFacts.class,
+              "Submits a job; repeating the same name with the same body is idempotent")
+          .takes(Body.json(JobBody.class), MAX_BYTES)
+          .with(Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> CANCEL_JOB =
-      API.order("/v1/jobs/{job}/cancel", "cancelJob", JobFacts.class, "Cancels a job's open tasks, and starts no others").with(Detail.IDEMPOTENT);
+      API.order(
+              "/v1/jobs/{job}/cancel",
+              "cancelJob",
+              JobFacts.class,
+              "Cancels a job's open tasks, and starts no others")
+          .with(Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> RETRY_JOB =
-      API.order("/v1/jobs/{job}/retry", "retryJob", JobFacts.class, "Runs the items of an ended job that have not succeeded").with(REQUEST_ID);
+      API.order(
+              "/v1/jobs/{job}/retry",
+              "retryJob",
+              JobFacts.class,
+              "Runs the items of an ended job that have not succeeded")
+          .with(REQUEST_ID);
 
   public static final Operation<Void, ListPage> LIST_ITEMS =
-      API.get("/v1/jobs/{job}/items", "listJobItems", Body.list(JobItemFacts.class), "A page of a job's items, in their order")
-          .with(Detail.query("state", String.class, "Only those that are waiting, running, succeeded or failed"), Detail.query("cursor", String.class, "The field next of the page before"))
+      API.get(
+              "/v1/jobs/{job}/items",
+              "listJobItems",
+              Body.list(JobItemFacts.class),
+              "A page of a job's items, in their order")
+          .with(
+              Detail.query(
+                  "state",
+                  String.class,
+                  "Only those that are waiting, running, succeeded or failed"),
+              Detail.query("cursor", String.class, "The field next of the page before"))
           .fails(ApiError.INVALID, ApiError.NOT_FOUND);
 
   private JobsApi() {}
@@ -62,7 +93,8 @@ public final class JobsApi {
   /** Refuses a number of open items that is out of range. */
   public static int checkedParallel(int parallel) {
     if (parallel < 1 || parallel > MAX_PARALLEL) {
-      throw new IllegalArgumentException("parallel is %d; give a number from 1 to %d".formatted(parallel, MAX_PARALLEL));
+      throw new IllegalArgumentException(
+          "parallel is %d; give a number from 1 to %d".formatted(parallel, MAX_PARALLEL));
     }
     return parallel;
   }
@@ -76,7 +108,8 @@ public final class JobsApi {
       byte @Nullable [] input,
       @Field("Any JSON value, instead of input") @Nullable JsonNode inputJson,
       @Field("The options of a task") Map<String, JsonNode> options,
-      @Field("Input files of every task, which must have been uploaded") List<NamedFile> files) implements ApiRecord {
+      @Field("Input files of every task, which must have been uploaded") List<NamedFile> files)
+      implements ApiRecord {
     /** An operation of any version of a component, without options. */
     public static TaskTemplate of(String component, String operation) {
       return new TaskTemplate(component, "*", operation, null, null, Map.of(), List.of());
@@ -84,22 +117,44 @@ public final class JobsApi {
 
     /** The fields of a task of the kind {@code run-component}, without its id. */
     public static TaskTemplate of(TaskSubmission task) {
-      return new TaskTemplate(task.component(), task.versions(), task.operation(), task.input(), null, TaskBody.texts(task.options()), task.files());
+      return new TaskTemplate(
+          task.component(),
+          task.versions(),
+          task.operation(),
+          task.input(),
+          null,
+          TaskBody.texts(task.options()),
+          task.files());
     }
 
     /** The template as a task with this id. */
     public TaskSubmission submission(String id) {
-      return new TaskBody(id, "run-component", component, versions, operation, input, inputJson, null, options, files).submission();
+      return new TaskBody(
+              id,
+              "run-component",
+              component,
+              versions,
+              operation,
+              input,
+              inputJson,
+              null,
+              options,
+              files)
+          .submission();
     }
   }
 
   /** One item of a job. */
   @Field(closed = true)
   public record JobItem(
-      @Field(required = true, value = "A relative path, which names the item and the folder of its outputs") String name,
+      @Field(
+              required = true,
+              value = "A relative path, which names the item and the folder of its outputs")
+          String name,
       @Field("Replaces the input of the template") byte @Nullable [] input,
       @Field("Any JSON value, instead of input") @Nullable JsonNode inputJson,
-      @Field("Further input files, which must have been uploaded") List<NamedFile> files) implements ApiRecord {
+      @Field("Further input files, which must have been uploaded") List<NamedFile> files)
+      implements ApiRecord {
     /** An item with an input of its own. */
     public static JobItem of(String name, byte[] input) {
       return new JobItem(name, input, null, List.of());
@@ -112,7 +167,8 @@ public final class JobsApi {
   }
 
   /** Consecutive items. */
-  public record JobItemPage(@Field(required = true, max = MAX_PAGE_ITEMS) List<JobItem> items) implements ApiRecord {}
+  public record JobItemPage(@Field(required = true, max = MAX_PAGE_ITEMS) List<JobItem> items)
+      implements ApiRecord {}
 
   /** A stored page of items. */
   public record JobPageFacts(String digest, int items) implements ApiRecord {}
@@ -122,17 +178,34 @@ public final class JobsApi {
   public record JobBody(
       @Field(required = true, max = 100) String name,
       @Field(required = true) @Nullable TaskTemplate task,
-      @Field(orElse = "" + DEFAULT_PARALLEL, min = 1, max = MAX_PARALLEL, value = "The most items that are open at a time") int parallel,
+      @Field(
+              orElse = "" + DEFAULT_PARALLEL,
+              min = 1,
+              max = MAX_PARALLEL,
+              value = "The most items that are open at a time")
+          int parallel,
       @Field(max = MAX_PAGE_ITEMS, value = "The items of a small job") List<JobItem> items,
-      @Field(max = MAX_PAGES, value = "Instead of items: the digests of stored pages") List<String> pages) implements ApiRecord {}
+      @Field(max = MAX_PAGES, value = "Instead of items: the digests of stored pages")
+          List<String> pages)
+      implements ApiRecord {}
 
   /** The progress of a job. */
   public record JobFacts(
-      String job, String component, String operation,
+      String job,
+      String component,
+      String operation,
       @Field(oneOf = "running cancelling succeeded failed cancelled") String state,
-      int items, int succeeded, int failed, int running, int waiting, int parallel, Instant submitted, String principal,
+      int items,
+      int succeeded,
+      int failed,
+      int running,
+      int waiting,
+      int parallel,
+      Instant submitted,
+      String principal,
       @Field("Why an open item does not run") String reason,
-      @Field("The first ten failures; absent in lists") @Nullable List<JobItemFacts> failures) implements ApiRecord {
+      @Field("The first ten failures; absent in lists") @Nullable List<JobItemFacts> failures)
+      implements ApiRecord {
     /** Whether no item is open. */
     public boolean hasEnded() {
       return running == 0;
@@ -145,5 +218,10 @@ public final class JobsApi {
   }
 
   /** An item and its task, which exists once the item has started. */
-  public record JobItemFacts(String item, String task, @Field(oneOf = "waiting running succeeded failed") String state, @Field("Of the first ten failures; the task has the others") String reason) implements ApiRecord {}
+  public record JobItemFacts(
+      String item,
+      String task,
+      @Field(oneOf = "waiting running succeeded failed") String state,
+      @Field("Of the first ten failures; the task has the others") String reason)
+      implements ApiRecord {}
 }

@@ -160,7 +160,9 @@ public final class ResourcesApi {
       case INSTANCES -> InstanceFacts.class;
       case TASKS -> TaskStatusFacts.class;
       case RESIDENTS -> ResidentStatusFacts.class;
-      case JOBS -> JobsApi.JobFacts.class; case SCHEDULES -> SchedulesApi.ScheduleFacts.class; case SWARMS -> SwarmFacts.class;
+      case JOBS -> JobsApi.JobFacts.class;
+      case SCHEDULES -> SchedulesApi.ScheduleFacts.class;
+      case SWARMS -> SwarmFacts.class;
       case COMPONENTS -> ComponentFacts.class;
       case RELEASES -> ReleaseFacts.class;
       case STATEMENTS -> StatementFacts.class;

@@ -1,30 +1,56 @@
 package io.mycelium.fleet.routes;
 
-import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Field;
-import org.jspecify.annotations.Nullable;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /** The routes that change schedules. */
 public final class SchedulesApi {
   private static final Group API = new Group("schedules");
 
   public static final Operation<ScheduleBody, Resource> ADD_SCHEDULE =
-      API.order("/v1/schedules", "addSchedule", ScheduleFacts.class, "Adds a schedule; repeating the same rule is idempotent").takes(Body.json(ScheduleBody.class), JobsApi.MAX_BYTES).with(Detail.IDEMPOTENT);
+      API.order(
+              "/v1/schedules",
+              "addSchedule",
+              ScheduleFacts.class,
+              "Adds a schedule; repeating the same rule is idempotent")
+          .takes(Body.json(ScheduleBody.class), JobsApi.MAX_BYTES)
+          .with(Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> PAUSE_SCHEDULE =
-      API.order("/v1/schedules/{schedule}/pause", "pauseSchedule", ScheduleFacts.class, "Lets no further run become due").with(Detail.IDEMPOTENT);
+      API.order(
+              "/v1/schedules/{schedule}/pause",
+              "pauseSchedule",
+              ScheduleFacts.class,
+              "Lets no further run become due")
+          .with(Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> RESUME_SCHEDULE =
-      API.order("/v1/schedules/{schedule}/resume", "resumeSchedule", ScheduleFacts.class, "Continues a paused schedule with its next time").with(Detail.IDEMPOTENT);
+      API.order(
+              "/v1/schedules/{schedule}/resume",
+              "resumeSchedule",
+              ScheduleFacts.class,
+              "Continues a paused schedule with its next time")
+          .with(Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> TRIGGER_SCHEDULE =
-      API.order("/v1/schedules/{schedule}/trigger", "triggerSchedule", ScheduleRunFacts.class, "Adds a run now; it waits for earlier runs unless overlaps are allowed").with(JobsApi.REQUEST_ID);
+      API.order(
+              "/v1/schedules/{schedule}/trigger",
+              "triggerSchedule",
+              ScheduleRunFacts.class,
+              "Adds a run now; it waits for earlier runs unless overlaps are allowed")
+          .with(JobsApi.REQUEST_ID);
 
   public static final Operation<Void, Resource> REMOVE_SCHEDULE =
-      API.order("/v1/schedules/{schedule}/remove", "removeSchedule", RemovedScheduleFacts.class, "Removes a schedule; runs that have started go on");
+      API.order(
+          "/v1/schedules/{schedule}/remove",
+          "removeSchedule",
+          RemovedScheduleFacts.class,
+          "Removes a schedule; runs that have started go on");
 
   private SchedulesApi() {}
 
@@ -38,18 +64,38 @@ public final class SchedulesApi {
       @Field(orElse = "\"once\"", oneOf = "skip once") String missed,
       @Field(orElse = "false", value = "Replaces another rule of this name") boolean replace,
       @Field(required = true) @Nullable TaskTemplate task,
-      @Field(orElse = "" + JobsApi.DEFAULT_PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL) int parallel,
-      @Field(max = JobsApi.MAX_PAGE_ITEMS, value = "Makes each run a job of these items") List<JobItem> items,
-      @Field(max = JobsApi.MAX_PAGES, value = "Instead of items: the digests of stored pages") List<String> pages) implements ApiRecord {
+      @Field(orElse = "" + JobsApi.DEFAULT_PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL)
+          int parallel,
+      @Field(max = JobsApi.MAX_PAGE_ITEMS, value = "Makes each run a job of these items")
+          List<JobItem> items,
+      @Field(max = JobsApi.MAX_PAGES, value = "Instead of items: the digests of stored pages")
+          List<String> pages)
+      implements ApiRecord {
     /** A schedule of single tasks, with the defaults. */
     public static ScheduleBody of(String name, String cron, String timeZone, TaskTemplate task) {
-      return new ScheduleBody(name, cron, timeZone, "skip", "once", false, task, JobsApi.DEFAULT_PARALLEL, List.of(), List.of());
+      return new ScheduleBody(
+          name,
+          cron,
+          timeZone,
+          "skip",
+          "once",
+          false,
+          task,
+          JobsApi.DEFAULT_PARALLEL,
+          List.of(),
+          List.of());
     }
   }
 
   /** A schedule and its latest runs. */
   public record ScheduleFacts(
-      String schedule, String component, String operation, String cron, String timeZone, String overlap, String missed,
+      String schedule,
+      String component,
+      String operation,
+      String cron,
+      String timeZone,
+      String overlap,
+      String missed,
       @Field("The items of each run; 0 if a run is a single task") int items,
       String principal,
       @Field(oneOf = "active paused") String state,
@@ -57,10 +103,16 @@ public final class SchedulesApi {
       @Field("The next five, with the offsets of the time zone") List<String> nextTimes,
       @Field("The state of the latest run") String last,
       @Field("Why a run can't be submitted, or why the latest did not succeed") String reason,
-      @Field("The last ten runs that ended or were skipped, then the open ones") List<ScheduleRunFacts> runs) implements ApiRecord {}
+      @Field("The last ten runs that ended or were skipped, then the open ones")
+          List<ScheduleRunFacts> runs)
+      implements ApiRecord {}
 
   /** One run of a schedule. */
-  public record ScheduleRunFacts(@Field("The id of its task, or the name of its job") String run, @Field(oneOf = "queued running succeeded failed skipped") String state, String reason) implements ApiRecord {}
+  public record ScheduleRunFacts(
+      @Field("The id of its task, or the name of its job") String run,
+      @Field(oneOf = "queued running succeeded failed skipped") String state,
+      String reason)
+      implements ApiRecord {}
 
   /** A schedule that was removed. */
   public record RemovedScheduleFacts(String schedule, String state) implements ApiRecord {}

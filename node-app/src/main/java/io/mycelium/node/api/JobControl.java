@@ -1,12 +1,13 @@
 package io.mycelium.node.api;
 
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.actors.job.Submitter;
-import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.Submitter;
 import io.mycelium.fleet.api.ListPage;
-import java.util.List;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import java.util.List;
+
 /** The requests for jobs. Calls block, and throw their refusals. */
 public interface JobControl {
   /** Stores a page of items. */

@@ -29,7 +29,9 @@ public final class ListFilter {
       case STATEMENTS -> Map.of(TIME, TIME);
       case TASKS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, NODE, NODE, TIME, "submitted");
       case RESIDENTS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, NODE, "nodes");
-      case JOBS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, TIME, "submitted"); case SCHEDULES -> Map.of(STATE, STATE, COMPONENT, COMPONENT); case SWARMS -> Map.of(STATE, STATE);
+      case JOBS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, TIME, "submitted");
+      case SCHEDULES -> Map.of(STATE, STATE, COMPONENT, COMPONENT);
+      case SWARMS -> Map.of(STATE, STATE);
       case KEYS, UPDATES -> Map.of();
     };
   }

@@ -1,9 +1,10 @@
 package io.mycelium.node.api;
 
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
+
 /** The requests for schedules. Calls block, and throw their refusals. */
 public interface ScheduleControl {
   /** Adds or replaces a schedule. */

@@ -1,7 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.api.actors.PlannedFiles;
-import io.mycelium.persistence.JournalReader;
 import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.actors.agent.file.FileEndpoint;
 import io.mycelium.actors.agent.file.FileFetcher;
@@ -20,13 +18,14 @@ import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
-import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.machine.settings.FileSettings;
+import io.mycelium.node.api.actors.PlannedFiles;
 import io.mycelium.node.api.http.FileRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.attempt.AttemptStore;
 import io.mycelium.node.attempt.InputCopies;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.plugin.SystemStore;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -72,8 +71,8 @@ final class FileWiring implements AutoCloseable {
     this.uploads = new FileUploads(folder);
     this.files = new FleetFiles(peers, new FileFetcher(peers, downloads, sources));
     JournalReader journal = SystemStore.of(context.system()).reader();
-PlannedFiles planned = new PlannedFiles(context.entities(), journal);
-this.keeper =
+    PlannedFiles planned = new PlannedFiles(context.entities(), journal);
+    this.keeper =
         new FileKeeper(
             files, uploads, limits, () -> new OpenTaskFiles(journal).get().flatMap(planned::and));
     folder.whenFull(keeper::makeRoom);

@@ -1,15 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.job.ItemPageCommand;
-import io.mycelium.actors.schedule.SchedulePorts;
-import io.mycelium.actors.job.ItemPageActor;
-import io.mycelium.actors.job.JobCommand;
-import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.actors.schedule.ScheduleCommand;
-import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.job.JobPorts;
 import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.ClusterMembership;
@@ -26,6 +16,12 @@ import io.mycelium.actors.instance.Holders;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.ShardedInstances;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.ItemPageCommand;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobCommand;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPorts;
 import io.mycelium.actors.keyvalue.KeyValueActor;
 import io.mycelium.actors.keyvalue.KeyValueCommand;
 import io.mycelium.actors.node.Drains;
@@ -43,6 +39,10 @@ import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentPorts;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleCommand;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.schedule.SchedulePorts;
 import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -133,14 +133,27 @@ final class FleetEntities {
     FleetEntities started = new FleetEntities(system, ports);
     started.homeBound();
     started.spread();
-    started.residents(); return started; }
+    started.residents();
+    return started;
+  }
 
-/** Starts jobs and schedules, whose ports need the node's API. */
-void startJobs(JobPorts jobs, SchedulePorts schedules) {
-spread(ItemPageActor.KEY, context -> ItemPageActor.create(context.getEntityId(), ports.clock(), context.getShard()), new ItemPageCommand.Stop());
-spread(JobActor.KEY, context -> JobActor.create(new JobName(context.getEntityId()), jobs, context.getShard()), new JobCommand.Stop());
-spread(ScheduleActor.KEY, context -> ScheduleActor.create(new ScheduleName(context.getEntityId()), schedules, context.getShard()), new ScheduleCommand.Stop());
-}
+  /** Starts jobs and schedules, whose ports need the node's API. */
+  void startJobs(JobPorts jobs, SchedulePorts schedules) {
+    spread(
+        ItemPageActor.KEY,
+        context -> ItemPageActor.create(context.getEntityId(), ports.clock(), context.getShard()),
+        new ItemPageCommand.Stop());
+    spread(
+        JobActor.KEY,
+        context -> JobActor.create(new JobName(context.getEntityId()), jobs, context.getShard()),
+        new JobCommand.Stop());
+    spread(
+        ScheduleActor.KEY,
+        context ->
+            ScheduleActor.create(
+                new ScheduleName(context.getEntityId()), schedules, context.getShard()),
+        new ScheduleCommand.Stop());
+  }
 
   private void homeBound() {
     Drains drains = new Drains();

@@ -1,6 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.api.actors.LiveJobs;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetReply;
@@ -26,6 +25,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.actors.LiveFleet;
+import io.mycelium.node.api.actors.LiveJobs;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.PolicyRoutes;
@@ -78,8 +78,9 @@ final class LiveNode implements AutoCloseable {
     EntityWiring entities = new EntityWiring(context, journal, features.taskObserver());
     CapabilityWiring.start(
         context, features::confinement, features.ports().kubernetes().runtime()::capability);
-    FleetEntities regions = entities.start(
-        features.agent(), identity, setup.root(), observations, features.files().store());
+    FleetEntities regions =
+        entities.start(
+            features.agent(), identity, setup.root(), observations, features.files().store());
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
     RoleWiring.start(context, signer, setup.names());
     this.proof = new ProofWiring(context, setup, journal);
@@ -99,8 +100,10 @@ final class LiveNode implements AutoCloseable {
             dashboard.start(journal, proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files().routes());
-LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
-routes.addAll(NamedNodeRoutes.over(JobWiring.start(context, regions, jobs), setup.names(), (_, _) -> Map.of()));
+    LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
+    routes.addAll(
+        NamedNodeRoutes.over(
+            JobWiring.start(context, regions, jobs), setup.names(), (_, _) -> Map.of()));
     routes.addAll(
         NamedNodeRoutes.over(
             remote.start(

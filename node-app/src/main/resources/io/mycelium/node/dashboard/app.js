@@ -5,6 +5,7 @@ import { auditView } from './audit.js';
 import { componentView, componentsView } from './components.js';
 import { fleetView, nodeView } from './fleet.js';
 import { capital, learnNames, localTime, named, nodeName } from './format.js';
+import { jobView, jobsView } from './jobs.js';
 import { loginView } from './login.js';
 import { render } from './preact.js';
 import { readRoute, route } from './route.js';
@@ -22,6 +23,7 @@ const NAVIGATION = [
   ['components', 'Components', 'M12 3l8 4.5v9L12 21l-8-4.5v-9zM4 7.5l8 4.5 8-4.5M12 12v9'],
   ['transfers', 'Transfers', 'M8 4v16m-4-4 4 4 4-4M16 20V4m-4 4 4-4 4 4'],
   ['tasks', 'Tasks', 'M11 6h9M11 12h9M11 18h9M3.5 6l1.5 1.5L7.5 5M3.5 12l1.5 1.5L7.5 11M4 18h3'],
+  ['jobs', 'Jobs', 'M4 6h16v14H4zM4 10h16M8 3v5M16 3v5'],
   ['audit', 'Audit', 'M4 12a8 8 0 1 0 2.5-5.8L4 8.5M4 4v4.5h4.5M12 8v4l3 2'],
 ];
 
@@ -33,6 +35,7 @@ const VIEWS = new Map(Object.entries({
   transfers: ['transfers', transfersView],
   tasks: ['tasks', tasksView, taskView],
   submit: ['tasks', submitView],
+  jobs: ['jobs', jobsView, jobView],
   audit: ['audit', auditView],
   why: ['audit', auditView, whyView],
 }));

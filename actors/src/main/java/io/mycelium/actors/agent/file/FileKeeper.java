@@ -59,8 +59,8 @@ public final class FileKeeper {
   /**
    * A keeper.
    *
-   * @param needed the files of all open tasks, jobs and schedules; empty while that is not known, and then no file
-   *     expires
+   * @param needed the files of all open tasks, jobs and schedules; empty while that is not known,
+   *     and then no file expires
    */
   public FileKeeper(
       FleetFiles files,

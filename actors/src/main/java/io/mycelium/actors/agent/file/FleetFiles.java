@@ -69,13 +69,16 @@ public record FleetFiles(FilePeers peers, FileFetcher fetcher) implements FileSt
   }
 
   /** Like {@link #keep} with few messages, for many files that mostly have their copies. */
-public void keepAll(List<StoredFile> files) {
-FilePeers.Survey survey = peers.survey(digests(files), true, FilePeers.ANSWER_LIMIT);
-FileNodes nodes = peers.nodes().get();
-keep(files.stream().filter(file -> survey.holders(file).isEmpty() || !nodes.suffice(survey.holders(file))).toList());
-}
+  public void keepAll(List<StoredFile> files) {
+    FilePeers.Survey survey = peers.survey(digests(files), true, FilePeers.ANSWER_LIMIT);
+    FileNodes nodes = peers.nodes().get();
+    keep(
+        files.stream()
+            .filter(file -> survey.holders(file).isEmpty() || !nodes.suffice(survey.holders(file)))
+            .toList());
+  }
 
-private void copyPatiently(FileCopy copy, Set<NodeId> holders) {
+  private void copyPatiently(FileCopy copy, Set<NodeId> holders) {
     for (int tries = 1; ; tries++) {
       try {
         copy(copy, holders);

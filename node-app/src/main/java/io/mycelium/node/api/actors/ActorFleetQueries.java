@@ -1,7 +1,5 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.fleet.FleetCommand;
@@ -12,12 +10,14 @@ import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.ComponentDescription;
 import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.task.TaskActor;
@@ -98,7 +98,9 @@ final class ActorFleetQueries implements FleetQueries {
       ComponentRegistry registry,
       ClusterReach reach,
       TaskBoard tasks,
-      ResidentOrders residents, JobQueries jobs, ScheduleQueries schedules,
+      ResidentOrders residents,
+      JobQueries jobs,
+      ScheduleQueries schedules,
       StatementTimes times,
       Supplier<Readiness> readiness,
       Supplier<MetricSnapshots> metrics,
@@ -124,7 +126,9 @@ final class ActorFleetQueries implements FleetQueries {
           StatementView.statements(sources.registry().verified(), sources.times().current());
       case TASKS -> tasks(ListQuery.ALL).items();
       case RESIDENTS -> sources.residents().list();
-      case JOBS -> sources.jobs().page(ListQuery.ALL).items(); case SCHEDULES -> sources.schedules().list(); case KEYS -> KeyView.keys(sources.registry().verified());
+      case JOBS -> sources.jobs().page(ListQuery.ALL).items();
+      case SCHEDULES -> sources.schedules().list();
+      case KEYS -> KeyView.keys(sources.registry().verified());
       case SWARMS -> sources.swarms().all().stream().map(SwarmView::of).toList();
       case UPDATES -> updates();
     };
@@ -133,7 +137,8 @@ final class ActorFleetQueries implements FleetQueries {
   @Override
   public ListPage page(ResourceKind kind, ListQuery query) {
     return switch (kind) {
-      case TASKS -> tasks(query); case JOBS -> sources.jobs().page(query);
+      case TASKS -> tasks(query);
+      case JOBS -> sources.jobs().page(query);
       case INSTANCES -> instances(query);
       default -> FleetQueries.super.page(kind, query);
     };
@@ -177,7 +182,9 @@ final class ActorFleetQueries implements FleetQueries {
       case TASKS -> task(new TaskId(name));
       case INSTANCES -> instance(InstanceId.parse(name));
       case COMPONENTS -> named(kind, name).map(this::withSettings);
-      case RESIDENTS -> sources.residents().describe(new ResidentName(name)); case JOBS -> sources.jobs().describe(new JobName(name)); case SCHEDULES -> sources.schedules().describe(new ScheduleName(name));
+      case RESIDENTS -> sources.residents().describe(new ResidentName(name));
+      case JOBS -> sources.jobs().describe(new JobName(name));
+      case SCHEDULES -> sources.schedules().describe(new ScheduleName(name));
       case NODES ->
           named(kind, name).map(node -> CapabilityView.with(node, sources.spores().capabilities()));
       case RELEASES, STATEMENTS, KEYS, SWARMS, UPDATES -> named(kind, name);

@@ -1,13 +1,14 @@
 package io.mycelium.node.api.actors;
 
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.apache.pekko.persistence.typed.PersistenceId;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.persistence.JournalReader;
-import java.util.function.Function;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.persistence.typed.PersistenceId;
+
 /** Reads from the journal which entities of one type exist, without starting them. Blocks. */
 record EntityNames(JournalReader journal, EntityTypeKey<?> key) {
   private static final int PAGE = 1_000;
@@ -18,7 +19,8 @@ record EntityNames(JournalReader journal, EntityTypeKey<?> key) {
 
   /** An entity's first event. */
   Optional<Envelope> first(String name) {
-    return EntityClient.reading(() -> journal.envelopes(prefix() + name, 1, 1, 1)).stream().findFirst();
+    return EntityClient.reading(() -> journal.envelopes(prefix() + name, 1, 1, 1)).stream()
+        .findFirst();
   }
 
   List<String> open() {
@@ -30,8 +32,16 @@ record EntityNames(JournalReader journal, EntityTypeKey<?> key) {
   }
 
   private List<String> names(Function<String, List<String>> pageAfter) {
-    return EntityClient.reading(() -> Stream.iterate(pageAfter.apply(prefix()), page -> !page.isEmpty(), page -> page.size() < PAGE ? List.of() : pageAfter.apply(page.getLast()))
-        .flatMap(List::stream).map(id -> id.substring(prefix().length())).sorted().toList());
+    return EntityClient.reading(
+        () ->
+            Stream.iterate(
+                    pageAfter.apply(prefix()),
+                    page -> !page.isEmpty(),
+                    page -> page.size() < PAGE ? List.of() : pageAfter.apply(page.getLast()))
+                .flatMap(List::stream)
+                .map(id -> id.substring(prefix().length()))
+                .sorted()
+                .toList());
   }
 
   private String prefix() {

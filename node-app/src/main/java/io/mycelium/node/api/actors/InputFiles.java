@@ -25,10 +25,15 @@ record InputFiles(FileStore store, VersionGate gate) {
       }
       return tooNew.map(Outcome.class::cast);
     } catch (FileStoreException e) {
-      return Optional.of(refused(e, files)); } }
+      return Optional.of(refused(e, files));
+    }
+  }
 
-/** The refusal for a failure to keep one of these files. */
-static Outcome refused(FileStoreException failure, List<TaskFile> files) { return new Outcome.Refused(reason(failure), withName(String.valueOf(failure.getMessage()), files)); }
+  /** The refusal for a failure to keep one of these files. */
+  static Outcome refused(FileStoreException failure, List<TaskFile> files) {
+    return new Outcome.Refused(
+        reason(failure), withName(String.valueOf(failure.getMessage()), files));
+  }
 
   private static Outcome.Reason reason(FileStoreException failure) {
     return switch (failure.reason()) {

@@ -1,18 +1,20 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.ItemPage;
 import io.mycelium.actors.job.ItemPageActor;
-import io.mycelium.distribution.Digest;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import io.mycelium.actors.job.JobPlan;
-import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
 import io.mycelium.persistence.JournalReader;
 import java.util.LinkedHashMap;
-import java.util.SequencedMap;
-import io.mycelium.fleet.api.ApiException;
 import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
 /** Reads items from their pages in the journal, and keeps the last two pages. Blocks. */
 final class ItemReader {
   private static final int PAGES_KEPT = 2;
@@ -51,14 +53,26 @@ final class ItemReader {
       if (page.files() > 0) {
         int first = before;
         List<ItemPage.Item> items = page(page.digest());
-        action.accept(IntStream.range(0, items.size()).filter(index -> wanted.test(first + index)).mapToObj(items::get).flatMap(item -> item.files().stream()).toList());
+        action.accept(
+            IntStream.range(0, items.size())
+                .filter(index -> wanted.test(first + index))
+                .mapToObj(items::get)
+                .flatMap(item -> item.files().stream())
+                .toList());
       }
       before += page.items();
     }
   }
 
   private ItemPage read(Digest digest) {
-    return pages.first(digest.hex()).map(event -> ItemPageActor.EVENTS.decode(event.payload()))
-        .orElseThrow(() -> new ApiException(ApiError.NOT_FOUND, "there is no page of items %s; store it with POST /v1/job-items".formatted(digest.hex())));
+    return pages
+        .first(digest.hex())
+        .map(event -> ItemPageActor.EVENTS.decode(event.payload()))
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ApiError.NOT_FOUND,
+                    "there is no page of items %s; store it with POST /v1/job-items"
+                        .formatted(digest.hex())));
   }
 }

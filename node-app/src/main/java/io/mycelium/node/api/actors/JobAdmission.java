@@ -1,29 +1,36 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.fleet.api.Outcome;
-import java.util.Optional;
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.api.VersionRange;
-import io.mycelium.actors.registry.ComponentRegistry;
-import org.jspecify.annotations.Nullable;
-import io.mycelium.persistence.JournalReader;
-import io.mycelium.api.NodeId;
-import io.mycelium.actors.job.JobPlan;
-import io.mycelium.fleet.api.ApiError;
-import io.mycelium.actors.node.NodeActor;
-import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.api.TaskId;
-import io.mycelium.fleet.api.Role;
-import io.mycelium.fleet.api.ApiException;
-import java.util.List;
 import io.mycelium.actors.agent.file.FleetFiles;
 import io.mycelium.actors.extension.Extensions;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.version.ComponentVersionRegistry;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
+import io.mycelium.persistence.JournalReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
 /** Checks a plan as a single task is checked. Calls block, and throw their refusals. */
-record JobAdmission(TaskAdmission policy, TaskPrerequisites prerequisites, NeededResidents residents, FleetFiles files, JournalReader journal) {
+record JobAdmission(
+    TaskAdmission policy,
+    TaskPrerequisites prerequisites,
+    NeededResidents residents,
+    FleetFiles files,
+    JournalReader journal) {
   /**
    * Checks the release, the node and the policy, and renews the files of the wanted items.
    *
@@ -37,7 +44,9 @@ record JobAdmission(TaskAdmission policy, TaskPrerequisites prerequisites, Neede
     prerequisites.refusal(first, template.work()).ifPresent(Outcome::orThrow);
     new ItemReader(journal).files(plan, wanted, this::keep);
     Extensions.of(registry().log(), template.loads().getFirst().component())
-        .flatMap(extension -> residents.ensure(extension, template.work().operation(), principal(by))).ifPresent(Outcome::orThrow);
+        .flatMap(
+            extension -> residents.ensure(extension, template.work().operation(), principal(by)))
+        .ifPresent(Outcome::orThrow);
     return new JobPlan(template, plan.pages(), plan.parallel());
   }
 
@@ -49,21 +58,36 @@ record JobAdmission(TaskAdmission policy, TaskPrerequisites prerequisites, Neede
   NetworkTask released(NetworkTask body) {
     NetworkTask.Need need = body.loads().getFirst();
     if (range(need).isEmpty() && !KnownLog.await(registry(), policy.asking())) {
-      throw new ApiException(ApiError.UNAVAILABLE, "this node is behind with the release log; try again");
+      throw new ApiException(
+          ApiError.UNAVAILABLE, "this node is behind with the release log; try again");
     }
-    VersionRange range = range(need).orElseThrow(() -> new ApiException(ApiError.NOT_FOUND,
-        "component %s has no release in %s; %s".formatted(need.component(), need.range(), registry().whyNone(need.component(), need.range()).orElse("'mycelium get releases' lists them"))));
+    VersionRange range =
+        range(need)
+            .orElseThrow(
+                () ->
+                    new ApiException(
+                        ApiError.NOT_FOUND,
+                        "component %s has no release in %s; %s"
+                            .formatted(
+                                need.component(),
+                                need.range(),
+                                registry()
+                                    .whyNone(need.component(), need.range())
+                                    .orElse("'mycelium get releases' lists them"))));
     return new NetworkTask.RunComponent(need.component(), range, body.work());
   }
 
   private Optional<VersionRange> range(NetworkTask.Need need) {
-    VersionRange range = ComponentVersionRegistry.of(registry().log()).rangeForTask(need.component(), need.range());
+    VersionRange range =
+        ComponentVersionRegistry.of(registry().log()).rangeForTask(need.component(), need.range());
     return registry().resolve(need.component(), range).map(_ -> range);
   }
 
   private void requireNode(@Nullable NodeId node) {
     if (node != null && !new EntityNames(journal, NodeActor.KEY).has(node.value())) {
-      throw new ApiException(ApiError.INVALID, "there is no node '%s'; 'mycelium get nodes' lists them".formatted(node.shortForm()));
+      throw new ApiException(
+          ApiError.INVALID,
+          "there is no node '%s'; 'mycelium get nodes' lists them".formatted(node.shortForm()));
     }
   }
 

@@ -1,25 +1,26 @@
 package io.mycelium.node.api.actors;
 
-import java.util.Optional;
-import io.mycelium.fleet.routes.JobsApi.JobItem;
-import io.mycelium.fleet.api.ListPage;
-import org.apache.pekko.actor.typed.ActorRef;
-import io.mycelium.node.api.JobControl;
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.actors.job.JobState;
-import io.mycelium.fleet.routes.JobsApi.JobBody;
-import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.job.JobPlan;
-import io.mycelium.fleet.api.ApiError;
-import java.util.function.Function;
-import io.mycelium.fleet.api.ApiException;
-import java.util.List;
-import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.job.JobCommand;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.fleet.routes.JobsApi.JobPageFacts;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobReply;
+import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.JobsApi.JobBody;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.fleet.routes.JobsApi.JobPageFacts;
+import io.mycelium.node.api.JobControl;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
 /** Admits the requests for jobs, and sends them to the entities. */
 record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implements JobControl {
   private static final int MAX_OPEN_JOBS = 1_000;
@@ -34,18 +35,23 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implem
   public Resource submit(JobBody job, Submitter by) {
     JobName name = new JobName(job.name());
     if (ScheduleName.ofRun(name.value()).isPresent()) {
-      throw new IllegalArgumentException("job name '%s' has the form of a schedule's run; choose another name".formatted(name));
+      throw new IllegalArgumentException(
+          "job name '%s' has the form of a schedule's run; choose another name".formatted(name));
     }
     if (job.items().isEmpty() && job.pages().isEmpty()) {
       throw new IllegalArgumentException("the job has no items; give 'items' or 'pages'");
     }
     JobPlan asked = plans.plan(job, by);
-    Optional<JobReply.Description> same = jobs.find(name).filter(known -> known.state().plan().equals(asked));
+    Optional<JobReply.Description> same =
+        jobs.find(name).filter(known -> known.state().plan().equals(asked));
     if (same.isPresent()) {
       return jobs.shown(name, same.get());
     }
     if (jobs.names().open().size() >= MAX_OPEN_JOBS) {
-      throw new ApiException(ApiError.OVERLOADED, "the fleet has %d open jobs, which is the limit; wait for one, or cancel one".formatted(MAX_OPEN_JOBS));
+      throw new ApiException(
+          ApiError.OVERLOADED,
+          "the fleet has %d open jobs, which is the limit; wait for one, or cancel one"
+              .formatted(MAX_OPEN_JOBS));
     }
     JobPlan plan = admission.admit(name.task(0), asked, by, _ -> true);
     return order(name, replyTo -> new JobCommand.Submit(plan, by, replyTo));
@@ -60,7 +66,9 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implem
   @Override
   public Resource retry(JobName name, Submitter by) {
     JobState job = jobs.require(name);
-    var _ = admission.admit(name.task(0), job.plan(), by, item -> job.statusOf(item) != JobState.Status.SUCCEEDED);
+    var _ =
+        admission.admit(
+            name.task(0), job.plan(), by, item -> job.statusOf(item) != JobState.Status.SUCCEEDED);
     return order(name, replyTo -> new JobCommand.Retry(by, replyTo));
   }
 
@@ -73,7 +81,9 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implem
     return switch (jobs.asking().order(JobActor.KEY, name.value(), command)) {
       case JobReply.Description job -> jobs.shown(name, job);
       case JobReply.Refused(String text) -> throw new ApiException(ApiError.CONFLICT, text);
-      case JobReply.Unknown _, JobReply.PageStored _ -> throw new IllegalStateException("job %s exists, but did not describe itself".formatted(name));
+      case JobReply.Unknown _, JobReply.PageStored _ ->
+          throw new IllegalStateException(
+              "job %s exists, but did not describe itself".formatted(name));
     };
   }
 }

@@ -1,41 +1,50 @@
 package io.mycelium.node.api.actors;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.ItemPage;
+import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.ItemPageCommand;
-import io.mycelium.fleet.api.Outcome;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.JobReply;
+import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.api.FileNames;
+import io.mycelium.api.Version;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.Json;
-import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
-import io.mycelium.fleet.routes.JobsApi.JobItem;
-import io.mycelium.api.Version;
-import io.mycelium.actors.job.ItemPageActor;
-import io.mycelium.persistence.JournalReader;
+import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
-import io.mycelium.actors.job.ItemPage;
-import java.util.function.Supplier;
-import io.mycelium.actors.job.JobPlan;
-import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import io.mycelium.persistence.JournalReader;
 import java.util.List;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.mycelium.actors.job.Submitter;
-import io.mycelium.api.FileNames;
-import io.mycelium.actors.job.JobReply;
-import io.mycelium.audit.views.VersionGate;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.function.Supplier;
+
 /** Stores pages of items, and makes plans from requests. Calls block, and throw their refusals. */
 record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate) {
   private static final Version SINCE = Version.parse("0.2.0");
 
   Digest store(List<JobItem> items, Submitter by) {
     if (items.isEmpty() || items.size() > JobsApi.MAX_PAGE_ITEMS) {
-      throw new IllegalArgumentException("the request has %d items; give 1 to %d, and store more as several pages".formatted(items.size(), JobsApi.MAX_PAGE_ITEMS));
+      throw new IllegalArgumentException(
+          "the request has %d items; give 1 to %d, and store more as several pages"
+              .formatted(items.size(), JobsApi.MAX_PAGE_ITEMS));
     }
     FileNames.check(items.stream().map(JobItem::name).toList());
-    ItemPage page = new ItemPage(items.stream().map(item -> naming(item.name(), () -> item(item))).toList());
+    ItemPage page =
+        new ItemPage(items.stream().map(item -> naming(item.name(), () -> item(item))).toList());
     requireVersion();
     Digest digest = ItemPageActor.digest(page);
-    var _ = asking.<ItemPageCommand, JobReply>order(ItemPageActor.KEY, digest.hex(), replyTo -> new ItemPageCommand.Store(page, by.cause("store-items"), replyTo));
+    var _ =
+        asking.<ItemPageCommand, JobReply>order(
+            ItemPageActor.KEY,
+            digest.hex(),
+            replyTo -> new ItemPageCommand.Store(page, by.cause("store-items"), replyTo));
     return digest;
   }
 
@@ -44,33 +53,44 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate) {
     if (json != null && item.input() != null) {
       throw new IllegalArgumentException("it has both 'input' and 'input-json'; give one of them");
     }
-    return new ItemPage.Item(item.name(), json == null ? item.input() : Json.write(json).getBytes(UTF_8),
-        item.files().stream().map(file -> new TaskFile(file.name(), file.sizeBytes(), new Digest(file.digest()))).toList());
+    return new ItemPage.Item(
+        item.name(),
+        json == null ? item.input() : Json.write(json).getBytes(UTF_8),
+        item.files().stream()
+            .map(file -> new TaskFile(file.name(), file.sizeBytes(), new Digest(file.digest())))
+            .toList());
   }
 
   /** The plan of a request, in which every item makes a valid task. */
   JobPlan plan(JobBody job, Submitter by) {
     TaskTemplate task = job.task();
     if (task == null) {
-      throw new IllegalArgumentException("the field 'task' is missing; give at least its component and operation");
+      throw new IllegalArgumentException(
+          "the field 'task' is missing; give at least its component and operation");
     }
     if (!job.items().isEmpty() && !job.pages().isEmpty()) {
-      throw new IllegalArgumentException("the request has both 'items' and 'pages'; give one of them");
+      throw new IllegalArgumentException(
+          "the request has both 'items' and 'pages'; give one of them");
     }
     requireAtMost(JobsApi.MAX_PAGES, job.pages().size(), "pages of items");
     int parallel = JobsApi.checkedParallel(job.parallel());
     NetworkTask template = TaskBodies.of(task.submission(job.name()));
     requireVersion();
-    List<Digest> digests = job.items().isEmpty() ? job.pages().stream().map(Digest::new).toList() : List.of(store(job.items(), by));
+    List<Digest> digests =
+        job.items().isEmpty()
+            ? job.pages().stream().map(Digest::new).toList()
+            : List.of(store(job.items(), by));
     List<JobPlan.Page> pages = digests.stream().map(digest -> checked(digest, template)).toList();
-    requireAtMost(JobsApi.MAX_FILES, pages.stream().mapToInt(JobPlan.Page::files).sum(), "input files");
+    requireAtMost(
+        JobsApi.MAX_FILES, pages.stream().mapToInt(JobPlan.Page::files).sum(), "input files");
     return new JobPlan(template, pages, parallel);
   }
 
   private JobPlan.Page checked(Digest digest, NetworkTask template) {
     List<ItemPage.Item> items = new ItemReader(journal).page(digest);
     items.forEach(item -> naming(item.name(), () -> item.task(template)));
-    return new JobPlan.Page(digest, items.size(), items.stream().mapToInt(item -> item.files().size()).sum());
+    return new JobPlan.Page(
+        digest, items.size(), items.stream().mapToInt(item -> item.files().size()).sum());
   }
 
   private void requireVersion() {
@@ -79,7 +99,9 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate) {
 
   private static void requireAtMost(int limit, int count, String what) {
     if (count > limit) {
-      throw new IllegalArgumentException("the job has %d %s, the limit is %d; split it into several jobs".formatted(count, what, limit));
+      throw new IllegalArgumentException(
+          "the job has %d %s, the limit is %d; split it into several jobs"
+              .formatted(count, what, limit));
     }
   }
 

@@ -1,28 +1,29 @@
 package io.mycelium.node.api.actors;
 
-import java.util.Optional;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import io.mycelium.fleet.api.ResourceKind;
-import io.mycelium.fleet.api.ListPage;
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.persistence.JournalReader;
-import io.mycelium.actors.job.JobState;
-import io.mycelium.actors.job.JobName;
-import java.util.Objects;
 import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.job.JobPlan;
-import io.mycelium.fleet.api.ApiError;
-import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
-import io.mycelium.node.api.ListFilter;
-import io.mycelium.fleet.api.ApiException;
-import java.util.List;
-import io.mycelium.fleet.routes.JobsApi.JobFacts;
-import java.util.stream.Gatherers;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobEvent;
-import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobReply;
+import io.mycelium.actors.job.JobState;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.ListQuery;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.fleet.routes.JobsApi.JobFacts;
+import io.mycelium.fleet.routes.JobsApi.JobItemFacts;
+import io.mycelium.node.api.ListFilter;
+import io.mycelium.persistence.JournalReader;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
 /** Shows jobs and their items. Calls block, and may throw {@code UnavailableException}. */
 record JobQueries(EntityClient asking, JournalReader journal) {
   private static final int ASKED_AT_ONCE = 8;
@@ -37,11 +38,20 @@ record JobQueries(EntityClient asking, JournalReader journal) {
   }
 
   JobState require(JobName name) {
-    return find(name).orElseThrow(() -> new ApiException(ApiError.NOT_FOUND, "there is no job '%s'; 'mycelium get jobs' lists them".formatted(name))).state();
+    return find(name)
+        .orElseThrow(
+            () ->
+                new ApiException(
+                    ApiError.NOT_FOUND,
+                    "there is no job '%s'; 'mycelium get jobs' lists them".formatted(name)))
+        .state();
   }
 
   private Optional<JobReply.Description> ask(JobName name) {
-    return asking.untilAnswered(JobActor.KEY, name.value(), JobCommand.Describe::new) instanceof JobReply.Description job ? Optional.of(job) : Optional.empty();
+    return asking.untilAnswered(JobActor.KEY, name.value(), JobCommand.Describe::new)
+            instanceof JobReply.Description job
+        ? Optional.of(job)
+        : Optional.empty();
   }
 
   Optional<Resource> describe(JobName name) {
@@ -50,49 +60,105 @@ record JobQueries(EntityClient asking, JournalReader journal) {
 
   /** Jobs in the order of their names. Only as many entities are asked as the page needs. */
   ListPage page(ListQuery query) {
-    List<String> names = query.state().matches("running|cancelling") ? names().open() : names().all();
+    List<String> names =
+        query.state().matches("running|cancelling") ? names().open() : names().all();
     int direction = query.newestFirst() ? -1 : 1;
-    ListQuery filters = new ListQuery(query.state(), query.component(), query.node(), query.since(), query.until(), false, query.limit(), "");
-    List<Resource> found = (query.newestFirst() ? names.reversed() : names).stream()
-        .filter(query::finds)
-        .filter(name -> query.cursor().isEmpty() || direction * name.compareTo(query.cursor()) > 0)
-        .map(JobName::new)
-        .gather(Gatherers.mapConcurrent(ASKED_AT_ONCE, name -> ask(name).map(job -> summary(name, job, null)).stream().toList()))
-        .flatMap(job -> ListFilter.page(ResourceKind.JOBS, job, filters).items().stream())
-        .limit(query.limit() == 0 ? Long.MAX_VALUE : query.limit() + 1L).toList();
+    ListQuery filters =
+        new ListQuery(
+            query.state(),
+            query.component(),
+            query.node(),
+            query.since(),
+            query.until(),
+            false,
+            query.limit(),
+            "");
+    List<Resource> found =
+        (query.newestFirst() ? names.reversed() : names)
+            .stream()
+                .filter(query::finds)
+                .filter(
+                    name ->
+                        query.cursor().isEmpty() || Integer.signum(name.compareTo(query.cursor())) == direction)
+                .map(JobName::new)
+                .gather(
+                    Gatherers.mapConcurrent(
+                        ASKED_AT_ONCE,
+                        name -> ask(name).map(job -> summary(name, job, null)).stream().toList()))
+                .flatMap(job -> ListFilter.page(ResourceKind.JOBS, job, filters).items().stream())
+                .limit(query.limit() == 0 ? Long.MAX_VALUE : query.limit() + 1L)
+                .toList();
     return ListFilter.page(ResourceKind.JOBS, found, filters);
   }
 
   ListPage items(JobName name, String state, long from) {
     if (!state.matches("|waiting|running|succeeded|failed")) {
-      throw new IllegalArgumentException("state '%s' is none of waiting, running, succeeded, failed".formatted(state));
+      throw new IllegalArgumentException(
+          "state '%s' is none of waiting, running, succeeded, failed".formatted(state));
     }
     JobState job = require(name);
     ItemReader reader = new ItemReader(journal);
     int total = job.plan().items();
-    int[] found = IntStream.range(Math.clamp(from, 0, total), total).filter(item -> state.isEmpty() || job.statusOf(item).text().equals(state)).limit(LISTED_ITEMS + 1L).toArray();
+    int[] found =
+        IntStream.range(Math.clamp(from, 0, total), total)
+            .filter(item -> state.isEmpty() || job.statusOf(item).text().equals(state))
+            .limit(LISTED_ITEMS + 1L)
+            .toArray();
     return new ListPage(
-        IntStream.of(found).limit(LISTED_ITEMS).mapToObj(item -> item(name, job, item, reader)).map(item -> Resource.of(item.item(), item)).toList(),
+        IntStream.of(found)
+            .limit(LISTED_ITEMS)
+            .mapToObj(item -> item(name, job, item, reader))
+            .map(item -> Resource.of(item.item(), item))
+            .toList(),
         found.length > LISTED_ITEMS ? Integer.toString(found[LISTED_ITEMS]) : "");
   }
 
   Resource shown(JobName name, JobReply.Description job) {
     ItemReader reader = new ItemReader(journal);
-    return summary(name, job, job.state().failures().stream().map(JobEvent.Failure::item).sorted().map(item -> item(name, job.state(), item, reader)).toList());
+    return summary(
+        name,
+        job,
+        job.state().failures().stream()
+            .map(JobEvent.Failure::item)
+            .sorted()
+            .map(item -> item(name, job.state(), item, reader))
+            .toList());
   }
 
   private static JobItemFacts item(JobName name, JobState job, int item, ItemReader reader) {
-    return new JobItemFacts(reader.item(job.plan(), item).name(), name.task(item).value(), job.statusOf(item).text(),
-        job.failures().stream().filter(failure -> failure.item() == item).map(JobEvent.Failure::reason).findFirst().orElse(""));
+    return new JobItemFacts(
+        reader.item(job.plan(), item).name(),
+        name.task(item).value(),
+        job.statusOf(item).text(),
+        job.failures().stream()
+            .filter(failure -> failure.item() == item)
+            .map(JobEvent.Failure::reason)
+            .findFirst()
+            .orElse(""));
   }
 
-  private static Resource summary(JobName name, JobReply.Description described, @Nullable List<JobItemFacts> failures) {
+  private static Resource summary(
+      JobName name, JobReply.Description described, @Nullable List<JobItemFacts> failures) {
     JobState job = described.state();
     JobPlan plan = job.plan();
     int succeeded = job.items().succeeded();
     int running = job.items().open().size();
-    return Resource.of(name.value(), new JobFacts(name.value(), plan.template().loads().getFirst().component().value(), plan.template().work().operation(),
-        job.status().text(), plan.items(), succeeded, job.failed(), running, plan.items() - succeeded - job.failed() - running, plan.parallel(),
-        Objects.requireNonNull(job.submitted()).time(), job.submitter().name(), job.isOpen() ? described.delay() : "", failures));
+    return Resource.of(
+        name.value(),
+        new JobFacts(
+            name.value(),
+            plan.template().loads().getFirst().component().value(),
+            plan.template().work().operation(),
+            job.status().text(),
+            plan.items(),
+            succeeded,
+            job.failed(),
+            running,
+            plan.items() - succeeded - job.failed() - running,
+            plan.parallel(),
+            Objects.requireNonNull(job.submitted()).time(),
+            job.submitter().name(),
+            job.isOpen() ? described.delay() : "",
+            failures));
   }
 }

@@ -1,25 +1,26 @@
 package io.mycelium.node.api.actors;
 
-import java.util.Optional;
-import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.event.Cause;
-import io.mycelium.actors.task.TaskActor;
-import io.mycelium.actors.task.TaskReply;
-import org.apache.pekko.actor.typed.ActorRef;
-import io.mycelium.actors.job.JobState;
-import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.actors.job.JobPlan;
-import io.mycelium.fleet.api.ApiError;
-import io.mycelium.api.TaskId;
-import io.mycelium.fleet.api.ApiException;
-import java.util.function.Function;
-import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.job.JobCommand;
-import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.JobReply;
+import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.TaskId;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
 /** Submits the items of jobs and the runs of schedules. Calls block, and may be repeated. */
 record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
   /** The policy of this moment judges each item. */
@@ -31,11 +32,18 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
       admission.requireAllowed(task, body, job.submitter());
       TaskReply reply = ask(task, replyTo -> new TaskCommand.Submit(body, cause, replyTo));
       // A task ignores a retry with the cause of its submission or of its last retry.
-      boolean again = job.retriedBy() != null && reply instanceof TaskReply.Accepted known && (known.phase() == TaskReply.Phase.FAILED || known.phase() == TaskReply.Phase.CANCELLED);
-      return launch(again ? ask(task, replyTo -> new TaskCommand.Retry(cause, replyTo)) : reply, body);
+      boolean again =
+          job.retriedBy() != null
+              && reply instanceof TaskReply.Accepted known
+              && (known.phase() == TaskReply.Phase.FAILED
+                  || known.phase() == TaskReply.Phase.CANCELLED);
+      return launch(
+          again ? ask(task, replyTo -> new TaskCommand.Retry(cause, replyTo)) : reply, body);
     } catch (ApiException e) {
       // The task may have been admitted before a recovery.
-      return taskStatus(task).filter(known -> known.status() != Launch.Status.FAILED).orElse(refused(e));
+      return taskStatus(task)
+          .filter(known -> known.status() != Launch.Status.FAILED)
+          .orElse(refused(e));
     }
   }
 
@@ -49,9 +57,13 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
   }
 
   /** The status of a run's job or task, if either exists. */
-Optional<Launch> status(String run) { return jobs.find(new JobName(run)).map(job -> jobStatus(job.state())).or(() -> taskStatus(new TaskId(run))); }
+  Optional<Launch> status(String run) {
+    return jobs.find(new JobName(run))
+        .map(job -> jobStatus(job.state()))
+        .or(() -> taskStatus(new TaskId(run)));
+  }
 
-/** The id of the only or first task of a run. */
+  /** The id of the only or first task of a run. */
   static TaskId firstTask(JobPlan plan, String run) {
     return plan.pages().isEmpty() ? new TaskId(run) : new JobName(run).task(0);
   }
@@ -61,9 +73,15 @@ Optional<Launch> status(String run) { return jobs.find(new JobName(run)).map(job
     TaskId first = firstTask(schedule.rule().plan(), run);
     JobPlan plan = admission.admit(first, schedule.rule().plan(), by, _ -> true);
     if (plan.pages().isEmpty()) {
-      return launch(ask(first, replyTo -> new TaskCommand.Submit(plan.template(), by.cause("schedule"), replyTo)), plan.template());
+      return launch(
+          ask(
+              first,
+              replyTo -> new TaskCommand.Submit(plan.template(), by.cause("schedule"), replyTo)),
+          plan.template());
     }
-    var _ = asking.<JobCommand, JobReply>untilAnswered(JobActor.KEY, run, replyTo -> new JobCommand.Submit(plan, by, replyTo));
+    var _ =
+        asking.<JobCommand, JobReply>untilAnswered(
+            JobActor.KEY, run, replyTo -> new JobCommand.Submit(plan, by, replyTo));
     return Launch.OPEN;
   }
 
@@ -81,23 +99,31 @@ Optional<Launch> status(String run) { return jobs.find(new JobName(run)).map(job
 
   /** Whether the task's node lacks a release that this node knows, and not a provider. */
   private boolean isBehind(NetworkTask body, String refusal) {
-    return admission.released(body).equals(body) && refusal.startsWith("component %s has no release in ".formatted(body.loads().getFirst().component()));
+    return admission.released(body).equals(body)
+        && refusal.startsWith(
+            "component %s has no release in ".formatted(body.loads().getFirst().component()));
   }
 
   private static Launch refused(ApiException refusal) {
     String reason = String.valueOf(refusal.getMessage());
-    return refusal.error() == ApiError.UNAVAILABLE || refusal.error() == ApiError.OVERLOADED ? Launch.delayed(reason) : Launch.failed(reason);
+    return refusal.error() == ApiError.UNAVAILABLE || refusal.error() == ApiError.OVERLOADED
+        ? Launch.delayed(reason)
+        : Launch.failed(reason);
   }
 
   private static Launch jobStatus(JobState job) {
     if (job.isOpen()) {
       return Launch.OPEN;
     }
-    return job.status() == JobState.Status.SUCCEEDED ? new Launch(Launch.Status.SUCCEEDED, "") : Launch.failed(job.tally());
+    return job.status() == JobState.Status.SUCCEEDED
+        ? new Launch(Launch.Status.SUCCEEDED, "")
+        : Launch.failed(job.tally());
   }
 
   private Optional<Launch> taskStatus(TaskId task) {
-    return ask(task, TaskCommand.Describe::new) instanceof TaskReply.Description known ? Optional.of(Launch.of(known)) : Optional.empty();
+    return ask(task, TaskCommand.Describe::new) instanceof TaskReply.Description known
+        ? Optional.of(Launch.of(known))
+        : Optional.empty();
   }
 
   private TaskReply ask(TaskId task, Function<ActorRef<TaskReply>, TaskCommand> command) {

@@ -1,25 +1,26 @@
 package io.mycelium.node.api.actors;
 
-import java.time.InstantSource;
+import io.mycelium.actors.agent.file.FleetFiles;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobCommand;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPorts;
+import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleCommand;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.Readiness;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.UnavailableException;
-import io.mycelium.node.api.JobControl;
-import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.persistence.JournalReader;
-import io.mycelium.actors.schedule.ScheduleCommand;
-import io.mycelium.actors.job.JobName;
-import io.mycelium.actors.job.JobActor;
-import java.util.function.Supplier;
-import io.mycelium.actors.schedule.ScheduleState;
-import java.util.concurrent.CompletableFuture;
 import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.api.JobControl;
 import io.mycelium.node.api.ScheduleControl;
-import io.mycelium.actors.job.JobPorts;
-import io.mycelium.actors.agent.file.FleetFiles;
-import io.mycelium.actors.job.JobCommand;
-import io.mycelium.actors.job.Launch;
-import io.mycelium.audit.views.VersionGate;
+import io.mycelium.persistence.JournalReader;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
 /** Makes the ports of jobs and schedules, for the API and for their entities. */
 public final class LiveJobs {
   private final LiveFleet.Parts parts;
@@ -29,15 +30,24 @@ public final class LiveJobs {
   private final ScheduleQueries schedules;
 
   /** Nothing is launched unless {@code started} is ready, as no request of the API is taken. */
-  public LiveJobs(LiveFleet.Parts parts, FleetApi api, FleetFiles files, Supplier<Readiness> started) {
+  public LiveJobs(
+      LiveFleet.Parts parts, FleetApi api, FleetFiles files, Supplier<Readiness> started) {
     this.parts = parts;
     this.started = started;
     JournalReader journal = parts.journal();
     EntityClient asking = new EntityClient(parts.entities(), journal);
     VersionGate gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), parts.names());
     ResidentOrders residents = new ResidentOrders(asking, parts.registry(), journal);
-    JobAdmission admission = new JobAdmission(new TaskAdmission(parts.policy(), parts.facts(), asking), new TaskPrerequisites(asking, new InputFiles(files, gate)),
-        new NeededResidents(new NeededResidents.Residents(residents::describe, residents::list, api.commands()::addResident), MoveOrders.CLOCK), files, journal);
+    JobAdmission admission =
+        new JobAdmission(
+            new TaskAdmission(parts.policy(), parts.facts(), asking),
+            new TaskPrerequisites(asking, new InputFiles(files, gate)),
+            new NeededResidents(
+                new NeededResidents.Residents(
+                    residents::describe, residents::list, api.commands()::addResident),
+                MoveOrders.CLOCK),
+            files,
+            journal);
     this.plans = new JobPlans(asking, journal, gate);
     this.launches = new Launches(asking, admission, new JobQueries(asking, journal));
     this.schedules = new ScheduleQueries(asking, journal, InstantSource.system());
@@ -66,18 +76,28 @@ public final class LiveJobs {
 
   /** Starts the entities of open jobs and of schedules, which a failover has stopped. Blocks. */
   public void wake() {
-    launches.jobs().names().open().forEach(name -> parts.entities().tell(JobActor.KEY, name, new JobCommand.Wake()));
-    schedules.names().open().forEach(name -> parts.entities().tell(ScheduleActor.KEY, name, new ScheduleCommand.Wake()));
+    launches
+        .jobs()
+        .names()
+        .open()
+        .forEach(name -> parts.entities().tell(JobActor.KEY, name, new JobCommand.Wake()));
+    schedules
+        .names()
+        .open()
+        .forEach(
+            name -> parts.entities().tell(ScheduleActor.KEY, name, new ScheduleCommand.Wake()));
   }
 
   private CompletableFuture<Launch> inBackground(Supplier<Launch> launch) {
-    return CompletableFuture.supplyAsync(() -> {
-      Readiness node = started.get();
-      try {
-        return node.ready() ? launch.get() : Launch.delayed(node.reason());
-      } catch (UnavailableException e) {
-        return Launch.delayed(String.valueOf(e.getMessage()));
-      }
-    }, Thread::startVirtualThread);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          Readiness node = started.get();
+          try {
+            return node.ready() ? launch.get() : Launch.delayed(node.reason());
+          } catch (UnavailableException e) {
+            return Launch.delayed(String.valueOf(e.getMessage()));
+          }
+        },
+        Thread::startVirtualThread);
   }
 }

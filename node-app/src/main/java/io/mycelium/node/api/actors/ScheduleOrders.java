@@ -1,50 +1,63 @@
 package io.mycelium.node.api.actors;
 
-import java.util.stream.Stream;
 import io.mycelium.actors.event.Cause;
-import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
-import org.apache.pekko.actor.typed.ActorRef;
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.actors.schedule.ScheduleReply;
-import java.util.stream.Collectors;
+import io.mycelium.actors.job.Launch;
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.schedule.CronTimes;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleCommand;
-import io.mycelium.fleet.routes.JobsApi.JobBody;
-import io.mycelium.actors.schedule.CronTimes;
-import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.fleet.api.ApiError;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.schedule.ScheduleReply;
 import io.mycelium.actors.schedule.ScheduleRule;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.api.TaskId;
-import io.mycelium.node.api.ScheduleControl;
+import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
-import java.util.List;
-import java.util.function.Function;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.SchedulesApi.RemovedScheduleFacts;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
-import io.mycelium.actors.task.Scheduling;
-import io.mycelium.actors.job.Submitter;
-import io.mycelium.actors.job.Launch;
-import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
+import io.mycelium.node.api.ScheduleControl;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+
 /** Admits the requests for schedules, and sends them to the entities. */
-record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedules) implements ScheduleControl {
+record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedules)
+    implements ScheduleControl {
   private static final int MAX_SCHEDULES = 1_000;
 
   @Override
   public Resource add(ScheduleBody body, Submitter by) {
     ScheduleName name = new ScheduleName(body.name());
     var _ = new CronTimes(body.cron(), body.timeZone());
-    ScheduleRule rule = new ScheduleRule(body.cron().strip(), body.timeZone(), choice("overlap", body.overlap(), ScheduleRule.Overlap.values()), choice("missed", body.missed(), ScheduleRule.Missed.values()),
-        plans.plan(new JobBody(name.value(), body.task(), body.parallel(), body.items(), body.pages()), by));
+    ScheduleRule rule =
+        new ScheduleRule(
+            body.cron().strip(),
+            body.timeZone(),
+            choice("overlap", body.overlap(), ScheduleRule.Overlap.values()),
+            choice("missed", body.missed(), ScheduleRule.Missed.values()),
+            plans.plan(
+                new JobBody(name.value(), body.task(), body.parallel(), body.items(), body.pages()),
+                by));
     Scheduling options = rule.plan().template().work().options();
     if (!options.equals(options.immediate())) {
-      throw new IllegalArgumentException("a schedule takes no option 'at' or 'after', because its cron line says when it runs; leave them out");
+      throw new IllegalArgumentException(
+          "a schedule takes no option 'at' or 'after', because its cron line says when it runs; leave them out");
     }
     List<String> names = schedules.names().open();
     if (names.size() >= MAX_SCHEDULES && !names.contains(name.value())) {
-      throw new ApiException(ApiError.CONFLICT, "the fleet has %d schedules, which is the limit; remove one".formatted(MAX_SCHEDULES));
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the fleet has %d schedules, which is the limit; remove one".formatted(MAX_SCHEDULES));
     }
     var _ = launches.admission().admit(nextTask(name, rule), rule.plan(), by, _ -> true);
-    return schedules.shown(name, order(name, replyTo -> new ScheduleCommand.Add(rule, body.replace(), by, replyTo)));
+    return schedules.shown(
+        name, order(name, replyTo -> new ScheduleCommand.Add(rule, body.replace(), by, replyTo)));
   }
 
   @Override
@@ -54,32 +67,48 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
       requireAllowed(name, rule, by);
     }
     Cause cause = by.cause(paused ? "pause-schedule" : "resume-schedule");
-    return schedules.shown(name, order(name, replyTo -> new ScheduleCommand.Pause(paused, cause, replyTo)));
+    return schedules.shown(
+        name, order(name, replyTo -> new ScheduleCommand.Pause(paused, cause, replyTo)));
   }
 
   @Override
   public Resource trigger(ScheduleName name, Submitter by) {
     requireAllowed(name, require(name), by);
-    ScheduleState state = order(name, replyTo -> new ScheduleCommand.Trigger(by.cause("trigger-schedule"), replyTo)).state();
+    ScheduleState state =
+        order(name, replyTo -> new ScheduleCommand.Trigger(by.cause("trigger-schedule"), replyTo))
+            .state();
     String run = state.runs().triggeredBy(by.trace()).orElseThrow();
     if (state.runs().open().contains(run) && !state.active().contains(run)) {
-      return Resource.of(run, new ScheduleRunFacts(run, "queued", "run %s has not ended".formatted(state.active().getFirst())));
+      return Resource.of(
+          run,
+          new ScheduleRunFacts(
+              run, "queued", "run %s has not ended".formatted(state.active().getFirst())));
     }
     // The entity launches the run too; this way its task or job exists when the caller asks for it.
-    Launch launch = state.active().contains(run) ? launches.run(state, run) : launches.status(run).orElse(Launch.failed("it was refused"));
-    String status = switch (launch.status()) {
-      case DELAYED -> "queued";
-      case OPEN -> "running";
-      case SUCCEEDED -> "succeeded";
-      case FAILED -> "failed";
-    };
+    Launch launch =
+        state.active().contains(run)
+            ? launches.run(state, run)
+            : launches.status(run).orElse(Launch.failed("it was refused"));
+    String status =
+        switch (launch.status()) {
+          case DELAYED -> "queued";
+          case OPEN -> "running";
+          case SUCCEEDED -> "succeeded";
+          case FAILED -> "failed";
+        };
     return Resource.of(run, new ScheduleRunFacts(run, status, launch.reason()));
   }
 
   @Override
   public Resource remove(ScheduleName name, Submitter by) {
     var _ = require(name);
-    var _ = schedules.asking().<ScheduleCommand, ScheduleReply>order(ScheduleActor.KEY, name.value(), replyTo -> new ScheduleCommand.Remove(by.cause("remove-schedule"), replyTo));
+    var _ =
+        schedules
+            .asking()
+            .<ScheduleCommand, ScheduleReply>order(
+                ScheduleActor.KEY,
+                name.value(),
+                replyTo -> new ScheduleCommand.Remove(by.cause("remove-schedule"), replyTo));
     return Resource.of(name.value(), new RemovedScheduleFacts(name.value(), "removed"));
   }
 
@@ -89,14 +118,16 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
   }
 
   private TaskId nextTask(ScheduleName name, ScheduleRule rule) {
-    return Launches.firstTask(rule.plan(), name.run(rule.times().after(schedules.clock().instant())));
+    return Launches.firstTask(
+        rule.plan(), name.run(rule.times().after(schedules.clock().instant())));
   }
 
   private ScheduleRule require(ScheduleName name) {
     return schedules.find(name).orElseThrow(() -> missing(name)).state().rule();
   }
 
-  private ScheduleReply.Description order(ScheduleName name, Function<ActorRef<ScheduleReply>, ScheduleCommand> command) {
+  private ScheduleReply.Description order(
+      ScheduleName name, Function<ActorRef<ScheduleReply>, ScheduleCommand> command) {
     return switch (schedules.asking().order(ScheduleActor.KEY, name.value(), command)) {
       case ScheduleReply.Description schedule -> schedule;
       case ScheduleReply.Refused(String text) -> throw new ApiException(ApiError.CONFLICT, text);
@@ -105,11 +136,24 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
   }
 
   private static ApiException missing(ScheduleName name) {
-    return new ApiException(ApiError.NOT_FOUND, "there is no schedule '%s'; 'mycelium get schedules' lists them".formatted(name));
+    return new ApiException(
+        ApiError.NOT_FOUND,
+        "there is no schedule '%s'; 'mycelium get schedules' lists them".formatted(name));
   }
 
   private static <E extends Enum<E>> E choice(String field, String text, E[] choices) {
-    return Stream.of(choices).filter(each -> each.name().equalsIgnoreCase(text)).findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("%s '%s' is none of %s".formatted(field, text, Stream.of(choices).map(ScheduleQueries::text).collect(Collectors.joining(", ")))));
+    return Stream.of(choices)
+        .filter(each -> each.name().equalsIgnoreCase(text))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "%s '%s' is none of %s"
+                        .formatted(
+                            field,
+                            text,
+                            Stream.of(choices)
+                                .map(ScheduleQueries::text)
+                                .collect(Collectors.joining(", ")))));
   }
 }

@@ -1,23 +1,24 @@
 package io.mycelium.node.api.actors;
 
-import java.util.Optional;
-import java.time.InstantSource;
-import java.util.stream.Stream;
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
-import java.time.format.DateTimeFormatter;
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.actors.schedule.ScheduleReply;
-import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.persistence.JournalReader;
-import io.mycelium.actors.schedule.ScheduleCommand;
-import io.mycelium.fleet.routes.SchedulesApi.ScheduleFacts;
-import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleCommand;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.schedule.ScheduleReply;
 import io.mycelium.actors.schedule.ScheduleRule;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.SchedulesApi.ScheduleFacts;
+import io.mycelium.fleet.routes.SchedulesApi.ScheduleRunFacts;
+import io.mycelium.persistence.JournalReader;
+import java.time.InstantSource;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import io.mycelium.actors.schedule.ScheduleName;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Shows schedules. Calls block, and may throw {@code UnavailableException}. */
 record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource clock) {
   private static final int NEXT_TIMES = 5;
@@ -27,11 +28,16 @@ record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource
   }
 
   List<Resource> list() {
-    return names().open().stream().map(ScheduleName::new).flatMap(name -> ask(name).map(schedule -> shown(name, schedule)).stream()).toList();
+    return names().open().stream()
+        .map(ScheduleName::new)
+        .flatMap(name -> ask(name).map(schedule -> shown(name, schedule)).stream())
+        .toList();
   }
 
   Stream<JobPlan> plans() {
-    return names().open().stream().flatMap(name -> ask(new ScheduleName(name)).stream()).map(schedule -> schedule.state().rule().plan());
+    return names().open().stream()
+        .flatMap(name -> ask(new ScheduleName(name)).stream())
+        .map(schedule -> schedule.state().rule().plan());
   }
 
   Optional<ScheduleReply.Description> find(ScheduleName name) {
@@ -43,25 +49,54 @@ record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource
   }
 
   private Optional<ScheduleReply.Description> ask(ScheduleName name) {
-    return asking.untilAnswered(ScheduleActor.KEY, name.value(), ScheduleCommand.Describe::new) instanceof ScheduleReply.Description schedule ? Optional.of(schedule) : Optional.empty();
+    return asking.untilAnswered(ScheduleActor.KEY, name.value(), ScheduleCommand.Describe::new)
+            instanceof ScheduleReply.Description schedule
+        ? Optional.of(schedule)
+        : Optional.empty();
   }
 
   Resource shown(ScheduleName name, ScheduleReply.Description described) {
     ScheduleState state = described.state();
     ScheduleRule rule = state.rule();
     NetworkTask task = rule.plan().template();
-    List<String> next = rule.times().following(clock.instant()).limit(state.paused() ? 0 : NEXT_TIMES).map(DateTimeFormatter.ISO_OFFSET_DATE_TIME::format).toList();
+    List<String> next =
+        rule.times()
+            .following(clock.instant())
+            .limit(state.paused() ? 0 : NEXT_TIMES)
+            .map(DateTimeFormatter.ISO_OFFSET_DATE_TIME::format)
+            .toList();
     List<ScheduleRunFacts> runs = runs(state);
     ScheduleRunFacts last = runs.isEmpty() ? new ScheduleRunFacts("", "", "") : runs.getLast();
-    return Resource.of(name.value(), new ScheduleFacts(name.value(), task.loads().getFirst().component().value(), task.work().operation(), rule.cron(), rule.timeZone(),
-        text(rule.overlap()), text(rule.missed()), rule.plan().items(), state.owner().name(), state.paused() ? "paused" : "active",
-        next.isEmpty() ? "" : next.getFirst(), next, last.state(), described.delay().isEmpty() ? last.reason() : described.delay(), runs));
+    return Resource.of(
+        name.value(),
+        new ScheduleFacts(
+            name.value(),
+            task.loads().getFirst().component().value(),
+            task.work().operation(),
+            rule.cron(),
+            rule.timeZone(),
+            text(rule.overlap()),
+            text(rule.missed()),
+            rule.plan().items(),
+            state.owner().name(),
+            state.paused() ? "paused" : "active",
+            next.isEmpty() ? "" : next.getFirst(),
+            next,
+            last.state(),
+            described.delay().isEmpty() ? last.reason() : described.delay(),
+            runs));
   }
 
   private static List<ScheduleRunFacts> runs(ScheduleState state) {
     return Stream.concat(
-        state.runs().past().stream().map(run -> new ScheduleRunFacts(run.run(), run.outcome(), run.reason())),
-        state.runs().open().stream().map(run -> new ScheduleRunFacts(run, state.active().contains(run) ? "running" : "queued", ""))).toList();
+            state.runs().past().stream()
+                .map(run -> new ScheduleRunFacts(run.run(), run.outcome(), run.reason())),
+            state.runs().open().stream()
+                .map(
+                    run ->
+                        new ScheduleRunFacts(
+                            run, state.active().contains(run) ? "running" : "queued", "")))
+        .toList();
   }
 
   static String text(Enum<?> choice) {

@@ -1,8 +1,8 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.fleet.api.ApiError;
@@ -39,7 +39,9 @@ final class AuditRoutes {
         query(AuditApi.EXPLAIN_NODE, audit, AuditRoutes::whyNode),
         query(AuditApi.EXPLAIN_INSTANCE, audit, AuditRoutes::whyInstance),
         query(AuditApi.EXPLAIN_RESIDENT, audit, AuditRoutes::whyResident),
-        query(AuditApi.EXPLAIN_JOB, audit, AuditRoutes::whyJob), query(AuditApi.EXPLAIN_SCHEDULE, audit, AuditRoutes::whySchedule), query(AuditApi.EXPLAIN_FILE, audit, AuditRoutes::whyFile),
+        query(AuditApi.EXPLAIN_JOB, audit, AuditRoutes::whyJob),
+        query(AuditApi.EXPLAIN_SCHEDULE, audit, AuditRoutes::whySchedule),
+        query(AuditApi.EXPLAIN_FILE, audit, AuditRoutes::whyFile),
         query(AuditApi.REPLAY_WHAT_IF, audit, AuditRoutes::whatIf));
   }
 
@@ -72,11 +74,17 @@ final class AuditRoutes {
     return new AuditQuery.WhyResident(new ResidentName(request.path("resident")), time);
   }
 
-  private static AuditQuery whyJob(ApiRequest request) { Instant time = time(request, "at"); return new AuditQuery.WhyJob(new JobName(request.path("job")), time); }
+  private static AuditQuery whyJob(ApiRequest request) {
+    Instant time = time(request, "at");
+    return new AuditQuery.WhyJob(new JobName(request.path("job")), time);
+  }
 
-private static AuditQuery whySchedule(ApiRequest request) { Instant time = time(request, "at"); return new AuditQuery.WhySchedule(new ScheduleName(request.path("schedule")), time); }
+  private static AuditQuery whySchedule(ApiRequest request) {
+    Instant time = time(request, "at");
+    return new AuditQuery.WhySchedule(new ScheduleName(request.path("schedule")), time);
+  }
 
-private static AuditQuery whyFile(ApiRequest request) {
+  private static AuditQuery whyFile(ApiRequest request) {
     return new AuditQuery.WhyFile(request.path("digest"), time(request, "at"));
   }
 

@@ -1,7 +1,5 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.fleet.routes.SchedulesApi;
-import io.mycelium.fleet.routes.JobsApi;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,7 +12,9 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.NodeFacts;
+import io.mycelium.fleet.routes.SchedulesApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.time.Instant;
@@ -60,7 +60,9 @@ public final class NamedNodeRoutes {
     boolean json =
         TasksApi.SUBMIT_TASK.equals(route.operation())
             || TasksApi.SUBMIT_TASKS.equals(route.operation())
-            || JobsApi.SUBMIT_JOB.equals(route.operation()) || SchedulesApi.ADD_SCHEDULE.equals(route.operation()) || TasksApi.ADD_RESIDENT.equals(route.operation())
+            || JobsApi.SUBMIT_JOB.equals(route.operation())
+            || SchedulesApi.ADD_SCHEDULE.equals(route.operation())
+            || TasksApi.ADD_RESIDENT.equals(route.operation())
             || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();
     ApiResponse response =
@@ -104,7 +106,8 @@ public final class NamedNodeRoutes {
       // The route reports this in its own terms, or takes no body.
       return body;
     }
-    putIds(fields); putIds(fields.path("task"));
+    putIds(fields);
+    putIds(fields.path("task"));
     fields.path("tasks").forEach(this::putIds);
     return Json.write(fields).getBytes(UTF_8);
   }

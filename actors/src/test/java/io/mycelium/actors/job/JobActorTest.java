@@ -1,0 +1,175 @@
+package io.mycelium.actors.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.event.Audited;
+import io.mycelium.actors.event.AuditedKit;
+import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.Golden;
+import io.mycelium.actors.event.RecordingEntities;
+import io.mycelium.actors.event.RoundTrips;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.distribution.Digest;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class JobActorTest {
+  private static final ActorTestKit ACTORS = AuditedKit.system();
+  private static final JobName NAME = new JobName("books");
+  private static final ItemPage PAGE =
+      new ItemPage(
+          List.of(
+              new ItemPage.Item(
+                  "a", new byte[] {1}, List.of(new TaskFile("a", 0, Digest.of(new byte[0]))))));
+
+  private final RecordingEntities entities = new RecordingEntities();
+  private final List<Integer> launched = new CopyOnWriteArrayList<>();
+  private volatile CompletableFuture<Launch> answer =
+      CompletableFuture.completedFuture(Launch.OPEN);
+  private final EventSourcedBehaviorTestKit<JobCommand, Envelope, Audited<JobState>> kit =
+      AuditedKit.run(
+          ACTORS,
+          JobActor.create(
+              NAME,
+              new JobPorts(
+                  entities,
+                  _ ->
+                      (_, item) -> {
+                        launched.add(item);
+                        return answer;
+                      },
+                  InstantSource.system(),
+                  Duration.ofDays(1)),
+              ACTORS.<ClusterSharding.ShardCommand>createTestProbe().ref()));
+
+  @BeforeEach
+  void emptyJournal() {
+    kit.clear();
+    launched.clear();
+  }
+
+  @AfterAll
+  static void stop() {
+    ACTORS.shutdownTestKit();
+  }
+
+  private void submit() {
+    kit.<JobReply>runCommand(to -> new JobCommand.Submit(Jobs.plan(3, 2), Jobs.ADA, to));
+    kit.runCommand(new JobCommand.Wake());
+  }
+
+  private JobState after(JobCommand command) {
+    kit.runCommand(command);
+    return kit.runCommand(new JobCommand.Wake()).state().state();
+  }
+
+  @Test
+  void recovery_launchesOnlyTheOpenItemsAgain() {
+    submit();
+    var _ =
+        after(
+            new JobCommand.FromTask(
+                new TaskReply.Description(
+                    NAME.task(0),
+                    Jobs.TASK,
+                    TaskReply.Phase.SUCCEEDED,
+                    1,
+                    null,
+                    "",
+                    1,
+                    List.of(),
+                    List.of(),
+                    0,
+                    null)));
+    kit.restart();
+
+    assertThat(launched).containsExactly(0, 1, 2, 1, 2);
+  }
+
+  @Test
+  void launch_thatFailed_isRepeatedAtTheNextTick() {
+    answer = CompletableFuture.failedFuture(new IllegalStateException("no answer"));
+    submit();
+    assertThat(launched).containsExactly(0, 1);
+    answer = CompletableFuture.completedFuture(Launch.OPEN);
+
+    assertThat(after(new JobCommand.Tick()).failed()).isZero();
+    assertThat(launched).containsExactly(0, 1, 0, 1);
+  }
+
+  @Test
+  void cancel_duringALaunch_followsTheSubmission() {
+    answer = new CompletableFuture<>();
+    submit();
+    entities.clear();
+    kit.<JobReply>runCommand(to -> new JobCommand.Cancel(Jobs.ADA, to));
+    assertThat(entities.sent()).isEmpty();
+    answer.complete(Launch.OPEN);
+    var _ = after(new JobCommand.FromTask(new TaskReply.Unknown(NAME.task(0))));
+
+    assertThat(entities.receivers(TaskCommand.Cancel.class))
+        .containsOnly("job.books.1", "job.books.2");
+    assertThat(after(new JobCommand.FromTask(new TaskReply.Unknown(NAME.task(1)))).status())
+        .isEqualTo(JobState.Status.CANCELLED);
+    assertThat(launched).containsExactly(0, 1);
+  }
+
+  @Test
+  void eventsAndMessages_keepTheirForm() {
+    JobEvent ended = new JobEvent.ItemsEnded(List.of(0), List.of(new JobEvent.Failure(1, "no")));
+    JobState state =
+        Jobs.submitted(3, 2).after(ended).after(new JobEvent.CancelRequested(Jobs.ADA));
+    ActorRef<JobReply> to = ACTORS.<JobReply>createTestProbe().ref();
+
+    Golden.verify(
+        JobEvent.class,
+        JobActor.EVENTS,
+        List.of(
+            Objects.requireNonNull(state.submitted()),
+            ended,
+            new JobEvent.CancelRequested(Jobs.ADA),
+            new JobEvent.Ended(),
+            new JobEvent.Retried(Jobs.ADA)));
+    Golden.verify(JobActor.STATES, state);
+    Golden.verify(ItemPageActor.EVENTS, PAGE);
+    RoundTrips.verify(
+        ACTORS.system(),
+        JobCommand.class,
+        List.of(
+            new JobCommand.Submit(state.plan(), Jobs.ADA, to),
+            new JobCommand.Cancel(Jobs.ADA, to),
+            new JobCommand.Retry(Jobs.ADA, to),
+            new JobCommand.Describe(to),
+            new JobCommand.Wake(),
+            new JobCommand.Stop(),
+            new JobCommand.Tick(),
+            new JobCommand.FromTask(new TaskReply.Unknown(NAME.task(0)))));
+    RoundTrips.verify(
+        ACTORS.system(),
+        JobReply.class,
+        List.of(
+            new JobReply.Unknown(),
+            new JobReply.Refused("no"),
+            new JobReply.Description(state, "full"),
+            new JobReply.PageStored()));
+    RoundTrips.verify(
+        ACTORS.system(),
+        ItemPageCommand.class,
+        List.of(
+            new ItemPageCommand.Store(PAGE, Jobs.ADA.cause("store-items"), to),
+            new ItemPageCommand.Stop()));
+  }
+}

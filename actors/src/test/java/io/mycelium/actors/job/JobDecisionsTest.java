@@ -1,0 +1,93 @@
+package io.mycelium.actors.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.event.Payload;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+final class JobDecisionsTest {
+  private static final Launch SUCCEEDED = new Launch(Launch.Status.SUCCEEDED, "");
+
+  private static JobState after(JobState state, List<JobEvent> events) {
+    JobState next = state;
+    for (JobEvent event : events) {
+      next = next.after(event);
+    }
+    return next;
+  }
+
+  @Test
+  void items_underFailuresCancelsAndRetries_succeedOnceEach() {
+    for (long seed = 0; seed < 100; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      int total = random.nextInt(1, 40);
+      JobState job = Jobs.submitted(total, random.nextInt(1, 8));
+      List<Integer> succeeded = new ArrayList<>();
+      for (int step = 0; job.status() != JobState.Status.SUCCEEDED; step++) {
+        List<Integer> open = job.items().open();
+        assertThat(open)
+            .as("seed %d", seed)
+            .isSorted()
+            .hasSizeLessThanOrEqualTo(job.plan().parallel());
+        if (open.isEmpty()) {
+          job =
+              after(
+                  job, JobDecisions.retry(job, new Submitter("bob", "ADMIN", "r" + step)).events());
+        } else if (random.nextInt(20) == 0) {
+          job = after(job, JobDecisions.cancel(job, Jobs.ADA).events());
+        } else {
+          int item = open.get(random.nextInt(open.size()));
+          boolean succeeds = random.nextBoolean() && succeeded.add(item);
+          List<JobEvent> events =
+              JobDecisions.collect(job, Map.of(item, succeeds ? SUCCEEDED : Launch.failed("no")));
+          job = after(job, events);
+          assertThat(events.contains(new JobEvent.Ended())).isEqualTo(!job.isOpen());
+          assertThat(job.statusOf(item))
+              .isEqualTo(succeeds ? JobState.Status.SUCCEEDED : JobState.Status.FAILED);
+        }
+        assertThat(job.items().succeeded()).as("seed %d", seed).isEqualTo(succeeded.size());
+      }
+      assertThat(succeeded).as("seed %d", seed).hasSize(total).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void state_of100000FailedItems_staysSmall() {
+    JobState job = Jobs.submitted(100_000, 1_000);
+    Launch failed = Launch.failed("😀".repeat(1_000));
+    List<JobEvent> events = List.of();
+    while (job.isOpen()) {
+      events =
+          JobDecisions.collect(
+              job,
+              job.items().open().stream().collect(Collectors.toMap(item -> item, _ -> failed)));
+      job = after(job, events);
+    }
+    assertThat(job.failed()).isEqualTo(100_000);
+    assertThat(JobActor.STATES.encode(job).bytes()).hasSizeLessThan(25_000);
+    assertThat(JobActor.EVENTS.encode(events.getFirst()).bytes())
+        .hasSizeLessThan(Payload.MAX_BYTES);
+  }
+
+  @Test
+  void requests_areRepeatable_andRefusedInTheWrongState() {
+    JobState open = Jobs.submitted(1, 1);
+    JobState failed = after(open, JobDecisions.collect(open, Map.of(0, Launch.failed("no"))));
+    JobState retried = after(failed, JobDecisions.retry(failed, Jobs.ADA).events());
+
+    assertThat(JobDecisions.retry(retried, Jobs.ADA)).isEqualTo(JobDecisions.Verdict.of());
+    assertThat(JobDecisions.retry(open, Jobs.ADA).refusal()).contains("has not ended");
+    assertThat(JobDecisions.cancel(failed, Jobs.ADA).refusal()).contains("has ended");
+    assertThat(
+            JobDecisions.submit(
+                    open, new JobEvent.Submitted(Jobs.plan(2, 1), Jobs.ADA, Instant.EPOCH))
+                .refusal())
+        .contains("another name");
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.actors.job;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.actors.schedule;
+
+import org.jspecify.annotations.NullMarked;

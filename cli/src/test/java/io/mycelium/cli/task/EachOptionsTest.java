@@ -1,0 +1,70 @@
+package io.mycelium.cli.task;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class EachOptionsTest {
+  @Test
+  void glob_matchesLikeAShell(@TempDir Path folder) throws IOException {
+    Files.createDirectories(folder.resolve("old.txt"));
+    for (String name : List.of("b.txt", "a b.txt", ".hidden.txt", "c.md", "old.txt/b.txt")) {
+      Files.createFile(folder.resolve(name));
+    }
+
+    assertThat(FileGlob.of(folder + "/*.txt").names()).containsExactly("a b.txt", "b.txt");
+    assertThat(FileGlob.of(folder + "/**/b.txt").names()).containsExactly("b.txt", "old.txt/b.txt");
+    assertThat(FileGlob.of(folder + "/.*").names()).containsExactly(".hidden.txt");
+    assertThat(FileGlob.of(folder + "/c.md").names()).containsExactly("c.md");
+    assertThat(FileGlob.of("po?.xml").names()).containsExactly("pom.xml");
+    assertThatThrownBy(() -> FileGlob.of(folder + "/none/*"))
+        .hasMessageContaining("matches no file");
+    assertThatThrownBy(() -> FileGlob.of(folder + "/[a")).hasMessageContaining("is not a glob");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a\n\nb c", "\ufeffa\r\n \r\nb c\r\n"})
+  void lines_areTheSameWithAMarkAndAnyLineEnds(String text, @TempDir Path folder)
+      throws IOException {
+    List<String> lines = new ArrayList<>();
+    var _ =
+        EachOptions.lines(
+            Files.writeString(folder.resolve("list"), text),
+            line -> {
+              lines.add(line);
+              return new byte[0];
+            });
+
+    assertThat(lines).containsExactly("a", "b c");
+  }
+
+  @Test
+  void lines_noneOrTooLong_areRefused(@TempDir Path folder) throws IOException {
+    Path blank = Files.writeString(folder.resolve("blank"), "\n");
+    Path wide = Files.writeString(folder.resolve("wide"), "a\n\n" + "x".repeat(70_000));
+
+    assertThatThrownBy(() -> EachOptions.lines(blank, line -> line.getBytes(UTF_8)))
+        .hasMessageContaining("has 0 lines");
+    assertThatThrownBy(() -> EachOptions.lines(wide, line -> line.getBytes(UTF_8)))
+        .hasMessageContainingAll("line 3 of", "70000");
+  }
+
+  @Test
+  void folderOfAnItem_staysBelowTheOutputFolder(@TempDir Path folder) throws IOException {
+    Files.createSymbolicLink(folder.resolve("link"), folder);
+    OutputFolder outputs = new OutputFolder(folder, true);
+
+    assertThatThrownBy(() -> outputs.below("../a")).hasMessageContaining("relative path");
+    assertThatThrownBy(() -> outputs.below("link/a")).hasMessageContaining("is a link");
+  }
+}

@@ -1,0 +1,79 @@
+// Jobs with their items, and schedules.
+import { path, withQuery } from './api.js';
+import { localTime, named } from './format.js';
+import { changed, route } from './route.js';
+import { factsOf, need, watch } from './store.js';
+import { badge, componentLink, el, empty, facts, filter, header, link, meter, none, section, table, taskLink, when, whyLink } from './ui.js';
+
+const PAGE = 50;
+
+const states = (...names) => el('.filters', filter('state', names.map((name) => [name, name])));
+const jobLink = (name) => link(path`#/jobs/${name}`, name);
+const progress = (job) => [meter((job.succeeded + job.failed) / job.items, job.failed ? 'bad' : 'good'),
+  ` ${job.succeeded} of ${job.items} succeeded`, job.failed > 0 && `, ${job.failed} failed`];
+
+const pager = ({ next }) => el('.actions.pager',
+  route.query.cursor && el('a.button', { href: changed({ cursor: '' }) }, 'First'),
+  next && el('a.button', { href: changed({ cursor: next }) }, 'Next'));
+
+function lastRun({ runs, items }) {
+  const last = runs.at(-1);
+  const runLink = items > 0 ? jobLink : taskLink;
+  return last ? [badge(last.state), ' ', ['skipped', 'queued'].includes(last.state) ? last.run : runLink(last.run)] : none();
+}
+
+const SCHEDULE_COLUMNS = [
+  ['Schedule', (is) => el('strong', is.schedule), 'id'],
+  ['State', (is) => badge(is.state)],
+  ['Component', (is) => componentLink(is.component)],
+  ['Times', (is) => [el('code', is.cron), ` ${is['time-zone']}`]],
+  ['Next', (is) => (is.next ? localTime(is.next) : none()), 'nowrap'],
+  ['Last run', lastRun],
+  ['Reason', (is) => named(is.reason), 'detail'],
+  ['', (is) => whyLink('schedules', is.schedule), 'right'],
+];
+
+const JOB_COLUMNS = [
+  ['Job', (is) => jobLink(is.job), 'id'],
+  ['State', (is) => badge(is.state)],
+  ['Component', (is) => componentLink(is.component)],
+  ['Progress', progress],
+  ['Submitted', (is) => when(is.submitted), 'nowrap'],
+  ['', (is) => whyLink('jobs', is.job), 'right'],
+];
+
+const ITEM_COLUMNS = [
+  ['Item', (is) => is.item, 'id'],
+  ['State', (is) => badge(is.state)],
+  ['Task', (is) => (is.state === 'waiting' ? none() : taskLink(is.task)), 'nowrap'],
+  ['Reason', (is) => named(is.reason), 'detail'],
+];
+
+export function jobsView() {
+  const { state, cursor } = route.query;
+  const [jobs, schedules] = need(
+    watch(withQuery('/v1/jobs', { order: 'newest', limit: PAGE, state, cursor }), { every: 3000, slot: 'jobs' }),
+    watch('/v1/schedules', { every: 5000 }));
+  return [
+    header('Jobs', 'One task for each item, now or on a schedule'),
+    states('running', 'succeeded', 'failed', 'cancelled'),
+    table(factsOf(jobs), (is) => is.job, JOB_COLUMNS, empty('No jobs', 'mycelium run --each starts one.')),
+    pager(jobs),
+    section('Schedules',
+      table(factsOf(schedules), (is) => is.schedule, SCHEDULE_COLUMNS, empty('No schedules', 'mycelium schedule add adds one.'))),
+  ];
+}
+
+export function jobView(name) {
+  const { state, cursor } = route.query;
+  const [{ facts: job }, items] = need(watch(path`/v1/jobs/${name}`),
+    watch(withQuery(path`/v1/jobs/${name}/items`, { state, cursor }), { every: 3000, slot: `items of ${name}` }));
+  return [
+    header(job.job, badge(job.state), whyLink('jobs', job.job)),
+    facts(['Component', componentLink(job.component)], ['Operation', job.operation], ['Progress', progress(job)],
+      ['Running', `${job.running} of at most ${job.parallel}`], ['Submitted', when(job.submitted)],
+      ['Principal', job.principal], ['Reason', named(job.reason)]),
+    section('Items', states('waiting', 'running', 'succeeded', 'failed'),
+      table(factsOf(items), (is) => is.task, ITEM_COLUMNS, empty('No such items')), pager(items)),
+  ];
+}
