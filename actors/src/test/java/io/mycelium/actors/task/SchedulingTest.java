@@ -38,7 +38,8 @@ class SchedulingTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
 
   private final RecordingEntities entities = new RecordingEntities();
-  private final AtomicLong seconds = new AtomicLong();
+  private final FakeFleet fleet = new FakeFleet(Tasks.fleetOf(1));
+private final AtomicLong seconds = new AtomicLong();
   private final EventSourcedBehaviorTestKit<TaskCommand, Envelope, Audited<TaskState>> task =
       AuditedKit.run(
           ACTORS,
@@ -46,7 +47,7 @@ class SchedulingTest {
               TASK,
               new TaskPorts(
                   entities,
-                  new FakeFleet(Tasks.fleetOf(1)),
+                  fleet,
                   Tasks.queue(10),
                   () -> Instant.ofEpochSecond(seconds.get()),
                   () -> TimeUnit.SECONDS.toNanos(seconds.get()),
@@ -119,7 +120,7 @@ class SchedulingTest {
         List.of(),
         List.of(),
         0,
-        null,
+        new byte[0],
         "",
         List.of(BOOK),
         List.of(),
@@ -203,6 +204,16 @@ class SchedulingTest {
   }
 
   @Test
+void recoveredTask_letsOthersJoinTheQueue_beforeItTakesRoom() {
+fleet.set(Tasks.fleetOf(0));
+submit(Tasks.with("priority=-1"));
+task.restart();
+fleet.set(Tasks.fleetOf(1));
+assertThat(after(0).phase()).isEqualTo(Phase.SUBMITTED);
+assertThat(after(2).phase()).isEqualTo(Phase.PLACED);
+}
+
+@Test
   void dependants_ofOneTask_shareOneRequest() {
     SharedWaits waits = new SharedWaits();
     var replies = Stream.generate(() -> waits.endOf(TASK, entities)).limit(100).toList();

@@ -37,7 +37,13 @@ class TaskMessagesTest {
         ACTORS.system(),
         TaskCommand.class,
         List.of(
-            new TaskCommand.Submit(Tasks.search(Tasks.with("at=2027-01-01T03:00:00Z after=a where=disk=ssd").work().withFiles(List.of(Tasks.BOOK))), CAUSE, replyTo),
+            new TaskCommand.Submit(
+                Tasks.search(
+                    Tasks.with("at=2027-01-01T03:00:00Z after=a where=disk=ssd")
+                        .work()
+                        .withFiles(List.of(Tasks.BOOK))),
+                CAUSE,
+                replyTo),
             new TaskCommand.Cancel(CAUSE, replyTo),
             new TaskCommand.Describe(replyTo),
             new TaskCommand.KeepLog(1, Tasks.LOG, replyTo),

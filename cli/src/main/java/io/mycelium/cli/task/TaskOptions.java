@@ -1,6 +1,5 @@
 package io.mycelium.cli.task;
 
-import java.time.ZoneId;
 import io.mycelium.actors.capability.Labels;
 import io.mycelium.actors.task.Scheduling;
 import io.mycelium.api.TaskId;
@@ -8,6 +7,7 @@ import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.api.Times;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -15,16 +15,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class TaskOptionsTest {
-@CommandLine.Command
-private static final class Host { @CommandLine.Mixin final TaskOptions options = new TaskOptions(); }
+  @CommandLine.Command
+  private static final class Host {
+    @CommandLine.Mixin final TaskOptions options = new TaskOptions();
+  }
 
   private static Map<String, String> options(String line) {
-    TaskOptions options = new TaskOptions();
-    new CommandLine(CommandLine.Model.CommandSpec.create())
-        .addMixin("options", options)
-        .parseArgs(line.split(" ", -1));
+    Host host = new Host();
+    new CommandLine(host).parseArgs(line.split(" ", -1));
     Clock clock = Clock.fixed(Instant.parse("2027-01-01T00:00:00Z"), ZoneId.of("Europe/Berlin"));
-    return options
+    return host.options
         .apply(TaskSubmission.of(new TaskId("t"), "c", "o", new byte[0]), clock)
         .options();
   }
