@@ -1,7 +1,5 @@
 package io.mycelium.testbed;
 
-import java.util.ArrayList;
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -153,15 +153,26 @@ final class TaskOptionsEndToEnd {
   }
 
   private Optional<TaskId> running(List<TaskSubmission> tasks) {
-return tasks.stream().map(TaskSubmission::id).filter(id -> client().task(id).orElseThrow().state().equals("running")).findFirst();
-}
+    return tasks.stream()
+        .map(TaskSubmission::id)
+        .filter(id -> client().task(id).orElseThrow().state().equals("running"))
+        .findFirst();
+  }
 
   @Test
   void waitingTasks_keepTheirOptionsAcrossARestart() {
     // These ids have one hash code, so one sclerotium queues all of them.
     List<String> ids = List.of("AaAaAa", "AaAaBB", "AaBBAa", "AaBBBB", "BBAaAa");
-    List<TaskSubmission> queued = IntStream.range(0, ids.size()).mapToObj(i -> script(ids.get(i), "sleep 600").withPriority(i).withCpus(2).where("disk", "ssd")).toList();
-queued.forEach(client()::submit);
+    List<TaskSubmission> queued =
+        IntStream.range(0, ids.size())
+            .mapToObj(
+                i ->
+                    script(ids.get(i), "sleep 600")
+                        .withPriority(i)
+                        .withCpus(2)
+                        .where("disk", "ssd"))
+            .toList();
+    queued.forEach(client()::submit);
     Instant at = InstantSource.system().instant().plusSeconds(30);
     TaskSubmission timed = script("timed", "date +%s").at(at);
     TaskSubmission dependant = script("dependant", "echo ran").after(timed.id());
@@ -170,16 +181,16 @@ queued.forEach(client()::submit);
     fleet.killAll();
     fleet.up();
 
-    
     assertThat(Long.parseLong(result(timed))).isGreaterThanOrEqualTo(at.getEpochSecond());
     assertThat(result(dependant)).isEqualTo("ran");
-List<Integer> priorities = new ArrayList<>();
-while (priorities.size() < ids.size()) {
-TaskId next = await().atMost(LIMIT).until(() -> running(queued), Optional::isPresent).orElseThrow();
-priorities.add(ids.indexOf(next.value()));
-client().cancel(next);
-}
-// The first has started while the shards were still moving.
-assertThat(priorities.subList(1, ids.size()).reversed()).isSorted();
+    List<Integer> priorities = new ArrayList<>();
+    while (priorities.size() < ids.size()) {
+      TaskId next =
+          await().atMost(LIMIT).until(() -> running(queued), Optional::isPresent).orElseThrow();
+      priorities.add(ids.indexOf(next.value()));
+      client().cancel(next);
+    }
+    // The first has started while the shards were still moving.
+    assertThat(priorities.subList(1, ids.size()).reversed()).isSorted();
   }
 }

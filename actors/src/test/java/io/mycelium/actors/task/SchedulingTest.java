@@ -39,7 +39,7 @@ class SchedulingTest {
 
   private final RecordingEntities entities = new RecordingEntities();
   private final FakeFleet fleet = new FakeFleet(Tasks.fleetOf(1));
-private final AtomicLong seconds = new AtomicLong();
+  private final AtomicLong seconds = new AtomicLong();
   private final EventSourcedBehaviorTestKit<TaskCommand, Envelope, Audited<TaskState>> task =
       AuditedKit.run(
           ACTORS,
@@ -204,16 +204,16 @@ private final AtomicLong seconds = new AtomicLong();
   }
 
   @Test
-void recoveredTask_letsOthersJoinTheQueue_beforeItTakesRoom() {
-fleet.set(Tasks.fleetOf(0));
-submit(Tasks.with("priority=-1"));
-task.restart();
-fleet.set(Tasks.fleetOf(1));
-assertThat(after(0).phase()).isEqualTo(Phase.SUBMITTED);
-assertThat(after(2).phase()).isEqualTo(Phase.PLACED);
-}
+  void recoveredTask_letsOthersJoinTheQueue_beforeItTakesRoom() {
+    fleet.set(Tasks.fleetOf(0));
+    submit(Tasks.with("priority=-1"));
+    task.restart();
+    fleet.set(Tasks.fleetOf(1));
+    assertThat(after(0).phase()).isEqualTo(Phase.SUBMITTED);
+    assertThat(after(2).phase()).isEqualTo(Phase.PLACED);
+  }
 
-@Test
+  @Test
   void dependants_ofOneTask_shareOneRequest() {
     SharedWaits waits = new SharedWaits();
     var replies = Stream.generate(() -> waits.endOf(TASK, entities)).limit(100).toList();

@@ -254,10 +254,19 @@ public final class TasksApi {
           .withFiles(Objects.requireNonNullElse(files, List.of()));
     }
 
-    /** An option as text; the items of a list are separated by commas. */
+    /**
+     * An option as text; the items of a list are separated by commas, and so are the KEY=VALUE of
+     * an object.
+     */
     public static String option(JsonNode value) {
+      if (value.isObject()) {
+        return value
+            .propertyStream()
+            .map(field -> field.getKey() + "=" + field.getValue().asText())
+            .collect(Collectors.joining(","));
+      }
       return value.isArray()
-          ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
+          ? value.valueStream().map(TaskBody::option).collect(Collectors.joining(","))
           : value.asText();
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -13,6 +14,8 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.routes.TasksApi;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,5 +98,19 @@ final class TaskBodiesTest {
             () -> TaskBodies.of(task("run-component", "c", Map.of("time-limit", "soon"))))
         .hasMessageContaining("soon")
         .hasMessageContaining("PT30S");
+  }
+
+  @Test
+  void options_asNumbersAndObjects_areNotDropped() {
+    String json =
+        """
+        {"id": "t", "component": "c", "operation": "o",
+         "options": {"where": {"disk": "ssd", "rack": 7}, "cpus": 0.5, "retries": 2}}
+        """;
+    TaskSubmission task =
+        TasksApi.SUBMIT_TASK.request().read(json.getBytes(StandardCharsets.UTF_8)).submission();
+
+    assertThat(TaskBodies.of(task).work().options())
+        .isEqualTo(new Scheduling(2, 0, null, List.of(), 500, List.of("disk=ssd", "rack=7")));
   }
 }
