@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -90,9 +92,9 @@ final class TaskOptionsEndToEnd {
         .contains("at last");
     assertThat(done("describe task flaky"))
         .containsPattern("retries: +2")
-        .containsPattern("where: +disk=ssd")
+        .containsPattern("where: .*disk=ssd")
         .containsPattern("node: +node-2");
-    assertThat(done("describe node node-2")).containsPattern("labels: +disk=ssd");
+    assertThat(done("describe node node-2")).containsPattern("labels: .*disk=ssd");
     assertThat(done("task logs flaky --attempt 1")).contains("try 1");
     assertThat(done("audit why task flaky"))
         .contains(
@@ -150,24 +152,27 @@ final class TaskOptionsEndToEnd {
     assertThat(tasks).map(this::ended).allMatch(Task::hasSucceeded);
   }
 
-  private static TaskSubmission exclusive(String id, String text) {
-    return script(id, text).withCpus(2).where("disk", "ssd");
+  private Optional<TaskId> running(List<TaskSubmission> tasks) {
+    return tasks.stream()
+        .map(TaskSubmission::id)
+        .filter(id -> client().task(id).orElseThrow().state().equals("running"))
+        .findFirst();
   }
 
   @Test
   void waitingTasks_keepTheirOptionsAcrossARestart() {
     // These ids have one hash code, so one sclerotium queues all of them.
     List<String> ids = List.of("AaAaAa", "AaAaBB", "AaBBAa", "AaBBBB", "BBAaAa");
-    TaskSubmission blocker = exclusive(ids.getLast(), "[ $MYCELIUM_ATTEMPT != 1 ] || sleep 600");
-    client().submit(blocker);
-    await()
-        .atMost(LIMIT)
-        .until(() -> client().task(blocker.id()).orElseThrow().state().equals("running"));
     List<TaskSubmission> queued =
-        IntStream.range(0, 4)
-            .mapToObj(i -> exclusive(ids.get(i), "date +%s%N").withPriority(i))
+        IntStream.range(0, ids.size())
+            .mapToObj(
+                i ->
+                    script(ids.get(i), "sleep 600")
+                        .withPriority(i)
+                        .withCpus(2)
+                        .where("disk", "ssd"))
             .toList();
-    submit(queued);
+    queued.forEach(client()::submit);
     Instant at = InstantSource.system().instant().plusSeconds(30);
     TaskSubmission timed = script("timed", "date +%s").at(at);
     TaskSubmission dependant = script("dependant", "echo ran").after(timed.id());
@@ -176,8 +181,16 @@ final class TaskOptionsEndToEnd {
     fleet.killAll();
     fleet.up();
 
-    assertThat(queued.reversed().stream().map(this::result).toList()).isSorted();
     assertThat(Long.parseLong(result(timed))).isGreaterThanOrEqualTo(at.getEpochSecond());
     assertThat(result(dependant)).isEqualTo("ran");
+    List<Integer> priorities = new ArrayList<>();
+    while (priorities.size() < ids.size()) {
+      TaskId next =
+          await().atMost(LIMIT).until(() -> running(queued), Optional::isPresent).orElseThrow();
+      priorities.add(ids.indexOf(next.value()));
+      client().cancel(next);
+    }
+    // The first has started while the shards were still moving.
+    assertThat(priorities.subList(1, ids.size()).reversed()).isSorted();
   }
 }

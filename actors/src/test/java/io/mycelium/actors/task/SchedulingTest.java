@@ -38,6 +38,7 @@ class SchedulingTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
 
   private final RecordingEntities entities = new RecordingEntities();
+  private final FakeFleet fleet = new FakeFleet(Tasks.fleetOf(1));
   private final AtomicLong seconds = new AtomicLong();
   private final EventSourcedBehaviorTestKit<TaskCommand, Envelope, Audited<TaskState>> task =
       AuditedKit.run(
@@ -46,7 +47,7 @@ class SchedulingTest {
               TASK,
               new TaskPorts(
                   entities,
-                  new FakeFleet(Tasks.fleetOf(1)),
+                  fleet,
                   Tasks.queue(10),
                   () -> Instant.ofEpochSecond(seconds.get()),
                   () -> TimeUnit.SECONDS.toNanos(seconds.get()),
@@ -119,7 +120,7 @@ class SchedulingTest {
         List.of(),
         List.of(),
         0,
-        null,
+        new byte[0],
         "",
         List.of(BOOK),
         List.of(),
@@ -200,6 +201,16 @@ class SchedulingTest {
     retry();
     question("a").complete(ended("a", Phase.SUCCEEDED, "", null));
     assertThat(after(0).detail()).contains("[inputs-unavailable]", "a is archived");
+  }
+
+  @Test
+  void recoveredTask_letsOthersJoinTheQueue_beforeItTakesRoom() {
+    fleet.set(Tasks.fleetOf(0));
+    submit(Tasks.with("priority=-1"));
+    task.restart();
+    fleet.set(Tasks.fleetOf(1));
+    assertThat(after(0).phase()).isEqualTo(Phase.SUBMITTED);
+    assertThat(after(2).phase()).isEqualTo(Phase.PLACED);
   }
 
   @Test
