@@ -79,7 +79,8 @@ record JobQueries(EntityClient asking, JournalReader journal) {
                 .filter(query::finds)
                 .filter(
                     name ->
-                        query.cursor().isEmpty() || Integer.signum(name.compareTo(query.cursor())) == direction)
+                        query.cursor().isEmpty()
+                            || Integer.signum(name.compareTo(query.cursor())) == direction)
                 .map(JobName::new)
                 .gather(
                     Gatherers.mapConcurrent(
