@@ -240,7 +240,8 @@ final class JobsEndToEnd {
     done("job output brief --output-dir WORK/copies");
     assertThat(work.resolve("copies/main.sh/copy"))
         .hasSameTextualContentAs(work.resolve("nap/main.sh"));
-    done("job cancel held");
+    Files.writeString(work.resolve("copies/component.yaml/copy"), "edited");
+assertThat(refused("job output brief --output-dir WORK/copies")).contains("--overwrite", "outputs of 1 items, but not of the 1 above"); done("job cancel held");
     done("audit verify");
   }
 

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 public record JobName(String value) {
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
   private static final Pattern VALID = Pattern.compile(NAME);
-  private static final Pattern TASK = Pattern.compile("job\\.(" + NAME + ")\\.[0-9]{1,7}");
+  private static final Pattern TASK = Pattern.compile("job\\.(" + NAME + ")\\.[1-9][0-9]{0,6}");
 
   /** Refuses a malformed name. */
   public JobName {
@@ -26,7 +26,10 @@ public record JobName(String value) {
     return id.matches() ? Optional.of(new JobName(id.group(1))) : Optional.empty();
   }
 
-  /** The task of an item. */
+  /** The item of a task for which {@link #ofTask} names a job. */
+public static int itemOf(TaskId task) { return Integer.parseInt(task.value().substring(task.value().lastIndexOf('.') + 1)) - 1; }
+
+/** The task of an item. */
   public TaskId task(int item) {
     return new TaskId("job." + value + "." + (item + 1));
   }

@@ -1,5 +1,6 @@
 package io.mycelium.actors.schedule;
 
+import java.time.Duration;
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
@@ -114,7 +115,17 @@ public final class CronTimes {
     }
   }
 
-  private LocalDateTime match(LocalDateTime after) {
+  /** The last due time up to {@code end}, found by bisection from an earlier one. */
+Instant last(Instant first, Instant end) {
+Instant last = first; Instant bound = end;
+while (!after(last).isAfter(end)) {
+Instant middle = last.plus(Duration.between(last, bound).dividedBy(2));
+Instant next = after(middle);
+if (next.isAfter(end)) { bound = middle; } else { last = next; }
+}
+return last; }
+
+private LocalDateTime match(LocalDateTime after) {
     return times
         .nextExecution(after.atZone(ZoneOffset.UTC))
         .orElseThrow(

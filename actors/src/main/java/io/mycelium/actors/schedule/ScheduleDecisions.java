@@ -1,5 +1,6 @@
 package io.mycelium.actors.schedule;
 
+import java.util.Objects;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
 import java.time.Duration;
@@ -84,22 +85,19 @@ final class ScheduleDecisions {
     if (due.isAfter(missedUpTo)) {
       return List.of(runOrSkip(state, name.run(due), due));
     }
-    if (state.rule().missed() == ScheduleRule.Missed.SKIP) {
-      return List.of(missed(name.run(due), missedUpTo));
-    }
-    ScheduleEvent first = runOrSkip(state, name.run(due), due);
-    Instant second = state.rule().times().after(due);
-    return second.isAfter(missedUpTo)
-        ? List.of(first)
-        : List.of(first, missed(name.run(second), missedUpTo));
-  }
+// The last time stands for all: after a clock that was behind, only that one may be new.
+Instant last = state.rule().times().last(due, missedUpTo);
+if (state.rule().missed() == ScheduleRule.Missed.SKIP || !last.isAfter(Objects.requireNonNull(state.set()).through())) { return List.of(missed(name.run(due), last)); }
+ScheduleEvent caughtUp = runOrSkip(state, name.run(last), last);
+return last.equals(due) ? List.of(caughtUp) : List.of(missed(name.run(due), last.minusSeconds(1)), caughtUp);
+}
 
   private static ScheduleEvent missed(String run, Instant upTo) {
     return new ScheduleEvent.RunsSkipped(
         run,
         upTo,
         "missed in an outage or a step of the clock, like any other up to "
-            + upTo.truncatedTo(ChronoUnit.SECONDS));
+            + upTo);
   }
 
   private static ScheduleEvent runOrSkip(ScheduleState state, String run, Instant due) {

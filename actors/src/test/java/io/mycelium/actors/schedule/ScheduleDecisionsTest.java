@@ -82,7 +82,7 @@ final class ScheduleDecisionsTest {
     add(Overlap.SKIP, missed);
     at(DONE, 59, 61, 330, 360);
 
-    assertThat(due).isEqualTo(missed == Missed.ONCE ? runs(1, 2, 6) : runs(1, 6));
+    assertThat(due).isEqualTo(missed == Missed.ONCE ? runs(1, 5, 6) : runs(1, 6));
   }
 
   @Test
@@ -102,7 +102,13 @@ final class ScheduleDecisionsTest {
     assertThat(due).isEqualTo(runs(1, 2, 3));
   }
 
-  @Test
+  @Test void clock_thatWasBehind_inventsNoRun_andLosesNoCatchUp() {
+add(Overlap.SKIP, Missed.ONCE);
+at(DONE, -6_030, 30, 60, -6_030, 150);
+
+assertThat(due).isEqualTo(runs(1, 2)); }
+
+@Test
   void pause_isNotCaughtUp_andARepeatedTriggerAddsOneRun() {
     add(Overlap.SKIP, Missed.ONCE);
     apply(ScheduleDecisions.pause(state, true, minute(1)));

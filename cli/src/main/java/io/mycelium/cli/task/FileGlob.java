@@ -67,14 +67,14 @@ record FileGlob(Path base, List<String> names) {
           .map(base::relativize)
           .filter(matcher::matches)
           .map(Path::toString)
-          .filter(name -> isHidden(pattern) || !isHidden(name))
+          .filter(name -> hiddenParts(name) <= hiddenParts(pattern))
           .limit(JobsApi.MAX_FILES + 1L)
           .sorted()
           .toList();
     }
   }
 
-  private static boolean isHidden(String path) {
-    return path.startsWith(".") || path.contains("/.");
+  private static long hiddenParts(String path) {
+    return Stream.of(path.split("/")).filter(part -> part.startsWith(".")).count();
   }
 }

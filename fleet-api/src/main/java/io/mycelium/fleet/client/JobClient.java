@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 /** Submits and follows jobs. Calls block, and fail as those of {@link FleetClient} do. */
 public final class JobClient {
   private static final Duration POLL_EVERY = Duration.ofMillis(200);
-  private static final int PAGE_BYTES = JobsApi.MAX_BYTES / 2;
+  private static final Duration POLL_FAILING_EVERY = Duration.ofSeconds(2);
+private static final int PAGE_BYTES = JobsApi.MAX_BYTES / 2;
 
   private final ApiClient api;
 
@@ -77,8 +78,10 @@ public final class JobClient {
   public JobFacts await(String job, Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
     while (true) {
-      try {
+      Duration pause = POLL_EVERY; try {
         JobFacts now = status(job);
+// The node reads pages of items to name the failures.
+pause = now.failed() == 0 ? POLL_EVERY : POLL_FAILING_EVERY;
         if (now.hasEnded() || System.nanoTime() - end >= 0) {
           return now;
         }
@@ -87,7 +90,7 @@ public final class JobClient {
           throw e;
         }
       }
-      Polling.pause(POLL_EVERY);
+      Polling.pause(pause);
     }
   }
 

@@ -71,7 +71,7 @@ final class FileWiring implements AutoCloseable {
     this.uploads = new FileUploads(folder);
     this.files = new FleetFiles(peers, new FileFetcher(peers, downloads, sources));
     JournalReader journal = SystemStore.of(context.system()).reader();
-    PlannedFiles planned = new PlannedFiles(context.entities(), journal);
+    PlannedFiles planned = new PlannedFiles(journal, limits.retention(), InstantSource.system());
     this.keeper =
         new FileKeeper(
             files, uploads, limits, () -> new OpenTaskFiles(journal).get().flatMap(planned::and));

@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Admits the requests for jobs, and sends them to the entities. */
 record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implements JobControl {
-  private static final int MAX_OPEN_JOBS = 1_000;
+  
 
   @Override
   public Resource store(List<JobItem> items, Submitter by) {
@@ -47,12 +47,7 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implem
     if (same.isPresent()) {
       return jobs.shown(name, same.get());
     }
-    if (jobs.names().open().size() >= MAX_OPEN_JOBS) {
-      throw new ApiException(
-          ApiError.OVERLOADED,
-          "the fleet has %d open jobs, which is the limit; wait for one, or cancel one"
-              .formatted(MAX_OPEN_JOBS));
-    }
+jobs.requireRoom();
     JobPlan plan = admission.admit(name.task(0), asked, by, _ -> true);
     return order(name, replyTo -> new JobCommand.Submit(plan, by, replyTo));
   }

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -73,7 +74,8 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate) {
           "the request has both 'items' and 'pages'; give one of them");
     }
     requireAtMost(JobsApi.MAX_PAGES, job.pages().size(), "pages of items");
-    int parallel = JobsApi.checkedParallel(job.parallel());
+    if (Set.copyOf(job.pages()).size() < job.pages().size()) { throw new IllegalArgumentException("'pages' repeats a digest; give each page once"); }
+int parallel = JobsApi.checkedParallel(job.parallel());
     NetworkTask template = TaskBodies.of(task.submission(job.name()));
     requireVersion();
     List<Digest> digests =

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 record JobQueries(EntityClient asking, JournalReader journal) {
   private static final int ASKED_AT_ONCE = 8;
   private static final int LISTED_ITEMS = 500;
+private static final int MAX_OPEN_JOBS = 1_000;
+
+/** The most jobs that the filters of one page reject before it ends with a cursor. */
+private static final int MAX_PASSED = 200;
 
   EntityNames names() {
     return new EntityNames(journal, JobActor.KEY);
@@ -37,7 +41,16 @@ record JobQueries(EntityClient asking, JournalReader journal) {
     return names().has(name.value()) ? ask(name) : Optional.empty();
   }
 
-  JobState require(JobName name) {
+  /** Refuses a further job while too many are open. */
+void requireRoom() {    if (names().open().size() >= MAX_OPEN_JOBS) {
+      throw new ApiException(
+          ApiError.OVERLOADED,
+          "the fleet has %d open jobs, which is the limit; wait for one, or cancel one"
+              .formatted(MAX_OPEN_JOBS));
+    }
+}
+
+JobState require(JobName name) {
     return find(name)
         .orElseThrow(
             () ->
@@ -73,7 +86,7 @@ record JobQueries(EntityClient asking, JournalReader journal) {
             false,
             query.limit(),
             "");
-    List<Resource> found =
+    long most = query.limit() == 0 ? Long.MAX_VALUE : (long) query.limit() + MAX_PASSED; List<String> candidates =
         (query.newestFirst() ? names.reversed() : names)
             .stream()
                 .filter(query::finds)
@@ -81,7 +94,7 @@ record JobQueries(EntityClient asking, JournalReader journal) {
                     name ->
                         query.cursor().isEmpty()
                             || Integer.signum(name.compareTo(query.cursor())) == direction)
-                .map(JobName::new)
+                .limit(most).toList(); List<Resource> found = candidates.stream().map(JobName::new)
                 .gather(
                     Gatherers.mapConcurrent(
                         ASKED_AT_ONCE,
@@ -89,7 +102,7 @@ record JobQueries(EntityClient asking, JournalReader journal) {
                 .flatMap(job -> ListFilter.page(ResourceKind.JOBS, job, filters).items().stream())
                 .limit(query.limit() == 0 ? Long.MAX_VALUE : query.limit() + 1L)
                 .toList();
-    return ListFilter.page(ResourceKind.JOBS, found, filters);
+    ListPage page = ListFilter.page(ResourceKind.JOBS, found, filters); return page.next().isEmpty() && candidates.size() == most ? new ListPage(page.items(), candidates.getLast()) : page;
   }
 
   ListPage items(JobName name, String state, long from) {

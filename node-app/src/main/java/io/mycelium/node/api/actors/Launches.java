@@ -71,7 +71,8 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
   private Launch start(ScheduleState schedule, String run) {
     Submitter by = new Submitter(schedule.owner().name(), schedule.owner().role(), run);
     TaskId first = firstTask(schedule.rule().plan(), run);
-    JobPlan plan = admission.admit(first, schedule.rule().plan(), by, _ -> true);
+    // The nodes keep a schedule's files, and one that is lost fails only its own task.
+JobPlan plan = admission.allowed(first, schedule.rule().plan(), by);
     if (plan.pages().isEmpty()) {
       return launch(
           ask(
@@ -79,7 +80,7 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
               replyTo -> new TaskCommand.Submit(plan.template(), by.cause("schedule"), replyTo)),
           plan.template());
     }
-    var _ =
+    jobs.requireRoom(); var _ =
         asking.<JobCommand, JobReply>untilAnswered(
             JobActor.KEY, run, replyTo -> new JobCommand.Submit(plan, by, replyTo));
     return Launch.OPEN;

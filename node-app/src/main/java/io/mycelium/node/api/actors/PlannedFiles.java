@@ -1,50 +1,97 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.event.Entities;
-import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.instance.AttemptFiles;
+import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.job.JobEvent;
-import io.mycelium.actors.job.JobPlan;
-import io.mycelium.distribution.Digest;
 import io.mycelium.fleet.api.UnavailableException;
-import io.mycelium.persistence.JournalReader;
-import java.time.InstantSource;
+import io.mycelium.actors.job.JobName;
 import java.util.HashSet;
-import java.util.Optional;
-import java.util.Set;
+import java.util.stream.IntStream;
+import io.mycelium.actors.task.TaskState;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.task.TaskActor;
+import java.util.Optional;
+import java.time.InstantSource;
+import java.time.Duration;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.actors.event.Envelope;
+import java.util.Set;
+import io.mycelium.actors.schedule.ScheduleActor;
+import java.util.List;
+import java.util.HashMap;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.distribution.Digest;
+import io.mycelium.actors.schedule.ScheduleEvent;
+import io.mycelium.actors.instance.TaskFile;
+import java.util.Map;
+import io.mycelium.api.TaskId;
+import io.mycelium.actors.job.JobPlan;
+/** Reads from the journal which files the open jobs and the schedules need. */
+public final class PlannedFiles {
+  private final JournalReader journal;
+  private final Duration retention;
+  private final InstantSource clock;
 
-/**
- * The input files of open jobs and of schedules, which must not expire before their tasks exist.
- */
-public record PlannedFiles(Entities entities, JournalReader journal) {
-  /** These digests and those of the planned files; empty while the latter are not known. Blocks. */
-  public Optional<Set<Digest>> and(Set<Digest> others) {
+  /** Each schedule as far as it was read, since one may have a million events. */
+  private final Map<String, Read> schedules = new HashMap<>();
+
+  private record Read(long sequenceNr, ScheduleState state) {}
+
+  /** The reader of a node whose files expire after {@code retention}. */
+  public PlannedFiles(JournalReader journal, Duration retention, InstantSource clock) {
+    this.journal = journal;
+    this.retention = retention;
+    this.clock = clock;
+  }
+
+  /** These digests and the needed ones; empty while the journal can't be reached. Blocks. */
+  public synchronized Optional<Set<Digest>> and(Set<Digest> others) {
     Set<Digest> digests = new HashSet<>(others);
-    ItemReader items = new ItemReader(journal);
+    Consumer<List<TaskFile>> add = files -> files.forEach(file -> digests.add(file.digest()));
+    EntityNames jobs = new EntityNames(journal, JobActor.KEY);
     try {
       // Schedules come first, because one may hand its files to a job and be removed meanwhile.
-      Consumer<JobPlan> add =
-          plan ->
-              items.files(
-                  plan, _ -> true, files -> files.forEach(file -> digests.add(file.digest())));
-      schedules().forEach(add);
-      jobs().forEach(add);
+      Set<JobPlan> plans = new HashSet<>(scheduled());
+      for (String name : jobs.open()) {
+        jobs.first(name).map(first -> (JobEvent.Submitted) JobActor.EVENTS.decode(first.payload())).ifPresent(job -> {
+          plans.add(job.plan());
+          outputs(new JobName(name), job, add);
+        });
+      }
+      plans.forEach(plan -> new ItemReader(journal).files(plan, _ -> true, add));
       return Optional.of(digests);
-    } catch (UnavailableException e) {
+    } catch (UnavailableException | JournalUnavailableException e) {
       return Optional.empty();
     }
   }
 
-  private Stream<JobPlan> schedules() {
-    return new ScheduleQueries(new EntityClient(entities, journal), journal, InstantSource.system())
-        .plans();
+  private List<JobPlan> scheduled() {
+    List<String> names = new EntityNames(journal, ScheduleActor.KEY).open();
+    schedules.keySet().retainAll(names);
+    Read none = new Read(0, ScheduleState.EMPTY);
+    for (String name : names) {
+      journal.forEach(ScheduleActor.KEY.name() + "|" + name, schedules.getOrDefault(name, none).sequenceNr() + 1, row -> {
+        ScheduleEvent event = ScheduleActor.EVENTS.decode(row.envelope().payload());
+        schedules.put(name, new Read(row.sequenceNr(), schedules.getOrDefault(name, none).state().after(event)));
+      });
+    }
+    return schedules.values().stream().map(Read::state).filter(state -> state.set() != null).map(state -> state.rule().plan()).toList();
   }
 
-  private Stream<JobPlan> jobs() {
-    EntityNames jobs = new EntityNames(journal, JobActor.KEY);
-    return jobs.open().stream()
-        .flatMap(name -> jobs.first(name).stream())
-        .map(first -> ((JobEvent.Submitted) JobActor.EVENTS.decode(first.payload())).plan());
+  /** Reading every task is slow, and no output of a young job is about to expire. */
+  private void outputs(JobName name, JobEvent.Submitted job, Consumer<List<TaskFile>> add) {
+    if (job.time().plus(retention.dividedBy(2)).isBefore(clock.instant())) {
+      IntStream.range(0, job.plan().items()).mapToObj(name::task).map(this::outputsOf).forEach(add);
+    }
+  }
+
+  private List<TaskFile> outputsOf(TaskId task) {
+    
+    for (Envelope event : journal.envelopes(TaskActor.KEY.name() + "|" + task, 1, Long.MAX_VALUE, JournalReader.MAX_LIMIT)) {
+      if (TaskActor.EVENTS.decode(event.payload()) instanceof TaskEvent.Succeeded end && end.files() instanceof AttemptFiles files) { return files.outputs(); }
+    }
+    return List.of();
   }
 }

@@ -34,12 +34,6 @@ record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource
         .toList();
   }
 
-  Stream<JobPlan> plans() {
-    return names().open().stream()
-        .flatMap(name -> ask(new ScheduleName(name)).stream())
-        .map(schedule -> schedule.state().rule().plan());
-  }
-
   Optional<ScheduleReply.Description> find(ScheduleName name) {
     return names().has(name.value()) ? ask(name) : Optional.empty();
   }
@@ -65,7 +59,7 @@ record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource
             .limit(state.paused() ? 0 : NEXT_TIMES)
             .map(DateTimeFormatter.ISO_OFFSET_DATE_TIME::format)
             .toList();
-    List<ScheduleRunFacts> runs = runs(state);
+    List<ScheduleRunFacts> runs = runs(state, described.delay().isEmpty());
     ScheduleRunFacts last = runs.isEmpty() ? new ScheduleRunFacts("", "", "") : runs.getLast();
     return Resource.of(
         name.value(),
@@ -87,7 +81,7 @@ record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource
             runs));
   }
 
-  private static List<ScheduleRunFacts> runs(ScheduleState state) {
+  private static List<ScheduleRunFacts> runs(ScheduleState state, boolean submitted) {
     return Stream.concat(
             state.runs().past().stream()
                 .map(run -> new ScheduleRunFacts(run.run(), run.outcome(), run.reason())),
@@ -95,7 +89,7 @@ record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource
                 .map(
                     run ->
                         new ScheduleRunFacts(
-                            run, state.active().contains(run) ? "running" : "queued", "")))
+                            run, submitted && state.active().contains(run) ? "running" : "queued", "")))
         .toList();
   }
 
