@@ -3,6 +3,7 @@ package io.mycelium.actors.queue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -25,9 +26,9 @@ public final class CpuLedger implements Extension {
 
   private final Map<Object, Claim> claims = new HashMap<>();
   private final FairLine<Object> line = new FairLine<>();
+  private final Reservations<Object> reserved = new Reservations<>();
   private Runnable changed = () -> {};
   private int offered;
-  private long reserved;
 
   private CpuLedger() {}
 
@@ -52,15 +53,17 @@ public final class CpuLedger implements Extension {
   public synchronized void claim(Object holder, int milliCpus, int priority, Runnable granted) {
     claims.put(holder, new Claim(milliCpus, granted));
     line.add(holder, priority, 0);
+    reserved.waits(holder);
     grant();
     changed.run();
   }
 
   /** Ends the holder's claim, if it has one. */
   public synchronized void release(Object holder) {
-    Claim claim = claims.remove(holder);
-    if (claim != null) {
-      reserved -= line.remove(holder) ? 0 : claim.milliCpus();
+    if (claims.remove(holder) != null) {
+      line.remove(holder);
+      reserved.stopsWaiting(holder);
+      reserved.release(holder);
       grant();
       changed.run();
     }
@@ -68,13 +71,16 @@ public final class CpuLedger implements Extension {
 
   private void grant() {
     // A claim that was placed by the larger offer of an earlier start runs alone.
+    ToLongFunction<Object> weight =
+        each -> Math.min(Math.max(1, offered), claimOf(each).milliCpus());
     for (Object holder :
         line.next(
             line.size(),
-            offered - reserved,
-            each -> Math.min(Math.max(1, offered), claimOf(each).milliCpus()))) {
+            offered - reserved.total(),
+            weight,
+            each -> reserved.before(each) + weight.applyAsLong(each) > offered)) {
       line.take(holder);
-      reserved += claimOf(holder).milliCpus();
+      reserved.hold(holder, claimOf(holder).milliCpus());
       claimOf(holder).granted().run();
     }
   }

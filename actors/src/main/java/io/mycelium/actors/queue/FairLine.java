@@ -1,13 +1,15 @@
 package io.mycelium.actors.queue;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FairLine<T> {
   static final int MAX_PASSES = 4;
+
+  /** Bounds the search for an item that fits. */
+  private static final int MAX_SKIPPED = 64;
 
   private record Place<T>(T item, int priority, long sinceMs, long arrival) {}
 
@@ -30,6 +35,9 @@ public final class FairLine<T> {
   private long arrivals;
   private int passes;
 
+  /** Whether the oldest item was last skipped, so that its turn goes to the next oldest. */
+  private boolean oldestSkipped;
+
   /** Adds an item; one that is in the line keeps its place. Arrival orders equal times. */
   public void add(T item, int priority, long sinceMs) {
     Place<T> place = new Place<>(item, priority, sinceMs, arrivals++);
@@ -42,7 +50,10 @@ public final class FairLine<T> {
   /** Removes an item that has had its turn, if it is in the line. */
   public void take(T item) {
     if (places.containsKey(item)) {
-      passes = byAge.first().item().equals(item) ? 0 : passes + 1;
+      passes =
+          byAge.first().item().equals(item) || (oldestSkipped && passes >= MAX_PASSES)
+              ? 0
+              : passes + 1;
       remove(item);
     }
   }
@@ -60,26 +71,38 @@ public final class FairLine<T> {
 
   /** The items of the next turns: at most {@code count}, as far as their weights fit the room. */
   public List<T> next(int count, long room, ToLongFunction<T> weight) {
+    return next(count, room, weight, _ -> false);
+  }
+
+  /** The same, but skips the items that do not fit and are {@code skippable}. */
+  public List<T> next(int count, long room, ToLongFunction<T> weight, Predicate<T> skippable) {
     if (count <= 0 || places.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
-    Set<T> turns = new LinkedHashSet<>();
+    List<T> turns = new ArrayList<>();
+    Set<T> seen = new HashSet<>();
+    oldestSkipped = false;
     Place<T> oldest = byAge.first();
     Place<T> highest = byPriority.first();
     int passed = passes;
     long left = room;
     while (oldest != null && highest != null && turns.size() < count) {
       T item = (passed < MAX_PASSES ? highest : oldest).item();
-      left -= weight.applyAsLong(item);
-      if (left < 0) {
+      long needed = weight.applyAsLong(item);
+      if (needed <= left) {
+        left -= needed;
+        turns.add(item);
+        passed = item.equals(oldest.item()) ? 0 : passed + 1;
+      } else if (left > 0 && seen.size() - turns.size() < MAX_SKIPPED && skippable.test(item)) {
+        oldestSkipped |= item.equals(byAge.first().item());
+      } else {
         break;
       }
-      turns.add(item);
-      passed = item.equals(oldest.item()) ? 0 : passed + 1;
-      oldest = skip(turns, oldest, byAge);
-      highest = skip(turns, highest, byPriority);
+      seen.add(item);
+      oldest = skip(seen, oldest, byAge);
+      highest = skip(seen, highest, byPriority);
     }
-    return List.copyOf(turns);
+    return turns;
   }
 
   private @Nullable Place<T> skip(Set<T> taken, Place<T> from, NavigableSet<Place<T>> order) {

@@ -72,7 +72,7 @@ final class AttemptProgress {
     }
     return lost.overdue(settings.prepareLimit(), nowNanos)
         .map(why -> TaskDecisions.lostAndPlaced(running, attempt, why, view))
-        .orElseGet(() -> queued ? TaskMoves.toFreeCpus(running, view) : List.of());
+        .orElse(List.of());
   }
 
   void granted(LeaseReply.Granted granted) {

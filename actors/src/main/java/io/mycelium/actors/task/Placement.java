@@ -220,7 +220,7 @@ public sealed interface Placement {
   }
 
   /** The processors that the attempt would wait for, because other sclerotia have placed tasks. */
-  static long missingCpus(NodeId node, Scheduling options, FleetView view) {
+  private static long missingCpus(NodeId node, Scheduling options, FleetView view) {
     return options.milliCpus() == 0
         ? 0
         : view.capabilities()

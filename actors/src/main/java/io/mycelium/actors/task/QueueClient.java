@@ -31,7 +31,6 @@ final class QueueClient {
 
   /** The fleet with the load on its nodes. */
   FleetView view() {
-
     FleetView.Load load =
         (node, component, milliCpus) -> queue.usage(task, demand(node, component, milliCpus));
     Map<NodeId, Long> bytes = held;
@@ -66,7 +65,10 @@ final class QueueClient {
   Submission admitted(TaskState state, Submission submission) {
     if (submission instanceof Submission.New(var events)
         && TaskDecisions.fold(state, events) instanceof TaskState.Waiting waiting) {
-      return queue.refusal(inputBytes(waiting)).map(this::refused).orElse(submission);
+      return queue
+          .refusal(inputBytes(waiting), waiting.isDeferred())
+          .map(this::refused)
+          .orElse(submission);
     }
     return submission;
   }

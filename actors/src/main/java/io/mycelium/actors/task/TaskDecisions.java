@@ -354,11 +354,13 @@ final class TaskDecisions {
   /** The running attempt has used up its time. */
   static List<TaskEvent> outOfTime(TaskState state) {
     return state instanceof TaskState.Running running && !running.cancelling()
-        ? failed(
+        ? CutOffDecisions.andHeld(
             running,
-            "ran longer than its time limit of %s"
-                .formatted(running.order().body().work().timeLimit()),
-            null)
+            failed(
+                running,
+                "ran longer than its time limit of %s"
+                    .formatted(running.order().body().work().timeLimit()),
+                null))
         : List.of();
   }
 
@@ -369,14 +371,13 @@ final class TaskDecisions {
     return waiting
         .failure()
         .map(TaskEvent.AttemptFailed::backoff)
+        .filter(backoff -> backoff.compareTo(hold) > 0)
         .orElse(lost == 0 || hold.isPositive() ? hold : backoff(lost));
   }
 
   /** How long to wait before the attempt after this one. */
   static Duration backoff(long attempt) {
-    long doublings = Math.clamp(attempt - 1, 0, 16);
-    Duration wait = MIN_BACKOFF.multipliedBy(1L << doublings);
-    return wait.compareTo(MAX_BACKOFF) < 0 ? wait : MAX_BACKOFF;
+    return new Backoff(MIN_BACKOFF, MAX_BACKOFF).after(attempt);
   }
 
   static TaskState fold(TaskState state, List<TaskEvent> events) {

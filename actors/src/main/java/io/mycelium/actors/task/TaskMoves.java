@@ -4,7 +4,7 @@ import io.mycelium.api.NodeId;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Takes a task off a node that is being drained, or whose processors it waits for. */
+/** Takes a task off a node that is being drained. */
 final class TaskMoves {
   private TaskMoves() {}
 
@@ -33,18 +33,5 @@ final class TaskMoves {
       return List.of();
     }
     return Stream.concat(Stream.of(moved), TaskDecisions.place(waiting, others).stream()).toList();
-  }
-
-  /** Moves an attempt that waits for processors, if another node has enough that are unclaimed. */
-  static List<TaskEvent> toFreeCpus(TaskState.Running running, FleetView view) {
-    TaskEvent moved =
-        new TaskEvent.AttemptLost(
-            running.attempt(), "moved to a node with free CPUs; the attempt does not count", true);
-    return !running.cancelling()
-            && running.after(moved) instanceof TaskState.Waiting waiting
-            && TaskDecisions.placement(waiting, view) instanceof Placement.Here next
-            && Placement.missingCpus(next.node(), running.order().options(), view) == 0
-        ? List.of(moved, TaskDecisions.placed(running.attempt() + 1, next))
-        : List.of();
   }
 }

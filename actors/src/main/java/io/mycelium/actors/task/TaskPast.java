@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
 final class TaskPast {
   private TaskReply.@Nullable Past past;
   private long waitingSinceMs;
+  private boolean ready;
 
   /** Takes the next event and the state after it. Each recovery starts with the first again. */
   void applied(Envelope event, TaskState after) {
-    if (after instanceof TaskState.Waiting) {
+    if (!ready || event.sequenceNr() == 1) {
       waitingSinceMs = event.time().wallMs();
     }
+    ready = after instanceof TaskState.Waiting waiting && waiting.order().awaited().isEmpty();
     if (event.sequenceNr() == 1) {
       past = new TaskReply.Past(event.time().wallMs(), null);
     } else if (past != null && after instanceof TaskState.Open) {
@@ -27,7 +29,7 @@ final class TaskPast {
     return past;
   }
 
-  /** The time of the last event that left the task waiting. */
+  /** When a waiting task began to wait, or its last predecessor succeeded. */
   long waitingSinceMs() {
     return waitingSinceMs;
   }

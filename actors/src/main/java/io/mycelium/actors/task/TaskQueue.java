@@ -2,6 +2,7 @@ package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.queue.FairLine;
+import io.mycelium.actors.queue.Reservations;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -56,8 +57,8 @@ public final class TaskQueue {
 
   private static final class Pool {
     final FairLine<TaskId> line = new FairLine<>();
+    final Reservations<TaskId> cpus = new Reservations<>();
     int tasks;
-    long milliCpus;
     int offeredMilliCpus;
   }
 
@@ -72,7 +73,12 @@ public final class TaskQueue {
   }
 
   /** Why one more task may not wait; empty if it may. */
-  synchronized Optional<String> refusal(int moreInputBytes) {
+  synchronized Optional<String> refusal(int moreInputBytes, boolean deferred) {
+    if (deferred) {
+      return limits
+          .exceededBy(2 * (waiting.size() + 1), 2 * (inputBytes + moreInputBytes))
+          .map(limit -> limit + ", and half of that for a task with the option at or after");
+    }
     return limits.exceededBy(waiting.size() + 1, inputBytes + moreInputBytes);
   }
 
@@ -97,6 +103,9 @@ public final class TaskQueue {
     for (Demand demand : waiter.full()) {
       pool(demand).offeredMilliCpus = demand.offeredMilliCpus();
       pool(demand).line.add(task, waiter.options().priority(), waiter.sinceMs());
+      if (demand.milliCpus() > 0) {
+        pool(demand).cpus.waits(task);
+      }
       changed(demand);
     }
   }
@@ -108,6 +117,9 @@ public final class TaskQueue {
       unplace(task);
       placed.put(task, demand);
       count(demand, 1);
+      if (demand.milliCpus() > 0) {
+        pool(demand).cpus.hold(task, demand.milliCpus());
+      }
       pool(demand).line.take(task);
       dequeue(task, List.of());
     }
@@ -132,7 +144,7 @@ public final class TaskQueue {
     boolean hasCpus =
         isInstance
             || (pool.line.size() == 0
-                && pool.milliCpus + demand.milliCpus() <= demand.offeredMilliCpus());
+                && pool.cpus.total() + demand.milliCpus() <= demand.offeredMilliCpus());
     boolean hasRoom = (hasCpus && pool.line.size() < room(pool)) || next(pool).contains(task);
     return new FleetView.Usage(tasks, isInstance && pool.tasks > 0, hasRoom);
   }
@@ -152,8 +164,10 @@ public final class TaskQueue {
   private List<TaskId> next(Pool pool) {
     return pool.line.next(
         room(pool),
-        pool.offeredMilliCpus - pool.milliCpus,
-        task -> waiter(task).options().milliCpus());
+        pool.offeredMilliCpus - pool.cpus.total(),
+        task -> waiter(task).options().milliCpus(),
+        task ->
+            pool.cpus.before(task) + waiter(task).options().milliCpus() > pool.offeredMilliCpus);
   }
 
   /** Wakes the tasks whose turn it is, and forgets a pool that is not used. */
@@ -173,14 +187,13 @@ public final class TaskQueue {
     Demand demand = placed.remove(task);
     if (demand != null) {
       count(demand, -1);
+      pool(demand).cpus.release(task);
       changed(demand);
     }
   }
 
   private void count(Demand demand, int change) {
-    Pool pool = pool(demand);
-    pool.tasks += change;
-    pool.milliCpus += (long) change * demand.milliCpus();
+    pool(demand).tasks += change;
     onNode.merge(demand.pool().node(), change, Integer::sum);
     onNode.remove(demand.pool().node(), 0);
   }
@@ -196,6 +209,7 @@ public final class TaskQueue {
     for (Demand demand : waiter.full()) {
       if (!kept.contains(demand)) {
         pool(demand).line.remove(task);
+        pool(demand).cpus.stopsWaiting(task);
         changed(demand);
       }
     }

@@ -101,8 +101,8 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
    *
    * @param counted how many count towards the limit
    * @param unstarted how many in a row were lost before they ran, and do not count
-   * @param on the nodes of the counted attempts, and those that were drained or stopped before an
-   *     attempt ran there; they are reused only as a last resort
+   * @param on the nodes of the counted and the failed attempts, and those that were drained or
+   *     stopped before an attempt ran there; they are reused only as a last resort
    * @param suspicion why the task is suspected of crashing its node; empty if it is not
    * @param stopped the node of the last lost attempt, if that ran and was ended on purpose; the
    *     node's card may still be in the view
@@ -144,8 +144,10 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
       return new Losses(counted, unstarted, on, evidence, stopped, held);
     }
 
-    private Losses afterFailure() {
-      return new Losses(counted, 0, on, suspicion, null, false);
+    private Losses afterFailure(NodeId node) {
+      Set<NodeId> more = new HashSet<>(on);
+      more.add(node);
+      return new Losses(counted, 0, more, suspicion, null, false);
     }
 
     private Losses holding() {
@@ -296,7 +298,7 @@ public sealed interface TaskState extends Folding<TaskEvent, TaskState> {
             when number == attempt ->
             new Waiting(order, attempt, losses.and(this, orderly));
         case TaskEvent.AttemptFailed failed when failed.attempt() == attempt ->
-            new Waiting(order.failing(failed), attempt, losses.afterFailure());
+            new Waiting(order.failing(failed), attempt, losses.afterFailure(node));
         case TaskEvent.Rebound(long number, var needed, var held) when number == attempt ->
             new Running(order, attempt, node, incarnation, needed, held, cancelling, losses);
         case TaskEvent.Preferred(long number, List<NodeId> nodes) when number == attempt ->

@@ -23,7 +23,12 @@ class CutOffDecisionsTest {
             Work.Requirements.NONE,
             new Work.OnCutOff.Continue(ttl),
             Duration.ofHours(2));
-    return TaskDecisions.submit(ABSENT, TASK, Tasks.search(work), CAUSE, FLEET);
+    return TaskDecisions.submit(
+        ABSENT,
+        TASK,
+        Tasks.search(work.with(Tasks.with("retries=1").work().options())),
+        CAUSE,
+        FLEET);
   }
 
   private static TaskState.Placed placed() {
@@ -66,5 +71,14 @@ class CutOffDecisionsTest {
   void orderlyStop_andALossBeforeTheStart_holdNothing() {
     assertThat(nodeEnded(running(), true)).isInstanceOf(TaskState.Placed.class);
     assertThat(CutOffDecisions.hold((TaskState.Waiting) nodeEnded(placed(), false))).isZero();
+  }
+
+  @Test
+  void retry_afterATimeLimit_waitsForTheContinuation_andPrefersAnotherNode() {
+    var waiting = (TaskState.Waiting) fold(running(), TaskDecisions.outOfTime(running()));
+
+    assertThat(TaskDecisions.pause(waiting)).isGreaterThan(Duration.ofMinutes(5));
+    assertThat(((Placement.Here) TaskDecisions.placement(waiting, FLEET)).node())
+        .isNotEqualTo(placed().node());
   }
 }

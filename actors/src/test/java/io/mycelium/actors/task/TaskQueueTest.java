@@ -143,20 +143,22 @@ class TaskQueueTest {
   }
 
   @Test
-  void cpus_areGivenInTurn_andHoldUpNoTaskWithoutThem() {
+  void largeTask_isPassedWhileEarlierOnesHoldItsCpus_andNotAfterThat() {
     view.capabilities().putOffer(node(1), new NodeOffer(List.of(), 2_000, 0));
     submit("first", Tasks.with("cpus=1.5"));
     submit("large", Tasks.with("cpus=2"));
     submit("small", Tasks.with("cpus=0.5"));
     submit("plain");
     assertThat(place("plain")).isInstanceOf(TaskState.Placed.class);
-    assertThat(place("small")).isInstanceOf(TaskState.Waiting.class);
+    assertThat(place("small")).isInstanceOf(TaskState.Placed.class);
 
     client("first").leave();
+    submit("late", Tasks.with("cpus=0.5"));
+    assertThat(place("late")).isInstanceOf(TaskState.Waiting.class);
+    client("small").leave();
     assertThat(place("large")).isInstanceOf(TaskState.Placed.class);
-    assertThat(woken).containsExactly("large");
     client("large").leave();
-    assertThat(woken).containsExactly("large", "small");
+    assertThat(woken).containsExactly("small", "large", "late");
   }
 
   @Test
@@ -184,18 +186,10 @@ class TaskQueueTest {
   }
 
   @Test
-  void attempt_thatWaitsForCpusOnItsNode_movesOnlyToUnclaimedOnes() {
-    view = Tasks.fleetOf(2);
-    view.capabilities().putOffer(node(1), new NodeOffer(List.of(), 1_000, 0));
-    view.capabilities().putOffer(node(2), new NodeOffer(List.of(), 1_000, 1_000));
-    submit("a", Tasks.with("cpus=1"));
-    var running =
-        (TaskState.Running)
-            place("a").after(new TaskEvent.Running(1, List.of(Tasks.lease(1, node(1), SEARCH))));
-    assertThat(TaskMoves.toFreeCpus(running, view)).isEmpty();
-
-    view.capabilities().putOffer(node(2), new NodeOffer(List.of(), 1_000, 0));
-    assertThat(TaskMoves.toFreeCpus(running, view))
-        .endsWith(new TaskEvent.Placed(2, node(2), 1, List.of()));
+  void deferredTasks_leaveHalfOfTheQueueToOthers() {
+    view = Tasks.fleetOf(0);
+    assertThat(submit("a", Tasks.with("after=x"))).isInstanceOf(Submission.New.class);
+    assertThat(((Submission.Refused) submit("b", Tasks.with("after=x"))).text()).contains("half");
+    assertThat(submit("plain")).isInstanceOf(Submission.New.class);
   }
 }

@@ -73,16 +73,15 @@ public final class TaskArchiver {
     List<Path> files = new ArrayList<>();
     long moved = 0;
     long before;
-    Set<String> tasks;
     do {
       before = moved;
-      tasks = endedBefore(time);
+      Set<String> tasks = endedBefore(time);
       if (!tasks.isEmpty()) {
         Path file = write(tasks, time);
         files.add(file);
         moved += replaceByStubs(file, tasks);
       }
-    } while (tasks.size() == MAX_TASKS && moved > before);
+    } while (moved > before);
     return new Moved(moved, files);
   }
 
@@ -97,10 +96,12 @@ public final class TaskArchiver {
 
   private Set<String> endedBefore(Instant time) {
     Set<String> ended = new LinkedHashSet<>();
+    AwaitedTasks awaited = new AwaitedTasks();
     TaskRows.scan(
         log.store(),
         read -> progress.accept(read + " events of tasks read"),
         event -> {
+          awaited.add(event);
           if (TaskRows.reopens(event)) {
             ended.remove(event.persistenceId());
           } else if (ended.size() < MAX_TASKS
@@ -109,6 +110,7 @@ public final class TaskArchiver {
             ended.add(event.persistenceId());
           }
         });
+    awaited.keepOutOf(ended);
     return ended;
   }
 

@@ -102,6 +102,17 @@ public final class TaskOptions {
       throw new IllegalArgumentException(
           "--at: " + String.valueOf(e.getMessage()).replace(Times.FORMS, TIMES), e);
     }
+    if (time.isBefore(now) && text.strip().matches("\\d{1,2}:.*")) {
+      throw new IllegalArgumentException(
+          "--at %s has passed today; for tomorrow, give --at %s"
+              .formatted(text, time.atZone(clock.getZone()).plusDays(1).toLocalDateTime()));
+    }
+    if (text.startsWith("+") && spec.commandLine().getParseResult().hasMatchedOption("--id")) {
+      spec.commandLine()
+          .getErr()
+          .printf("To repeat this submission with the same id, give --at %s%n", time)
+          .flush();
+    }
     if (time.isBefore(now)) {
       spec.commandLine().getErr().printf("--at %s has passed, and causes no wait.%n", time).flush();
     }

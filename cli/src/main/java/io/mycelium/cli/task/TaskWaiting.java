@@ -1,6 +1,8 @@
 package io.mycelium.cli.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.task.Scheduling;
+import io.mycelium.actors.task.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.cli.client.Names;
 import io.mycelium.cli.client.SecondsConverter;
@@ -15,6 +17,8 @@ import io.mycelium.fleet.client.Task;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -60,19 +64,32 @@ public final class TaskWaiting {
   /** Submits a task, and waits for it as {@link #await} does. */
   public JsonNode run(ApiClient client, TaskSubmission task, PrintWriter err) {
     FleetClient fleet = new FleetClient(client);
-    return follow(wait -> fleet.run(task, wait), fleet, task.id(), err);
+    // The timeout counts from the task's start time.
+    Instant at = Scheduling.parse(task.options()).at();
+    long delayMs =
+        at == null
+            ? 0
+            : Math.clamp(
+                at.toEpochMilli() - InstantSource.system().millis(),
+                0,
+                Work.MAX_TIME_LIMIT.toMillis());
+    return follow(wait -> fleet.run(task, wait), fleet, task.id(), limit.plusMillis(delayMs), err);
   }
 
   /** Shows the task's progress until it ends; refused when the time is over. */
   public JsonNode await(ApiClient client, TaskId task, PrintWriter err)
       throws InterruptedException {
     FleetClient fleet = new FleetClient(client);
-    return follow(wait -> fleet.await(task, wait), fleet, task, err);
+    return follow(wait -> fleet.await(task, wait), fleet, task, limit, err);
   }
 
   private JsonNode follow(
-      Function<Duration, Task> first, FleetClient fleet, TaskId id, PrintWriter err) {
-    long end = System.nanoTime() + limit.toNanos();
+      Function<Duration, Task> first,
+      FleetClient fleet,
+      TaskId id,
+      Duration atMost,
+      PrintWriter err) {
+    long end = System.nanoTime() + atMost.toNanos();
     String shown = "";
     Task task = first.apply(turn(end));
     while (!task.hasEnded()) {
@@ -85,7 +102,7 @@ public final class TaskWaiting {
       if (System.nanoTime() - end > 0) {
         throw new RefusedException(
             "task %s is %s after %d s: %s"
-                .formatted(id, task.state(), limit.toSeconds(), task.reason()));
+                .formatted(id, task.state(), atMost.toSeconds(), task.reason()));
       }
       task = fleet.await(id, turn(end));
     }

@@ -57,6 +57,7 @@ class TaskOptionsTest {
         "--where a=1,a=2|one value for each key",
         "--after=|task id",
         "--at soon|+2h",
+        "--at 00:30|for tomorrow, give --at 2027-01-02T00:30",
         "--at 2027-03-28T02:30|does not exist"
       })
   void wrongValue_isRefusedWithWhatIsAllowed(String line, String message) {

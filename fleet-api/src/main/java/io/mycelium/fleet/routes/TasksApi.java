@@ -262,7 +262,7 @@ public final class TasksApi {
       if (value.isObject()) {
         return value
             .propertyStream()
-            .map(field -> field.getKey() + "=" + field.getValue().asText())
+            .map(field -> field.getKey() + "=" + field.getValue().asText(""))
             .collect(Collectors.joining(","));
       }
       return value.isArray()

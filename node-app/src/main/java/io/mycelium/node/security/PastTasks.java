@@ -2,6 +2,7 @@ package io.mycelium.node.security;
 
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.Audit;
@@ -35,7 +36,7 @@ public record PastTasks(
   private static final int PAGE = 25;
 
   /** Enough to reach the first attempt that ran. */
-  private static final int EVENTS = 8;
+  private static final int EVENTS = 8 + Scheduling.MAX_AFTER;
 
   /** The page at a cursor, which is empty for the first. */
   public Audit.TaskPage page(String cursor) {

@@ -8,6 +8,7 @@ import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.task.ArchivedTask;
 import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.api.TaskId;
 import io.mycelium.persistence.StoredRow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -268,5 +269,14 @@ final class ArchiveTest {
     assertThatThrownBy(this::archiveAll).hasMessageContaining("event 1 of Task|open");
     assertThat(log.rows("a")).hasSize(3);
     assertThat(folder.resolve("archive")).doesNotExist();
+  }
+
+  @Test
+  void predecessor_staysUntilItsDependantHasItsOutputs() throws IOException {
+    log.append("next", SignedLog.submitted("next", new TaskId("a")));
+    assertThat(archive(afterA, _ -> {}).tasks()).isZero();
+
+    log.append("next", new TaskEvent.PredecessorSucceeded(new TaskId("a"), List.of()));
+    assertThat(archive(afterA, _ -> {}).tasks()).isOne();
   }
 }

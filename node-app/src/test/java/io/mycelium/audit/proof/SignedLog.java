@@ -8,6 +8,7 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.Work;
@@ -147,10 +148,11 @@ final class SignedLog {
     now = now.plusSeconds(1);
   }
 
-  private static TaskEvent submitted(String task) {
+  static TaskEvent submitted(String task, TaskId... after) {
     byte[] input = ("input of " + task).getBytes(UTF_8);
     Work work =
-        new Work("o", input, Work.Requirements.NONE, new Work.OnCutOff.Stop(), Duration.ofHours(1));
+        new Work("o", input, Work.Requirements.NONE, new Work.OnCutOff.Stop(), Duration.ofHours(1))
+            .with(new Scheduling(0, 0, null, List.of(after), 0, List.of()));
     var body = new NetworkTask.RunComponent(new ComponentId("c"), VersionRange.ANY, work);
     return new TaskEvent.Submitted(new TaskId(task), body, Digest.of(input), CAUSE);
   }

@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.runner;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -24,6 +25,7 @@ final class RunnerAttempt {
   private boolean progressChanged;
   private boolean cancelled;
   private boolean queued;
+  private Duration stopping = Duration.ZERO;
   private @Nullable RunnerReport outcome;
 
   RunnerAttempt(Lease lease, List<Lease> beside, ActorRef<RunnerReport> watcher) {
@@ -52,6 +54,12 @@ final class RunnerAttempt {
     return cancelled;
   }
 
+  /** Counts this time if the attempt was told to stop, and returns the sum. */
+  Duration stoppingAfter(Duration more) {
+    stopping = cancelled ? stopping.plus(more) : stopping;
+    return stopping;
+  }
+
   /** It runs, and can be stopped by this. */
   void runs(SlotTasks.Running now) {
     running = now;
@@ -77,6 +85,9 @@ final class RunnerAttempt {
 
   /** Reports at once whether the attempt waits for its processors. */
   void queued(boolean waits) {
+    if (queued == waits) {
+      return;
+    }
     queued = waits;
     progressed(0, waits ? "not started: it waits for CPUs of the node (mycelium.cpus)" : "");
     report();

@@ -42,6 +42,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   /** How often progress and log lines are forwarded to the lease holder. */
   private static final Duration REPORT_INTERVAL = Duration.ofMillis(100);
 
+  /** An attempt that does not stop loses its processors after this time, as its task has ended. */
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+
   /**
    * The settings of a runner.
    *
@@ -219,7 +222,6 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private void onReserved(RunnerCommand.Start start) {
     if (claiming.remove(start.lease().holder())) {
       RunnerAttempt attempt = Objects.requireNonNull(live.get(start.lease().holder()));
-      attempt.queued(false);
       runOrDefer(start, attempt);
     }
   }
@@ -236,6 +238,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
   private void run(RunnerCommand.Start start) {
     LeaseHolder holder = start.lease().holder();
+    Objects.requireNonNull(live.get(holder)).queued(false);
     continuing.add(start.lease(), Duration.ofMillis(start.continueMs()));
     Objects.requireNonNull(live.get(holder))
         .runs(
@@ -263,7 +266,12 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   }
 
   private void renew() {
-    live.values().forEach(attempt -> settings.renew().accept(attempt.lease()));
+    for (RunnerAttempt attempt : live.values()) {
+      if (attempt.stoppingAfter(settings.renewInterval()).compareTo(STOP_LIMIT) > 0) {
+        cpus.release(attempt);
+      }
+      settings.renew().accept(attempt.lease());
+    }
   }
 
   private void cancel(LeaseHolder holder) {

@@ -238,6 +238,21 @@ class TaskRunnerTest {
     assertThat(cpus.claimed()).isZero();
   }
 
+  @Test
+  void attempt_thatIgnoresItsCancel_losesItsCpus() {
+    CpuLedger cpus = CpuLedger.of(KIT.system());
+    cpus.offer(2_000, () -> {});
+    startReserving(1);
+    holder.expectMessageClass(RunnerReport.Progress.class);
+    runner.tell(new RunnerCommand.Cancel(TASK, 1));
+    for (int i = 0; i < 7; i++) {
+      assertThat(cpus.claimed()).isEqualTo(1_000);
+      TIME.timePasses(Duration.ofSeconds(5));
+      renewals.receiveMessage();
+    }
+    assertThat(cpus.claimed()).isZero();
+  }
+
   private void startReserving(long attempt) {
     Lease lease = lease(attempt, GENERATION, INCARNATION);
     runner.tell(

@@ -14,8 +14,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Checks that the fleet has what new work refers to: its options, files and predecessors. */
-record TaskPrerequisites(EntityClient asking, InputFiles inputs) {
+record TaskPrerequisites(EntityClient asking, InputFiles inputs, RecentPass versions) {
   private static final Version SINCE = Version.parse("0.2.0");
+
+  TaskPrerequisites(EntityClient asking, InputFiles inputs) {
+    this(asking, inputs, new RecentPass(System::nanoTime));
+  }
 
   /** Why the work can't be accepted; empty if it can. Blocks, and renews its files' retention. */
   Optional<Outcome> refusal(TaskId task, Work work) {
@@ -24,9 +28,9 @@ record TaskPrerequisites(EntityClient asking, InputFiles inputs) {
     }
     String what =
         "a task with the option " + String.join(" and ", work.options().options().keySet());
-    return inputs
-        .gate()
-        .refusal(what, SINCE)
+    // The gate asks the entity of every node.
+    return versions
+        .refusal(() -> inputs.gate().refusal(what, SINCE))
         .map(Outcome.class::cast)
         .or(() -> refusalOfInputs(task, work));
   }

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 final class BatchOrder {
   private final List<TaskBody> tasks;
   private final Map<String, Integer> indexes = new HashMap<>();
-  private final Set<Integer> ordered = new LinkedHashSet<>();
+  private final Map<Integer, Integer> depths = new TreeMap<>();
   private final Set<Integer> path = new LinkedHashSet<>();
 
   /** Refuses a cycle. */
@@ -30,7 +31,10 @@ final class BatchOrder {
 
   /** The indexes of all tasks, in the order of their submission. */
   List<Integer> indexes() {
-    return List.copyOf(ordered);
+    return depths.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** The indexes of a task's predecessors in the batch. */
@@ -43,9 +47,11 @@ final class BatchOrder {
             .toList();
   }
 
-  private void visit(int index) {
-    if (ordered.contains(index)) {
-      return;
+  /** The length of the longest chain of predecessors before a task. */
+  private int visit(int index) {
+    Integer known = depths.get(index);
+    if (known != null) {
+      return known;
     }
     if (!path.add(index)) {
       String cycle =
@@ -55,10 +61,12 @@ final class BatchOrder {
       throw new ApiException(
           ApiError.INVALID, "option after forms a cycle: %s; remove one of these".formatted(cycle));
     }
+    int depth = 0;
     for (int predecessor : predecessors(index)) {
-      visit(predecessor);
+      depth = Math.max(depth, visit(predecessor) + 1);
     }
     path.remove(index);
-    ordered.add(index);
+    depths.put(index, depth);
+    return depth;
   }
 }
