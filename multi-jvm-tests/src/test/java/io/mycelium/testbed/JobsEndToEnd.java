@@ -108,6 +108,7 @@ final class JobsEndToEnd {
     assertThat(refused("job status naps --wait"))
         .contains("(cancelled): 1 of 3 succeeded, 1 failed, 1 not started");
     assertThat(done("job items naps --state waiting")).contains("line-3").hasLineCount(1);
+    done("journal archive --before now");
     assertThat(done("job retry naps --wait")).contains("3 of 3 succeeded");
   }
 
@@ -241,7 +242,9 @@ final class JobsEndToEnd {
     assertThat(work.resolve("copies/main.sh/copy"))
         .hasSameTextualContentAs(work.resolve("nap/main.sh"));
     Files.writeString(work.resolve("copies/component.yaml/copy"), "edited");
-assertThat(refused("job output brief --output-dir WORK/copies")).contains("--overwrite", "outputs of 1 items, but not of the 1 above"); done("job cancel held");
+    assertThat(refused("job output brief --output-dir WORK/copies"))
+        .contains("--overwrite", "outputs of 1 items, but not of the 1 above");
+    done("job cancel held");
     done("audit verify");
   }
 

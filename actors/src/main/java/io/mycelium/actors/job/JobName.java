@@ -27,9 +27,11 @@ public record JobName(String value) {
   }
 
   /** The item of a task for which {@link #ofTask} names a job. */
-public static int itemOf(TaskId task) { return Integer.parseInt(task.value().substring(task.value().lastIndexOf('.') + 1)) - 1; }
+  public static int itemOf(TaskId task) {
+    return Integer.parseInt(task.value().substring(task.value().lastIndexOf('.') + 1)) - 1;
+  }
 
-/** The task of an item. */
+  /** The task of an item. */
   public TaskId task(int item) {
     return new TaskId("job." + value + "." + (item + 1));
   }

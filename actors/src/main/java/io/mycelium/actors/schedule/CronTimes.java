@@ -1,11 +1,11 @@
 package io.mycelium.actors.schedule;
 
-import java.time.Duration;
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
@@ -116,16 +116,22 @@ public final class CronTimes {
   }
 
   /** The last due time up to {@code end}, found by bisection from an earlier one. */
-Instant last(Instant first, Instant end) {
-Instant last = first; Instant bound = end;
-while (!after(last).isAfter(end)) {
-Instant middle = last.plus(Duration.between(last, bound).dividedBy(2));
-Instant next = after(middle);
-if (next.isAfter(end)) { bound = middle; } else { last = next; }
-}
-return last; }
+  Instant last(Instant first, Instant end) {
+    Instant last = first;
+    Instant bound = end;
+    while (!after(last).isAfter(end)) {
+      Instant middle = last.plus(Duration.between(last, bound).dividedBy(2));
+      Instant next = after(middle);
+      if (next.isAfter(end)) {
+        bound = middle;
+      } else {
+        last = next;
+      }
+    }
+    return last;
+  }
 
-private LocalDateTime match(LocalDateTime after) {
+  private LocalDateTime match(LocalDateTime after) {
     return times
         .nextExecution(after.atZone(ZoneOffset.UTC))
         .orElseThrow(

@@ -1,14 +1,13 @@
 package io.mycelium.actors.schedule;
 
-import java.util.Objects;
 import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The rules of {@link ScheduleActor}, as pure functions. */
 final class ScheduleDecisions {
@@ -85,19 +84,21 @@ final class ScheduleDecisions {
     if (due.isAfter(missedUpTo)) {
       return List.of(runOrSkip(state, name.run(due), due));
     }
-// The last time stands for all: after a clock that was behind, only that one may be new.
-Instant last = state.rule().times().last(due, missedUpTo);
-if (state.rule().missed() == ScheduleRule.Missed.SKIP || !last.isAfter(Objects.requireNonNull(state.set()).through())) { return List.of(missed(name.run(due), last)); }
-ScheduleEvent caughtUp = runOrSkip(state, name.run(last), last);
-return last.equals(due) ? List.of(caughtUp) : List.of(missed(name.run(due), last.minusSeconds(1)), caughtUp);
-}
+    // The last time stands for all: after a clock that was behind, only that one may be new.
+    Instant last = state.rule().times().last(due, missedUpTo);
+    if (state.rule().missed() == ScheduleRule.Missed.SKIP
+        || !last.isAfter(Objects.requireNonNull(state.set()).through())) {
+      return List.of(missed(name.run(due), last));
+    }
+    ScheduleEvent caughtUp = runOrSkip(state, name.run(last), last);
+    return last.equals(due)
+        ? List.of(caughtUp)
+        : List.of(missed(name.run(due), last.minusSeconds(1)), caughtUp);
+  }
 
   private static ScheduleEvent missed(String run, Instant upTo) {
     return new ScheduleEvent.RunsSkipped(
-        run,
-        upTo,
-        "missed in an outage or a step of the clock, like any other up to "
-            + upTo);
+        run, upTo, "missed in an outage or a step of the clock, like any other up to " + upTo);
   }
 
   private static ScheduleEvent runOrSkip(ScheduleState state, String run, Instant due) {

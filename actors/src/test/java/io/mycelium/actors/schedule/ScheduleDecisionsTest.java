@@ -102,13 +102,15 @@ final class ScheduleDecisionsTest {
     assertThat(due).isEqualTo(runs(1, 2, 3));
   }
 
-  @Test void clock_thatWasBehind_inventsNoRun_andLosesNoCatchUp() {
-add(Overlap.SKIP, Missed.ONCE);
-at(DONE, -6_030, 30, 60, -6_030, 150);
+  @Test
+  void clock_thatWasBehind_inventsNoRun_andLosesNoCatchUp() {
+    add(Overlap.SKIP, Missed.ONCE);
+    at(DONE, -6_030, 30, 60, -6_030, 150);
 
-assertThat(due).isEqualTo(runs(1, 2)); }
+    assertThat(due).isEqualTo(runs(1, 2));
+  }
 
-@Test
+  @Test
   void pause_isNotCaughtUp_andARepeatedTriggerAddsOneRun() {
     add(Overlap.SKIP, Missed.ONCE);
     apply(ScheduleDecisions.pause(state, true, minute(1)));

@@ -97,6 +97,7 @@ public final class TaskArchiver {
   private Set<String> endedBefore(Instant time) {
     Set<String> ended = new LinkedHashSet<>();
     AwaitedTasks awaited = new AwaitedTasks();
+    TasksOfJobs ofJobs = new TasksOfJobs(log.store());
     TaskRows.scan(
         log.store(),
         read -> progress.accept(read + " events of tasks read"),
@@ -106,6 +107,7 @@ public final class TaskArchiver {
             ended.remove(event.persistenceId());
           } else if (ended.size() < MAX_TASKS
               && TaskRows.ends(event)
+              && !ofJobs.contains(event.persistenceId())
               && event.time().wall().isBefore(time)) {
             ended.add(event.persistenceId());
           }

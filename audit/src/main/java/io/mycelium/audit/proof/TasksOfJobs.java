@@ -1,16 +1,17 @@
 package io.mycelium.audit.proof;
 
-import io.mycelium.actors.task.TaskActor;
-import io.mycelium.actors.job.JobState;
-import java.util.HashMap;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobName;
-import java.util.HashSet;
+import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.api.TaskId;
 import io.mycelium.persistence.JournalReader;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import io.mycelium.api.TaskId;
-import java.util.List;
+
 /**
  * The ended tasks that jobs still need, and that are therefore not archived: those of an open job,
  * the items that a retry would run, and the predecessors of a job that has not succeeded.
@@ -25,21 +26,40 @@ final class TasksOfJobs {
 
   /** Replays all jobs. */
   TasksOfJobs(JournalReader journal) {
-    for (List<String> page = journal.persistenceIds(JOBS, JOBS, PAGE); !page.isEmpty(); page = journal.persistenceIds(JOBS, page.getLast(), PAGE)) {
+    for (List<String> page = journal.persistenceIds(JOBS, JOBS, PAGE);
+        !page.isEmpty();
+        page = journal.persistenceIds(JOBS, page.getLast(), PAGE)) {
       page.forEach(id -> replay(journal, id));
     }
-    unfinished.values().forEach(job -> predecessors.addAll(job.plan().template().work().options().after()));
+    unfinished
+        .values()
+        .forEach(job -> predecessors.addAll(job.plan().template().work().options().after()));
   }
 
   private void replay(JournalReader journal, String id) {
     JobName name = new JobName(id.substring(JOBS.length()));
-    journal.forEach(id, 1, row -> unfinished.put(name, unfinished.getOrDefault(name, JobState.EMPTY).after(JobActor.EVENTS.decode(row.envelope().payload()))));
-    unfinished.computeIfPresent(name, (_, job) -> job.status() == JobState.Status.SUCCEEDED ? null : job);
+    journal.forEach(
+        id,
+        1,
+        row ->
+            unfinished.put(
+                name,
+                unfinished
+                    .getOrDefault(name, JobState.EMPTY)
+                    .after(JobActor.EVENTS.decode(row.envelope().payload()))));
+    unfinished.computeIfPresent(
+        name, (_, job) -> job.status() == JobState.Status.SUCCEEDED ? null : job);
   }
 
   /** Whether a job needs the task with this persistence id. */
   boolean contains(String id) {
     TaskId task = new TaskId(id.substring(TASKS.length()));
-    return predecessors.contains(task) || JobName.ofTask(task).map(unfinished::get).filter(job -> job.isOpen() || job.statusOf(JobName.itemOf(task)) != JobState.Status.SUCCEEDED).isPresent();
+    return predecessors.contains(task)
+        || JobName.ofTask(task)
+            .map(unfinished::get)
+            .filter(
+                job ->
+                    job.isOpen() || job.statusOf(JobName.itemOf(task)) != JobState.Status.SUCCEEDED)
+            .isPresent();
   }
 }

@@ -1,6 +1,5 @@
 package io.mycelium.cli.task;
 
-import java.util.LongSummaryStatistics;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.TaskContext;
 import io.mycelium.cli.output.ProgressLines;
@@ -18,6 +17,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -37,7 +37,7 @@ final class EachOptions {
   private static final int MAX_ITEMS = JobsApi.MAX_PAGES * JobsApi.MAX_PAGE_ITEMS;
   private static final int MAX_LIST_BYTES = 32 << 20;
   private static final int MAX_INPUTS_BYTES = 64 << 20;
-private static final int UPLOADS_AT_ONCE = 4;
+  private static final int UPLOADS_AT_ONCE = 4;
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
@@ -147,9 +147,16 @@ private static final int UPLOADS_AT_ONCE = 4;
 
   static Items lines(Path file, Function<String, byte[]> input) {
     String text = text(file);
-    LongSummaryStatistics inputs = items(text, file, input, _ -> {}).mapToLong(item -> Objects.requireNonNull(item.input()).length).summaryStatistics();
-if (inputs.getSum() > MAX_INPUTS_BYTES) { throw new RefusedException("the inputs for %s have %d bytes in all, the limit is %d; give what they share with --file, or split the job".formatted(file, inputs.getSum(), MAX_INPUTS_BYTES)); }
-long count = inputs.getCount();
+    LongSummaryStatistics inputs =
+        items(text, file, input, _ -> {})
+            .mapToLong(item -> Objects.requireNonNull(item.input()).length)
+            .summaryStatistics();
+    if (inputs.getSum() > MAX_INPUTS_BYTES) {
+      throw new RefusedException(
+          "the inputs for %s have %d bytes in all, the limit is %d; give what they share with --file, or split the job"
+              .formatted(file, inputs.getSum(), MAX_INPUTS_BYTES));
+    }
+    long count = inputs.getCount();
     if (count == 0 || count > MAX_ITEMS) {
       throw new RefusedException(
           "%s has %d lines that are not blank; give a file with 1 to %d"

@@ -57,8 +57,9 @@ final class EachOptionsTest {
         .hasMessageContaining("has 0 lines");
     assertThatThrownBy(() -> EachOptions.lines(wide, line -> line.getBytes(UTF_8)))
         .hasMessageContainingAll("line 3 of", "70000");
-Path many = Files.writeString(folder.resolve("many"), "a\n".repeat(2_000));
-assertThatThrownBy(() -> EachOptions.lines(many, _ -> new byte[60_000])).hasMessageContaining("120000000 bytes in all");
+    Path many = Files.writeString(folder.resolve("many"), "a\n".repeat(2_000));
+    assertThatThrownBy(() -> EachOptions.lines(many, _ -> new byte[60_000]))
+        .hasMessageContaining("120000000 bytes in all");
   }
 
   @Test

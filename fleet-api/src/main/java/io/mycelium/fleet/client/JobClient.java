@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public final class JobClient {
   private static final Duration POLL_EVERY = Duration.ofMillis(200);
   private static final Duration POLL_FAILING_EVERY = Duration.ofSeconds(2);
-private static final int PAGE_BYTES = JobsApi.MAX_BYTES / 2;
+  private static final int PAGE_BYTES = JobsApi.MAX_BYTES / 2;
 
   private final ApiClient api;
 
@@ -78,10 +78,11 @@ private static final int PAGE_BYTES = JobsApi.MAX_BYTES / 2;
   public JobFacts await(String job, Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
     while (true) {
-      Duration pause = POLL_EVERY; try {
+      Duration pause = POLL_EVERY;
+      try {
         JobFacts now = status(job);
-// The node reads pages of items to name the failures.
-pause = now.failed() == 0 ? POLL_EVERY : POLL_FAILING_EVERY;
+        // The node reads pages of items to name the failures.
+        pause = now.failed() == 0 ? POLL_EVERY : POLL_FAILING_EVERY;
         if (now.hasEnded() || System.nanoTime() - end >= 0) {
           return now;
         }

@@ -44,7 +44,7 @@ public final class JobsApi {
       API.order(
               "/v1/job-items",
               "storeJobItems",
-              JobPageFacts.class,
+              StoredItemsFacts.class,
               "Stores a page of items for jobs and schedules, and answers with its digest")
           .takes(Body.json(JobItemPage.class), MAX_BYTES)
           .with(Detail.IDEMPOTENT);
@@ -145,8 +145,7 @@ public final class JobsApi {
   }
 
   /** One item of a job. */
-  @Field(closed = true)
-  public record JobItem(
+  @Field(schema = "NewJobItem", closed = true) public record JobItem(
       @Field(
               required = true,
               value = "A relative path, which names the item and the folder of its outputs")
@@ -167,14 +166,14 @@ public final class JobsApi {
   }
 
   /** Consecutive items. */
-  public record JobItemPage(@Field(required = true, max = MAX_PAGE_ITEMS) List<JobItem> items)
+  @Field(schema = "NewJobItems") public record JobItemPage(@Field(required = true, max = MAX_PAGE_ITEMS) List<JobItem> items)
       implements ApiRecord {}
 
   /** A stored page of items. */
-  public record JobPageFacts(String digest, int items) implements ApiRecord {}
+  public record StoredItemsFacts(String digest, int items) implements ApiRecord {}
 
   /** A job as a request has it. */
-  @Field(schema = "Job")
+  @Field(schema = "NewJob")
   public record JobBody(
       @Field(required = true, max = 100) String name,
       @Field(required = true) @Nullable TaskTemplate task,

@@ -55,7 +55,7 @@ public final class SchedulesApi {
   private SchedulesApi() {}
 
   /** A schedule as a request has it. With items or pages each run is a job, else a task. */
-  @Field(schema = "Schedule")
+  @Field(schema = "NewSchedule")
   public record ScheduleBody(
       @Field(required = true, max = 63) String name,
       @Field(required = true, value = "Minute, hour, day, month and weekday") String cron,

@@ -38,19 +38,24 @@ record JobAdmission(
    * @return the plan with the range of versions that its tasks get
    */
   JobPlan admit(TaskId first, JobPlan plan, Submitter by, IntPredicate wanted) {
-    JobPlan allowed = allowed(first, plan, by); NetworkTask template = allowed.template();
+    JobPlan allowed = allowed(first, plan, by);
+    NetworkTask template = allowed.template();
     requireNode(template.work().requirements().node());
-    
+
     prerequisites.refusal(first, template.work()).ifPresent(Outcome::orThrow);
     new ItemReader(journal).files(plan, wanted, this::keep);
     Extensions.of(registry().log(), template.loads().getFirst().component())
         .flatMap(
             extension -> residents.ensure(extension, template.work().operation(), principal(by)))
         .ifPresent(Outcome::orThrow);
-    return allowed; }
+    return allowed;
+  }
 
-/** Checks only the release and the policy. */
-JobPlan allowed(TaskId first, JobPlan plan, Submitter by) { NetworkTask template = released(plan.template()); requireAllowed(first, template, by); return new JobPlan(template, plan.pages(), plan.parallel());
+  /** Checks only the release and the policy. */
+  JobPlan allowed(TaskId first, JobPlan plan, Submitter by) {
+    NetworkTask template = released(plan.template());
+    requireAllowed(first, template, by);
+    return new JobPlan(template, plan.pages(), plan.parallel());
   }
 
   void requireAllowed(TaskId task, NetworkTask body, Submitter by) {

@@ -14,7 +14,7 @@ import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
-import io.mycelium.fleet.routes.JobsApi.JobPageFacts;
+import io.mycelium.fleet.routes.JobsApi.StoredItemsFacts;
 import io.mycelium.node.api.JobControl;
 import java.util.List;
 import java.util.Optional;
@@ -23,12 +23,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Admits the requests for jobs, and sends them to the entities. */
 record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implements JobControl {
-  
 
   @Override
   public Resource store(List<JobItem> items, Submitter by) {
     String digest = plans.store(items, by).hex();
-    return Resource.of(digest, new JobPageFacts(digest, items.size()));
+    return Resource.of(digest, new StoredItemsFacts(digest, items.size()));
   }
 
   @Override
@@ -47,7 +46,7 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implem
     if (same.isPresent()) {
       return jobs.shown(name, same.get());
     }
-jobs.requireRoom();
+    jobs.requireRoom();
     JobPlan plan = admission.admit(name.task(0), asked, by, _ -> true);
     return order(name, replyTo -> new JobCommand.Submit(plan, by, replyTo));
   }

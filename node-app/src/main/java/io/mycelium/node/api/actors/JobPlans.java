@@ -1,6 +1,5 @@
 package io.mycelium.node.api.actors;
 
-import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,6 +23,7 @@ import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.persistence.JournalReader;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Stores pages of items, and makes plans from requests. Calls block, and throw their refusals. */
@@ -74,8 +74,10 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate) {
           "the request has both 'items' and 'pages'; give one of them");
     }
     requireAtMost(JobsApi.MAX_PAGES, job.pages().size(), "pages of items");
-    if (Set.copyOf(job.pages()).size() < job.pages().size()) { throw new IllegalArgumentException("'pages' repeats a digest; give each page once"); }
-int parallel = JobsApi.checkedParallel(job.parallel());
+    if (Set.copyOf(job.pages()).size() < job.pages().size()) {
+      throw new IllegalArgumentException("'pages' repeats a digest; give each page once");
+    }
+    int parallel = JobsApi.checkedParallel(job.parallel());
     NetworkTask template = TaskBodies.of(task.submission(job.name()));
     requireVersion();
     List<Digest> digests =

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 record JobQueries(EntityClient asking, JournalReader journal) {
   private static final int ASKED_AT_ONCE = 8;
   private static final int LISTED_ITEMS = 500;
-private static final int MAX_OPEN_JOBS = 1_000;
+  private static final int MAX_OPEN_JOBS = 1_000;
 
-/** The most jobs that the filters of one page reject before it ends with a cursor. */
-private static final int MAX_PASSED = 200;
+  /** The most jobs that the filters of one page reject before it ends with a cursor. */
+  private static final int MAX_PASSED = 200;
 
   EntityNames names() {
     return new EntityNames(journal, JobActor.KEY);
@@ -42,15 +42,16 @@ private static final int MAX_PASSED = 200;
   }
 
   /** Refuses a further job while too many are open. */
-void requireRoom() {    if (names().open().size() >= MAX_OPEN_JOBS) {
+  void requireRoom() {
+    if (names().open().size() >= MAX_OPEN_JOBS) {
       throw new ApiException(
           ApiError.OVERLOADED,
           "the fleet has %d open jobs, which is the limit; wait for one, or cancel one"
               .formatted(MAX_OPEN_JOBS));
     }
-}
+  }
 
-JobState require(JobName name) {
+  JobState require(JobName name) {
     return find(name)
         .orElseThrow(
             () ->
@@ -86,7 +87,8 @@ JobState require(JobName name) {
             false,
             query.limit(),
             "");
-    long most = query.limit() == 0 ? Long.MAX_VALUE : (long) query.limit() + MAX_PASSED; List<String> candidates =
+    long most = query.limit() == 0 ? Long.MAX_VALUE : (long) query.limit() + MAX_PASSED;
+    List<String> candidates =
         (query.newestFirst() ? names.reversed() : names)
             .stream()
                 .filter(query::finds)
@@ -94,15 +96,22 @@ JobState require(JobName name) {
                     name ->
                         query.cursor().isEmpty()
                             || Integer.signum(name.compareTo(query.cursor())) == direction)
-                .limit(most).toList(); List<Resource> found = candidates.stream().map(JobName::new)
-                .gather(
-                    Gatherers.mapConcurrent(
-                        ASKED_AT_ONCE,
-                        name -> ask(name).map(job -> summary(name, job, null)).stream().toList()))
-                .flatMap(job -> ListFilter.page(ResourceKind.JOBS, job, filters).items().stream())
-                .limit(query.limit() == 0 ? Long.MAX_VALUE : query.limit() + 1L)
+                .limit(most)
                 .toList();
-    ListPage page = ListFilter.page(ResourceKind.JOBS, found, filters); return page.next().isEmpty() && candidates.size() == most ? new ListPage(page.items(), candidates.getLast()) : page;
+    List<Resource> found =
+        candidates.stream()
+            .map(JobName::new)
+            .gather(
+                Gatherers.mapConcurrent(
+                    ASKED_AT_ONCE,
+                    name -> ask(name).map(job -> summary(name, job, null)).stream().toList()))
+            .flatMap(job -> ListFilter.page(ResourceKind.JOBS, job, filters).items().stream())
+            .limit(query.limit() == 0 ? Long.MAX_VALUE : query.limit() + 1L)
+            .toList();
+    ListPage page = ListFilter.page(ResourceKind.JOBS, found, filters);
+    return page.next().isEmpty() && candidates.size() == most
+        ? new ListPage(page.items(), candidates.getLast())
+        : page;
   }
 
   ListPage items(JobName name, String state, long from) {

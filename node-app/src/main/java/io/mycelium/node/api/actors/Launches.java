@@ -72,7 +72,7 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
     Submitter by = new Submitter(schedule.owner().name(), schedule.owner().role(), run);
     TaskId first = firstTask(schedule.rule().plan(), run);
     // The nodes keep a schedule's files, and one that is lost fails only its own task.
-JobPlan plan = admission.allowed(first, schedule.rule().plan(), by);
+    JobPlan plan = admission.allowed(first, schedule.rule().plan(), by);
     if (plan.pages().isEmpty()) {
       return launch(
           ask(
@@ -80,7 +80,8 @@ JobPlan plan = admission.allowed(first, schedule.rule().plan(), by);
               replyTo -> new TaskCommand.Submit(plan.template(), by.cause("schedule"), replyTo)),
           plan.template());
     }
-    jobs.requireRoom(); var _ =
+    jobs.requireRoom();
+    var _ =
         asking.<JobCommand, JobReply>untilAnswered(
             JobActor.KEY, run, replyTo -> new JobCommand.Submit(plan, by, replyTo));
     return Launch.OPEN;

@@ -1,33 +1,33 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.instance.AttemptFiles;
-import io.mycelium.actors.task.TaskEvent;
-import io.mycelium.actors.job.JobEvent;
-import io.mycelium.fleet.api.UnavailableException;
-import io.mycelium.actors.job.JobName;
-import java.util.HashSet;
-import java.util.stream.IntStream;
-import io.mycelium.actors.task.TaskState;
-import java.util.function.Consumer;
-import io.mycelium.actors.job.JobActor;
-import io.mycelium.actors.task.TaskActor;
-import java.util.Optional;
-import java.time.InstantSource;
-import java.time.Duration;
-import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.persistence.JournalReader;
 import io.mycelium.actors.event.Envelope;
-import java.util.Set;
-import io.mycelium.actors.schedule.ScheduleActor;
-import java.util.List;
-import java.util.HashMap;
-import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.distribution.Digest;
-import io.mycelium.actors.schedule.ScheduleEvent;
+import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
-import java.util.Map;
-import io.mycelium.api.TaskId;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobEvent;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleEvent;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.persistence.JournalReader;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
 /** Reads from the journal which files the open jobs and the schedules need. */
 public final class PlannedFiles {
   private final JournalReader journal;
@@ -55,10 +55,13 @@ public final class PlannedFiles {
       // Schedules come first, because one may hand its files to a job and be removed meanwhile.
       Set<JobPlan> plans = new HashSet<>(scheduled());
       for (String name : jobs.open()) {
-        jobs.first(name).map(first -> (JobEvent.Submitted) JobActor.EVENTS.decode(first.payload())).ifPresent(job -> {
-          plans.add(job.plan());
-          outputs(new JobName(name), job, add);
-        });
+        jobs.first(name)
+            .map(first -> (JobEvent.Submitted) JobActor.EVENTS.decode(first.payload()))
+            .ifPresent(
+                job -> {
+                  plans.add(job.plan());
+                  outputs(new JobName(name), job, add);
+                });
       }
       plans.forEach(plan -> new ItemReader(journal).files(plan, _ -> true, add));
       return Optional.of(digests);
@@ -72,12 +75,22 @@ public final class PlannedFiles {
     schedules.keySet().retainAll(names);
     Read none = new Read(0, ScheduleState.EMPTY);
     for (String name : names) {
-      journal.forEach(ScheduleActor.KEY.name() + "|" + name, schedules.getOrDefault(name, none).sequenceNr() + 1, row -> {
-        ScheduleEvent event = ScheduleActor.EVENTS.decode(row.envelope().payload());
-        schedules.put(name, new Read(row.sequenceNr(), schedules.getOrDefault(name, none).state().after(event)));
-      });
+      journal.forEach(
+          ScheduleActor.KEY.name() + "|" + name,
+          schedules.getOrDefault(name, none).sequenceNr() + 1,
+          row -> {
+            ScheduleEvent event = ScheduleActor.EVENTS.decode(row.envelope().payload());
+            schedules.put(
+                name,
+                new Read(
+                    row.sequenceNr(), schedules.getOrDefault(name, none).state().after(event)));
+          });
     }
-    return schedules.values().stream().map(Read::state).filter(state -> state.set() != null).map(state -> state.rule().plan()).toList();
+    return schedules.values().stream()
+        .map(Read::state)
+        .filter(state -> state.set() != null)
+        .map(state -> state.rule().plan())
+        .toList();
   }
 
   /** Reading every task is slow, and no output of a young job is about to expire. */
@@ -88,9 +101,14 @@ public final class PlannedFiles {
   }
 
   private List<TaskFile> outputsOf(TaskId task) {
-    
-    for (Envelope event : journal.envelopes(TaskActor.KEY.name() + "|" + task, 1, Long.MAX_VALUE, JournalReader.MAX_LIMIT)) {
-      if (TaskActor.EVENTS.decode(event.payload()) instanceof TaskEvent.Succeeded end && end.files() instanceof AttemptFiles files) { return files.outputs(); }
+
+    for (Envelope event :
+        journal.envelopes(
+            TaskActor.KEY.name() + "|" + task, 1, Long.MAX_VALUE, JournalReader.MAX_LIMIT)) {
+      if (TaskActor.EVENTS.decode(event.payload()) instanceof TaskEvent.Succeeded end
+          && end.files() instanceof AttemptFiles files) {
+        return files.outputs();
+      }
     }
     return List.of();
   }

@@ -1,6 +1,5 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleCommand;
 import io.mycelium.actors.schedule.ScheduleName;
@@ -89,7 +88,9 @@ record ScheduleQueries(EntityClient asking, JournalReader journal, InstantSource
                 .map(
                     run ->
                         new ScheduleRunFacts(
-                            run, submitted && state.active().contains(run) ? "running" : "queued", "")))
+                            run,
+                            submitted && state.active().contains(run) ? "running" : "queued",
+                            "")))
         .toList();
   }
 
