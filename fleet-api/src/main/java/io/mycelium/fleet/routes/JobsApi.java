@@ -145,7 +145,8 @@ public final class JobsApi {
   }
 
   /** One item of a job. */
-  @Field(schema = "NewJobItem", closed = true) public record JobItem(
+  @Field(schema = "NewJobItem", closed = true)
+  public record JobItem(
       @Field(
               required = true,
               value = "A relative path, which names the item and the folder of its outputs")
@@ -166,7 +167,8 @@ public final class JobsApi {
   }
 
   /** Consecutive items. */
-  @Field(schema = "NewJobItems") public record JobItemPage(@Field(required = true, max = MAX_PAGE_ITEMS) List<JobItem> items)
+  @Field(schema = "NewJobItems")
+  public record JobItemPage(@Field(required = true, max = MAX_PAGE_ITEMS) List<JobItem> items)
       implements ApiRecord {}
 
   /** A stored page of items. */

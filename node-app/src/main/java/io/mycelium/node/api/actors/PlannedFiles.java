@@ -106,8 +106,8 @@ public final class PlannedFiles {
         journal.envelopes(
             TaskActor.KEY.name() + "|" + task, 1, Long.MAX_VALUE, JournalReader.MAX_LIMIT)) {
       if (TaskActor.EVENTS.decode(event.payload()) instanceof TaskEvent.Succeeded end
-          && end.files() instanceof AttemptFiles files) {
-        return files.outputs();
+          && end.files() != null) {
+        return end.files().outputs();
       }
     }
     return List.of();
