@@ -1,7 +1,6 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Envelope;
-import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobEvent;
