@@ -92,9 +92,8 @@ final class CronTimesTest {
     boolean ofWeek =
         weekday.has(time.getDayOfWeek().getValue())
             || weekday.has(time.getDayOfWeek().getValue() % 7);
-    return day.text().equals("*") || weekday.text().equals("*")
-        ? ofMonth && ofWeek
-        : ofMonth || ofWeek;
+    boolean both = day.text().equals("*") || weekday.text().equals("*");
+    return both ? (ofMonth && ofWeek) : (ofMonth || ofWeek);
   }
 
   private record Part(String text, int first, int last, int step) {
