@@ -328,9 +328,19 @@ final class DashboardEndToEnd {
   @Order(8)
   void jobsAndSchedules_areListed_andExplained() throws IOException {
     Path names = Files.writeString(fleet.work().resolve("names"), "Ada\n" + MARKUP);
-    verbs.refused("run", "greeter", "fail", "--each-line", names.toString(), "--job", "letters");
+    verbs.refused(
+        "run",
+        "greeter",
+        "fail",
+        "--each-line",
+        names.toString(),
+        "--job",
+        "letters",
+        "--versions",
+        "^1.0.0");
     verbs.done(
-        "schedule add yearly --cron @yearly --component greeter --operation greet".split(" "));
+        "schedule add yearly --cron @yearly --component greeter --operation greet --versions ^1.0.0"
+            .split(" "));
     verbs.done("schedule", "trigger", "yearly");
     logIn("node-2");
 
