@@ -41,8 +41,10 @@ import io.mycelium.cli.resident.ResidentVerbsCommand;
 import io.mycelium.cli.secret.SecretCommand;
 import io.mycelium.cli.security.CertificateCommand;
 import io.mycelium.cli.security.PolicyCommand;
+import io.mycelium.cli.task.JobVerbsCommand;
 import io.mycelium.cli.task.LogsCommand;
 import io.mycelium.cli.task.RunCommand;
+import io.mycelium.cli.task.ScheduleVerbsCommand;
 import io.mycelium.cli.task.TaskCommand;
 import io.mycelium.cli.vm.VmConsoleCommand;
 import io.mycelium.distribution.extension.BundledExtensions;
@@ -97,6 +99,8 @@ public final class RootCommand implements Callable<Integer> {
           PublishCommand.class,
           RunCommand.class,
           TaskCommand.class,
+          JobVerbsCommand.class,
+          ScheduleVerbsCommand.class,
           ResidentVerbsCommand.class,
           SecretCommand.class,
           PolicyCommand.class,

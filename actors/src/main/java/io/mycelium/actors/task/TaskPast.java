@@ -7,9 +7,15 @@ import org.jspecify.annotations.Nullable;
 /** Collects the {@link TaskReply.Past} of a task, so that a description needs no journal read. */
 final class TaskPast {
   private TaskReply.@Nullable Past past;
+  private long waitingSinceMs;
+  private boolean ready;
 
   /** Takes the next event and the state after it. Each recovery starts with the first again. */
   void applied(Envelope event, TaskState after) {
+    if (!ready || event.sequenceNr() == 1) {
+      waitingSinceMs = event.time().wallMs();
+    }
+    ready = after instanceof TaskState.Waiting waiting && waiting.order().awaited().isEmpty();
     if (event.sequenceNr() == 1) {
       past = new TaskReply.Past(event.time().wallMs(), null);
     } else if (past != null && after instanceof TaskState.Open) {
@@ -18,8 +24,13 @@ final class TaskPast {
     }
   }
 
-  /** The reply with these facts, if it is a description. */
-  TaskReply addTo(TaskReply reply) {
-    return past != null && reply instanceof TaskReply.Description task ? task.with(past) : reply;
+  /** The facts; null for a task that is absent or archived. */
+  TaskReply.@Nullable Past facts() {
+    return past;
+  }
+
+  /** When a waiting task began to wait, or its last predecessor succeeded. */
+  long waitingSinceMs() {
+    return waitingSinceMs;
   }
 }

@@ -113,6 +113,7 @@ final class CauseChain {
       throw Lookup.missing(ResourceKind.TASKS, id, time);
     }
     addResident(task.order().task());
+    jobs().addOrigin(task.order().task());
     ReplayPoint point = history.pointBefore(first.getFirst());
     for (InstanceId instance : instances) {
       InstanceTrail trail = new InstanceTrail(task.order().task());
@@ -135,6 +136,11 @@ final class CauseChain {
   String ofFile(FileTrail trail) {
     var _ = ofTask(trail.task());
     return trail.summary(history, releases, time);
+  }
+
+  /** Collects the steps of jobs and schedules. */
+  JobTrail jobs() {
+    return new JobTrail(history, time, this::add, notes::add);
   }
 
   /** Collects the last steps of a resident, and returns its state in a sentence. */

@@ -14,6 +14,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -42,6 +43,10 @@ final class FileOptions {
 
   @Option(names = "--overwrite", description = OVERWRITE)
   private boolean overwrite;
+
+  Optional<OutputFolder> outputFolder() {
+    return Optional.ofNullable(folder).map(root -> new OutputFolder(root, overwrite));
+  }
 
   boolean wantsOutputs() {
     return folder != null;

@@ -199,7 +199,10 @@ public final class TasksApi {
       @Field("Any JSON value, instead of input; the task gets it as compact UTF-8 text")
           @Nullable JsonNode inputJson,
       @Field("The only node that may run the task, by name or id") @Nullable String node,
-      @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a text or a list of texts")
+      @Field(
+              max = TaskSubmission.MAX_OPTIONS,
+              value =
+                  "node, zone, not-on, requires, where, cpus, memory-bytes, time-limit, on-cut-off, retries, priority, at and after. Each value is a text or a list of texts")
           Map<String, JsonNode> options,
       @Field(max = FileNames.MAX_FILES, value = "Input files, which must have been uploaded")
           @Nullable List<NamedFile> files)
@@ -251,10 +254,19 @@ public final class TasksApi {
           .withFiles(Objects.requireNonNullElse(files, List.of()));
     }
 
-    /** An option as text; the items of a list are separated by commas. */
+    /**
+     * An option as text; the items of a list are separated by commas, and so are the KEY=VALUE of
+     * an object.
+     */
     public static String option(JsonNode value) {
+      if (value.isObject()) {
+        return value
+            .propertyStream()
+            .map(field -> field.getKey() + "=" + field.getValue().asText(""))
+            .collect(Collectors.joining(","));
+      }
       return value.isArray()
-          ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","))
+          ? value.valueStream().map(TaskBody::option).collect(Collectors.joining(","))
           : value.asText();
     }
   }

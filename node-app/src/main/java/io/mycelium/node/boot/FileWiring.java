@@ -18,13 +18,14 @@ import io.mycelium.distribution.cache.FreeSpace;
 import io.mycelium.distribution.file.FileDownloads;
 import io.mycelium.distribution.file.FileFolder;
 import io.mycelium.distribution.file.FileLimits;
-import io.mycelium.distribution.file.FileStore;
 import io.mycelium.distribution.file.FileUploads;
 import io.mycelium.machine.settings.FileSettings;
+import io.mycelium.node.api.actors.PlannedFiles;
 import io.mycelium.node.api.http.FileRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.attempt.AttemptStore;
 import io.mycelium.node.attempt.InputCopies;
+import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.plugin.SystemStore;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -69,9 +70,11 @@ final class FileWiring implements AutoCloseable {
     this.downloads = new FileDownloads(folder, new SecureRandom(), System::nanoTime);
     this.uploads = new FileUploads(folder);
     this.files = new FleetFiles(peers, new FileFetcher(peers, downloads, sources));
+    JournalReader journal = SystemStore.of(context.system()).reader();
+    PlannedFiles planned = new PlannedFiles(journal, limits.retention(), InstantSource.system());
     this.keeper =
         new FileKeeper(
-            files, uploads, limits, new OpenTaskFiles(SystemStore.of(context.system()).reader()));
+            files, uploads, limits, () -> new OpenTaskFiles(journal).get().flatMap(planned::and));
     folder.whenFull(keeper::makeRoom);
     this.gate = new FileEventGate(() -> reach.get().members().stream().anyMatch(this::isTooOld));
     this.attempts =
@@ -119,7 +122,7 @@ final class FileWiring implements AutoCloseable {
   }
 
   /** The fleet's files, for tasks and their logs. */
-  FileStore store() {
+  FleetFiles store() {
     return files;
   }
 

@@ -3,6 +3,7 @@ package io.mycelium.actors.agent.runner;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -23,6 +24,8 @@ final class RunnerAttempt {
   private String status = "";
   private boolean progressChanged;
   private boolean cancelled;
+  private boolean queued;
+  private Duration stopping = Duration.ZERO;
   private @Nullable RunnerReport outcome;
 
   RunnerAttempt(Lease lease, List<Lease> beside, ActorRef<RunnerReport> watcher) {
@@ -51,6 +54,12 @@ final class RunnerAttempt {
     return cancelled;
   }
 
+  /** Counts this time if the attempt was told to stop, and returns the sum. */
+  Duration stoppingAfter(Duration more) {
+    stopping = cancelled ? stopping.plus(more) : stopping;
+    return stopping;
+  }
+
   /** It runs, and can be stopped by this. */
   void runs(SlotTasks.Running now) {
     running = now;
@@ -72,6 +81,16 @@ final class RunnerAttempt {
     fraction = reached;
     message = text;
     progressChanged = true;
+  }
+
+  /** Reports at once whether the attempt waits for its processors. */
+  void queued(boolean waits) {
+    if (queued == waits) {
+      return;
+    }
+    queued = waits;
+    progressed(0, waits ? "not started: it waits for CPUs of the node (mycelium.cpus)" : "");
+    report();
   }
 
   void status(String json) {
@@ -108,6 +127,7 @@ final class RunnerAttempt {
 
   private RunnerReport progress() {
     LeaseHolder holder = lease.holder();
-    return new RunnerReport.Progress(holder.task(), holder.attempt(), fraction, message, status);
+    return new RunnerReport.Progress(
+        holder.task(), holder.attempt(), fraction, message, status, queued);
   }
 }

@@ -10,12 +10,14 @@ import io.mycelium.actors.instance.ComponentActor;
 import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.ComponentDescription;
 import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.task.TaskActor;
@@ -79,6 +81,8 @@ final class ActorFleetQueries implements FleetQueries {
    * @param reach the cluster's members and their reachability
    * @param tasks all tasks
    * @param residents all residents
+   * @param jobs all jobs
+   * @param schedules all schedules
    * @param times when statements were appended to the release log
    * @param readiness whether this node takes requests
    * @param metrics this node's metrics
@@ -95,6 +99,8 @@ final class ActorFleetQueries implements FleetQueries {
       ClusterReach reach,
       TaskBoard tasks,
       ResidentOrders residents,
+      JobQueries jobs,
+      ScheduleQueries schedules,
       StatementTimes times,
       Supplier<Readiness> readiness,
       Supplier<MetricSnapshots> metrics,
@@ -120,6 +126,8 @@ final class ActorFleetQueries implements FleetQueries {
           StatementView.statements(sources.registry().verified(), sources.times().current());
       case TASKS -> tasks(ListQuery.ALL).items();
       case RESIDENTS -> sources.residents().list();
+      case JOBS -> sources.jobs().page(ListQuery.ALL).items();
+      case SCHEDULES -> sources.schedules().list();
       case KEYS -> KeyView.keys(sources.registry().verified());
       case SWARMS -> sources.swarms().all().stream().map(SwarmView::of).toList();
       case UPDATES -> updates();
@@ -130,6 +138,7 @@ final class ActorFleetQueries implements FleetQueries {
   public ListPage page(ResourceKind kind, ListQuery query) {
     return switch (kind) {
       case TASKS -> tasks(query);
+      case JOBS -> sources.jobs().page(query);
       case INSTANCES -> instances(query);
       default -> FleetQueries.super.page(kind, query);
     };
@@ -174,6 +183,8 @@ final class ActorFleetQueries implements FleetQueries {
       case INSTANCES -> instance(InstanceId.parse(name));
       case COMPONENTS -> named(kind, name).map(this::withSettings);
       case RESIDENTS -> sources.residents().describe(new ResidentName(name));
+      case JOBS -> sources.jobs().describe(new JobName(name));
+      case SCHEDULES -> sources.schedules().describe(new ScheduleName(name));
       case NODES ->
           named(kind, name).map(node -> CapabilityView.with(node, sources.spores().capabilities()));
       case RELEASES, STATEMENTS, KEYS, SWARMS, UPDATES -> named(kind, name);

@@ -118,6 +118,8 @@ public final class LiveFleet {
                 reach,
                 parts.tasks(),
                 residents,
+                new JobQueries(asking, parts.journal()),
+                new ScheduleQueries(asking, parts.journal(), InstantSource.system()),
                 new StatementTimes(parts.journal()),
                 parts.readiness(),
                 parts.metrics(),

@@ -12,7 +12,9 @@ import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.NodeFacts;
+import io.mycelium.fleet.routes.SchedulesApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.time.Instant;
@@ -58,6 +60,8 @@ public final class NamedNodeRoutes {
     boolean json =
         TasksApi.SUBMIT_TASK.equals(route.operation())
             || TasksApi.SUBMIT_TASKS.equals(route.operation())
+            || JobsApi.SUBMIT_JOB.equals(route.operation())
+            || SchedulesApi.ADD_SCHEDULE.equals(route.operation())
             || TasksApi.ADD_RESIDENT.equals(route.operation())
             || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();
@@ -103,6 +107,7 @@ public final class NamedNodeRoutes {
       return body;
     }
     putIds(fields);
+    putIds(fields.path("task"));
     fields.path("tasks").forEach(this::putIds);
     return Json.write(fields).getBytes(UTF_8);
   }

@@ -1,0 +1,83 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobCommand;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.job.JobPlan;
+import io.mycelium.actors.job.JobReply;
+import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.JobsApi.JobBody;
+import io.mycelium.fleet.routes.JobsApi.JobItem;
+import io.mycelium.fleet.routes.JobsApi.StoredItemsFacts;
+import io.mycelium.node.api.JobControl;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** Admits the requests for jobs, and sends them to the entities. */
+record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implements JobControl {
+
+  @Override
+  public Resource store(List<JobItem> items, Submitter by) {
+    String digest = plans.store(items, by).hex();
+    return Resource.of(digest, new StoredItemsFacts(digest, items.size()));
+  }
+
+  @Override
+  public Resource submit(JobBody job, Submitter by) {
+    JobName name = new JobName(job.name());
+    if (ScheduleName.ofRun(name.value()).isPresent()) {
+      throw new IllegalArgumentException(
+          "job name '%s' has the form of a schedule's run; choose another name".formatted(name));
+    }
+    if (job.items().isEmpty() && job.pages().isEmpty()) {
+      throw new IllegalArgumentException("the job has no items; give 'items' or 'pages'");
+    }
+    JobPlan asked = plans.plan(job, by);
+    Optional<JobReply.Description> same =
+        jobs.find(name).filter(known -> known.state().plan().equals(asked));
+    if (same.isPresent()) {
+      return jobs.shown(name, same.get());
+    }
+    jobs.requireRoom();
+    JobPlan plan = admission.admit(name.task(0), asked, by, _ -> true);
+    return order(name, replyTo -> new JobCommand.Submit(plan, by, replyTo));
+  }
+
+  @Override
+  public Resource cancel(JobName name, Submitter by) {
+    var _ = jobs.require(name);
+    return order(name, replyTo -> new JobCommand.Cancel(by, replyTo));
+  }
+
+  @Override
+  public Resource retry(JobName name, Submitter by) {
+    JobState job = jobs.require(name);
+    var _ =
+        admission.admit(
+            name.task(0), job.plan(), by, item -> job.statusOf(item) != JobState.Status.SUCCEEDED);
+    return order(name, replyTo -> new JobCommand.Retry(by, replyTo));
+  }
+
+  @Override
+  public ListPage items(JobName name, String state, long from) {
+    return jobs.items(name, state, from);
+  }
+
+  private Resource order(JobName name, Function<ActorRef<JobReply>, JobCommand> command) {
+    return switch (jobs.asking().order(JobActor.KEY, name.value(), command)) {
+      case JobReply.Description job -> jobs.shown(name, job);
+      case JobReply.Refused(String text) -> throw new ApiException(ApiError.CONFLICT, text);
+      case JobReply.Unknown _, JobReply.PageStored _ ->
+          throw new IllegalStateException(
+              "job %s exists, but did not describe itself".formatted(name));
+    };
+  }
+}
