@@ -12,6 +12,7 @@ import io.mycelium.api.TaskId;
  * @param input at most {@link TaskContext#MAX_INPUT_BYTES} bytes
  * @param listener is told how it goes
  * @param folders its input and output files
+ * @param priority its priority if it has to wait on the node
  */
 public record TaskInvocation(
     TaskId task,
@@ -19,7 +20,8 @@ public record TaskInvocation(
     String operation,
     byte[] input,
     Listener listener,
-    AttemptFolders folders) {
+    AttemptFolders folders,
+    int priority) {
   /** Is told how a task goes, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** How far it is; thinned out. */
@@ -42,6 +44,17 @@ public record TaskInvocation(
     if (attempt < 1) {
       throw new IllegalArgumentException("attempt of task %s is %d".formatted(task, attempt));
     }
+  }
+
+  /** An attempt of the default priority. */
+  public TaskInvocation(
+      TaskId task,
+      long attempt,
+      String operation,
+      byte[] input,
+      Listener listener,
+      AttemptFolders folders) {
+    this(task, attempt, operation, input, listener, folders, 0);
   }
 
   /** An attempt that uses no files. */

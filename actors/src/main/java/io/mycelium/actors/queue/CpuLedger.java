@@ -1,5 +1,6 @@
 package io.mycelium.actors.queue;
 
+import io.mycelium.distribution.FairLine;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-/** The order in which tasks wait, and the processors that they reserve on a node. */
+/** The processors that attempts wait for and reserve on a node. */
 @NullMarked
 package io.mycelium.actors.queue;
 

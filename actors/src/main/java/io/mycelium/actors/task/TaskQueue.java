@@ -1,11 +1,11 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.RunnerCommand;
-import io.mycelium.actors.queue.FairLine;
 import io.mycelium.actors.queue.Reservations;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.FairLine;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

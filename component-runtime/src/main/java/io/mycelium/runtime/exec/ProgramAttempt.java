@@ -56,6 +56,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
         .add(
             this,
             slot.memoryBytes(),
+            invocation.priority(),
             why -> {
               waited = true;
               invocation.listener().progress(0, why);

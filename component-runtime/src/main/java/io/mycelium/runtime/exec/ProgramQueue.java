@@ -2,22 +2,24 @@ package io.mycelium.runtime.exec;
 
 import static io.mycelium.runtime.exec.ProgramSettings.mebibytes;
 
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import io.mycelium.distribution.FairLine;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Starts the attempts of a node as the count and the memory allow. They start in order of arrival,
- * except that one that fits may pass one that does not.
+ * Starts the attempts of a node as the count and the memory allow. They start in the order of a
+ * {@link FairLine}, except that one that fits may pass one that does not.
  */
 final class ProgramQueue {
   private final ProgramSettings settings;
   private final Executor threads;
 
   /** The memory that each asks for. Their leases bound their number. */
-  private final Map<Runnable, Long> waiting = new LinkedHashMap<>();
+  private final Map<Runnable, Long> waiting = new HashMap<>();
+
+  private final FairLine<Runnable> line = new FairLine<>();
 
   private int running;
   private long reservedBytes;
@@ -32,8 +34,9 @@ final class ProgramQueue {
    *
    * @param waits is told the reason, before the attempt runs, if it has to wait
    */
-  synchronized void add(Runnable attempt, long memoryBytes, Consumer<String> waits) {
+  synchronized void add(Runnable attempt, long memoryBytes, int priority, Consumer<String> waits) {
     waiting.put(attempt, memoryBytes);
+    line.add(attempt, priority, 0);
     startWhatFits();
     if (waiting.containsKey(attempt)) {
       waits.accept(
@@ -47,6 +50,7 @@ final class ProgramQueue {
 
   /** Removes an attempt; false if it has started. */
   synchronized boolean remove(Runnable attempt) {
+    line.remove(attempt);
     return waiting.remove(attempt) != null;
   }
 
@@ -58,14 +62,15 @@ final class ProgramQueue {
   }
 
   private void startWhatFits() {
-    Iterator<Map.Entry<Runnable, Long>> all = waiting.entrySet().iterator();
-    while (running < settings.maxRunning() && all.hasNext()) {
-      Map.Entry<Runnable, Long> next = all.next();
-      if (next.getValue() <= settings.totalMemoryBytes() - reservedBytes) {
-        threads.execute(next.getKey());
+    for (Runnable next : line.next(running < settings.maxRunning() ? line.size() : 0, 0, _ -> 0)) {
+      long memoryBytes = waiting.getOrDefault(next, 0L);
+      if (running < settings.maxRunning()
+          && memoryBytes <= settings.totalMemoryBytes() - reservedBytes) {
+        threads.execute(next);
         running++;
-        reservedBytes += next.getValue();
-        all.remove();
+        reservedBytes += memoryBytes;
+        waiting.remove(next);
+        line.take(next);
       }
     }
   }

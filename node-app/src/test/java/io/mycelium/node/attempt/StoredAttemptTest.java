@@ -63,7 +63,7 @@ class StoredAttemptTest {
             InstantSource.system());
     StoredAttempt attempt =
         new StoredAttempt(
-            new SlotTasks.Call(ATTEMPT, "op", new byte[0], inputs, null),
+            new SlotTasks.Call(ATTEMPT, "op", new byte[0], inputs, null, 0),
             runner,
             new AttemptStore(
                 root.resolve("attempts"), files, new InputCopies(_ -> 1L << 40, 0), gate),

@@ -21,21 +21,23 @@ public interface SlotTasks {
    *
    * @param files its input files
    * @param folder its private folder, in which those files are; null until it has one
+   * @param priority its priority if it has to wait on the node
    */
   record Call(
       LeaseHolder holder,
       String operation,
       byte[] input,
       List<TaskFile> files,
-      @Nullable Path folder) {
+      @Nullable Path folder,
+      int priority) {
     /** An attempt without files. */
     public Call(TaskId task, long attempt, String operation, byte[] input) {
-      this(new LeaseHolder(task, attempt), operation, input, List.of(), null);
+      this(new LeaseHolder(task, attempt), operation, input, List.of(), null, 0);
     }
 
     /** The same in a folder. */
     public Call in(Path root) {
-      return new Call(holder, operation, input, files, root);
+      return new Call(holder, operation, input, files, root, priority);
     }
   }
 

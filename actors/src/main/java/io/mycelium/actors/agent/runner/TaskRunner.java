@@ -243,7 +243,13 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     Objects.requireNonNull(live.get(holder))
         .runs(
             slot.run(
-                new SlotTasks.Call(holder, start.operation(), start.input(), start.files(), null),
+                new SlotTasks.Call(
+                    holder,
+                    start.operation(),
+                    start.input(),
+                    start.files(),
+                    null,
+                    start.priority()),
                 new Relay(getContext().getSelf(), holder)));
   }
 

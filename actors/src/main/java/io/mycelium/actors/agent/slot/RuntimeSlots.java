@@ -330,7 +330,8 @@ public final class RuntimeSlots implements Slots {
                     call.operation(),
                     call.input(),
                     relay,
-                    AttemptFolders.in(call.folder())));
+                    AttemptFolders.in(call.folder()),
+                    call.priority()));
         var _ = running.outcome().thenAccept(outcome -> end(outcome, listener));
         return running::cancel;
       } catch (RejectedExecutionException | IllegalArgumentException e) {

@@ -1,4 +1,4 @@
-package io.mycelium.actors.queue;
+package io.mycelium.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

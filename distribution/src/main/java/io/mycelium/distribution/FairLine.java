@@ -1,4 +1,4 @@
-package io.mycelium.actors.queue;
+package io.mycelium.distribution;
 
 import java.util.ArrayList;
 import java.util.Comparator;

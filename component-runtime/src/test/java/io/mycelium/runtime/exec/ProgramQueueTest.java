@@ -1,0 +1,34 @@
+package io.mycelium.runtime.exec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ProgramQueueTest {
+  @Test
+  void waitingAttempts_startByPriority() {
+    ProgramQueue queue =
+        new ProgramQueue(
+            new ProgramSettings(
+                1,
+                1L << 30,
+                1L << 28,
+                1L << 30,
+                Duration.ofSeconds(1),
+                ProgramSettings.Mode.parse("off"),
+                "/bin",
+                List.of()),
+            Runnable::run);
+    List<Integer> started = new ArrayList<>();
+    for (int priority : List.of(0, -1, 1, 5)) {
+      queue.add(() -> started.add(priority), 1, priority, _ -> {});
+    }
+    for (int i = 0; i < 3; i++) {
+      queue.release(1);
+    }
+    assertThat(started).containsExactly(0, 5, 1, -1);
+  }
+}
