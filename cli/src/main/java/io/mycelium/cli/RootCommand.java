@@ -1,5 +1,6 @@
 package io.mycelium.cli;
 
+import io.mycelium.cli.config.ConfigCommand;
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.bundle.BundleCommand;
 import io.mycelium.cli.client.FleetOptions;
@@ -103,6 +104,7 @@ public final class RootCommand implements Callable<Integer> {
           ScheduleVerbsCommand.class,
           ResidentVerbsCommand.class,
           SecretCommand.class,
+ ConfigCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,
           KeysCommand.class,

@@ -1,5 +1,6 @@
 package io.mycelium.runtime;
 
+import java.util.function.Supplier;
 import io.mycelium.api.Configuration;
 import io.mycelium.api.Registration;
 import java.util.Collections;
@@ -61,8 +62,13 @@ public final class HeldConfiguration implements Configuration {
 
   /** Holds these from now on and tells the listeners, if anything is other than before. */
   public void replace(Map<String, String> values) {
-    Map<String, String> next = checked(values);
+    replaceWith(() -> values);
+  }
+
+  /** The same with values that are read under the lock, so the last of several callers has the newest. */
+  public void replaceWith(Supplier<Map<String, String>> values) {
     synchronized (this) {
+      Map<String, String> next = checked(values.get());
       if (next.equals(present.values())) {
         return;
       }

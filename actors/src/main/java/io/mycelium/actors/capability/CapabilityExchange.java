@@ -73,7 +73,7 @@ public final class CapabilityExchange {
   public static Behavior<Void> create(
       NodeId node,
       Supplier<List<Capability>> probed,
-      NodeOffer offer,
+      Supplier<NodeOffer> offers,
       CapabilityBoard board,
       Duration every) {
     return Behaviors.<Object>setup(
@@ -88,10 +88,11 @@ public final class CapabilityExchange {
               context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
               CpuLedger cpus = CpuLedger.of(context.getSystem());
               ActorRef<Object> mailbox = context.getSelf();
-              cpus.offer(offer.milliCpus(), () -> mailbox.tell(new ClaimsChanged()));
-              Supplier<Message.Report> current =
-                  () ->
-                      new Message.Report(node, probed.get(), self, offer.claiming(cpus.claimed()));
+              Supplier<Message.Report> current = () -> {
+NodeOffer offer = offers.get();
+cpus.offer(offer.milliCpus(), () -> mailbox.tell(new ClaimsChanged()));
+return new Message.Report(node, probed.get(), self, offer.claiming(cpus.claimed()));
+};
               return Behaviors.withTimers(
                   timers -> {
                     timers.startTimerWithFixedDelay(new Tick(), every);

@@ -1,5 +1,6 @@
 package io.mycelium.actors.instance;
 
+import java.util.function.Supplier;
 import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
@@ -50,7 +51,7 @@ public final class ComponentActor
   private static final int MAX_BATCH = 256;
 
   private final InstanceId id;
-  private final ComponentSettings settings;
+  private final Supplier<ComponentSettings> settings;
   private final ComponentPorts ports;
   private final ActorRef<ComponentCommand> self;
   private final ActorRef<ClusterSharding.ShardCommand> shard;
@@ -66,7 +67,7 @@ public final class ComponentActor
 
   private ComponentActor(
       InstanceId id,
-      ComponentSettings settings,
+      Supplier<ComponentSettings> settings,
       ComponentPorts ports,
       ActorContext<ComponentCommand> context,
       ActorRef<ClusterSharding.ShardCommand> shard) {
@@ -85,7 +86,7 @@ public final class ComponentActor
         new InstanceEffects(
             id, settings, ports, context.getSelf().narrow(), this::writer, deferring);
     this.reporting =
-        new ReportDecisions(settings, ports.clock()::millis, leasing, effects, deferring);
+        new ReportDecisions(settings.get(), ports.clock()::millis, leasing, effects, deferring);
     this.atHome = ports.hands().node().equals(id.node());
     this.busyAtNanos = ports.nanos().getAsLong();
   }
@@ -97,7 +98,7 @@ public final class ComponentActor
    */
   public static Behavior<ComponentCommand> create(
       InstanceId id,
-      ComponentSettings settings,
+      Supplier<ComponentSettings> settings,
       ComponentPorts ports,
       ActorRef<ClusterSharding.ShardCommand> shard) {
     return Behaviors.setup(
@@ -107,7 +108,7 @@ public final class ComponentActor
                   ComponentActor entity = new ComponentActor(id, settings, ports, context, shard);
                   var _ =
                       entity.repeating(
-                          timers, new ComponentCommand.Sweep(), settings.sweepInterval());
+                          timers, new ComponentCommand.Sweep(), settings.get().sweepInterval());
                   return Behaviors.intercept(
                       () -> entity.backlog,
                       entity.batching(
@@ -470,7 +471,7 @@ public final class ComponentActor
     long now = ports.nanos().getAsLong();
     if (state.busy() || early.size() > 0) {
       busyAtNanos = now;
-    } else if (now - busyAtNanos >= settings.passivateAfter().toNanos()) {
+    } else if (now - busyAtNanos >= settings.get().passivateAfter().toNanos()) {
       shard.tell(new ClusterSharding.Passivate<>(self));
     }
   }

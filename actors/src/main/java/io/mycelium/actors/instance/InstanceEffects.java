@@ -1,5 +1,6 @@
 package io.mycelium.actors.instance;
 
+import java.util.function.Supplier;
 import io.mycelium.actors.instance.ComponentEvent.LeaseExpired;
 import io.mycelium.actors.instance.ComponentEvent.LeaseGranted;
 import io.mycelium.actors.instance.ComponentEvent.LeaseReleased;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InstanceEffects {
   private final InstanceId id;
-  private final ComponentSettings settings;
+  private final Supplier<ComponentSettings> settings;
   private final ComponentPorts ports;
   private final ActorRef<AgentReport> self;
   private final LongSupplier writer;
@@ -38,7 +39,7 @@ final class InstanceEffects {
 
   InstanceEffects(
       InstanceId id,
-      ComponentSettings settings,
+      Supplier<ComponentSettings> settings,
       ComponentPorts ports,
       ActorRef<AgentReport> self,
       LongSupplier writer,
@@ -219,7 +220,7 @@ final class InstanceEffects {
   void unload(long generation) {
     tellHands(
         new AgentCommand.Unload(
-            id.component(), generation, settings.unloadDeadline(), writer.getAsLong(), self));
+            id.component(), generation, settings.get().unloadDeadline(), writer.getAsLong(), self));
   }
 
   private void tellHands(AgentCommand order) {
@@ -300,7 +301,7 @@ final class InstanceEffects {
     heard.retain(live, now);
     for (Lease lease : live) {
       long silent = heard.nanos(lease, now);
-      if (silent > settings.leaseTtl().toNanos() && !renewalWaits.test(lease)) {
+      if (silent > settings.get().leaseTtl().toNanos() && !renewalWaits.test(lease)) {
         LeaseDecisions.expire(draft, lease, silent / 1_000_000);
       }
     }
@@ -313,7 +314,7 @@ final class InstanceEffects {
    */
   void replace(PendingEvents draft, Consumer<Releases.Release> load) {
     replacing.drainReplaced(draft, load, this::ask);
-    replacing.endOverdue(draft, ports.nanos().getAsLong(), settings.drainDeadline().toNanos());
+    replacing.endOverdue(draft, ports.nanos().getAsLong(), settings.get().drainDeadline().toNanos());
   }
 
   /** Notes which slots have worked for longer than any death is waited for. */
@@ -324,7 +325,7 @@ final class InstanceEffects {
     live.forEach(
         slot ->
             IsolationDecisions.works(
-                draft, slot, working.nanos(slot.generation(), now) / 1_000_000, settings));
+                draft, slot, working.nanos(slot.generation(), now) / 1_000_000, settings.get()));
   }
 
   /** Unloads the slots that nobody held for the grace. */
@@ -338,7 +339,7 @@ final class InstanceEffects {
             .toList();
     idle.retain(unused, now);
     unused.stream()
-        .filter(generation -> idle.nanos(generation, now) >= settings.idleGrace().toNanos())
+        .filter(generation -> idle.nanos(generation, now) >= settings.get().idleGrace().toNanos())
         .forEach(generation -> LoadDecisions.unloadIdle(draft, generation, "idle"));
   }
 

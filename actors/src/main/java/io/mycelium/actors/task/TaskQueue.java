@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * processors, in theirs. Thread-safe.
  */
 public final class TaskQueue {
-  private final QueueLimits limits;
+  private volatile QueueLimits limits;
   private final DoubleSupplier share;
   private final Map<TaskId, Demand> placed = new HashMap<>();
   private final Map<PoolId, Pool> pools = new HashMap<>();
@@ -213,5 +213,10 @@ public final class TaskQueue {
         changed(demand);
       }
     }
+  }
+
+  /** Changes the limits; the tasks that wait already stay. */
+  public void limit(QueueLimits next) {
+    limits = next;
   }
 }

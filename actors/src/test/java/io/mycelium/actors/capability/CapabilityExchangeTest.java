@@ -34,9 +34,9 @@ final class CapabilityExchangeTest {
     CapabilityBoard board = new CapabilityBoard();
     ACTORS.spawn(
         CapabilityExchange.create(
-            FIRST, probed::get, OFFER, new CapabilityBoard(), Duration.ofMillis(10)));
+            FIRST, probed::get, () -> OFFER, new CapabilityBoard(), Duration.ofMillis(10)));
     ACTORS.spawn(
-        CapabilityExchange.create(SECOND, () -> PRESENT, OFFER, board, Duration.ofHours(1)));
+        CapabilityExchange.create(SECOND, () -> PRESENT, () -> OFFER, board, Duration.ofHours(1)));
 
     await().untilAsserted(() -> assertThat(board.of(FIRST)).contains(MISSING));
     await().untilAsserted(() -> assertThat(board.offerOf(FIRST)).contains(OFFER));

@@ -61,7 +61,7 @@ class ComponentActorTest {
               ACTORS,
               ComponentActor.create(
                   ID,
-                  new ComponentSettings(
+                  () -> new ComponentSettings(
                       TTL,
                       GRACE,
                       NEVER,

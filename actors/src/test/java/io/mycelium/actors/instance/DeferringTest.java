@@ -59,7 +59,7 @@ class DeferringTest {
               ACTORS,
               ComponentActor.create(
                   ID,
-                  new ComponentSettings(
+                  () -> new ComponentSettings(
                       LONG,
                       LONG,
                       Duration.ofDays(1),

@@ -20,7 +20,7 @@ class InstanceEffectsTest {
   private final InstanceEffects aftermath =
       new InstanceEffects(
           Histories.ID,
-          ComponentSettings.from(ConfigFactory.load()),
+          () -> ComponentSettings.from(ConfigFactory.load()),
           new ComponentPorts(
               new RecordingAgent(Histories.ID.node()),
               releases,

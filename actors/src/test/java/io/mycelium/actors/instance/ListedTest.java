@@ -48,7 +48,7 @@ class ListedTest {
               ACTORS,
               ComponentActor.create(
                   ID,
-                  new ComponentSettings(LONG, LONG, LONG, LONG, LONG, LONG, LONG, LONG),
+                  () -> new ComponentSettings(LONG, LONG, LONG, LONG, LONG, LONG, LONG, LONG),
                   new ComponentPorts(
                       hands,
                       new FakeReleases(),

@@ -56,7 +56,7 @@ final class LiveInstance {
             actors,
             ComponentActor.create(
                 ID,
-                new ComponentSettings(
+                () -> new ComponentSettings(
                     LONG,
                     GRACE,
                     Duration.ofDays(1),

@@ -64,7 +64,7 @@ class PreheatingTest {
               ACTORS,
               ComponentActor.create(
                   ID,
-                  new ComponentSettings(
+                  () -> new ComponentSettings(
                       LONG, LONG, LONG, LONG, LONG, Duration.ofSeconds(1), LONG, LONG),
                   new ComponentPorts(
                       hands,

@@ -63,7 +63,7 @@ class ReplacingTest {
               ACTORS,
               ComponentActor.create(
                   id,
-                  new ComponentSettings(
+                  () -> new ComponentSettings(
                       LONG,
                       LONG,
                       Duration.ofDays(1),

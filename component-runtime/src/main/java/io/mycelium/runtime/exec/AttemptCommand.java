@@ -20,6 +20,7 @@ final class AttemptCommand {
   static final int MAX_INPUT_VARIABLES = 256;
 
   private static final String INPUT = "MYCELIUM_INPUT_";
+  private static final String SETTING = "MYCELIUM_SETTING_";
   private static final Pattern REFERENCE = Pattern.compile("\\$(MYCELIUM_[A-Z0-9_]+)(/.*)?");
   private static final Pattern NOT_IN_A_NAME = Pattern.compile("[^A-Z0-9]");
 
@@ -27,11 +28,12 @@ final class AttemptCommand {
 
   /** The variables that the node sets, for the folders as the program sees them. */
   static Map<String, String> variables(TaskInvocation attempt, NodeId node, ProgramFolders seen) {
-    Map<String, String> variables = new TreeMap<>(inputVariables(attempt.input()));
+    Map<String, String> variables = new TreeMap<>(named(INPUT, fields(attempt.input())));
     variables.put("MYCELIUM_INPUTS", seen.inputs().toString());
     variables.put("MYCELIUM_OUTPUTS", seen.outputs().toString());
     variables.put("MYCELIUM_STATE", seen.state().toString());
     variables.put("MYCELIUM_SECRETS", seen.secrets().toString());
+    variables.put("MYCELIUM_SETTINGS", seen.secrets().resolve(AttemptSettings.FILE).toString());
     variables.put("MYCELIUM_JAVA", Sandbox.JAVA_HOME.resolve("bin/java").toString());
     variables.put("MYCELIUM_TASK", attempt.task().toString());
     variables.put("MYCELIUM_ATTEMPT", Long.toString(attempt.attempt()));
@@ -53,17 +55,22 @@ final class AttemptCommand {
         "JAVA_TOOL_OPTIONS", java);
   }
 
-  /** The fields of an input that is a JSON object: text as it is, other values as JSON. */
-  private static Map<String, String> inputVariables(byte[] input) {
+  /** A variable for each of the component's settings. */
+  static Map<String, String> ofSettings(Map<String, String> settings) {
+    return named(SETTING, new TreeMap<String, @Nullable Object>(settings));
+  }
+
+  /** A variable for each field: text as it is, other values as JSON. */
+  private static Map<String, String> named(String prefix, Map<String, @Nullable Object> fields) {
     Map<String, String> variables = new HashMap<>();
-    for (Map.Entry<String, @Nullable Object> field : fields(input).entrySet()) {
+    for (Map.Entry<String, @Nullable Object> field : fields.entrySet()) {
       String name = NOT_IN_A_NAME.matcher(field.getKey().toUpperCase(Locale.ROOT)).replaceAll("_");
       String value =
           field.getValue() instanceof String text
               ? text
               : new String(Json.bytes(field.getValue()), StandardCharsets.UTF_8);
       if (value.indexOf(0) < 0 && variables.size() < MAX_INPUT_VARIABLES) {
-        variables.putIfAbsent(INPUT + name, value);
+        variables.putIfAbsent(prefix + name, value);
       }
     }
     return variables;
@@ -100,6 +107,9 @@ final class AttemptCommand {
   }
 
   private static String remedy(String name) {
+    if (name.startsWith(SETTING)) {
+      return "run 'mycelium config set COMPONENT:%s VALUE'".formatted(name.substring(SETTING.length()).toLowerCase(Locale.ROOT));
+    }
     return name.startsWith(INPUT)
         ? "pass %s=VALUE".formatted(name.substring(INPUT.length()).toLowerCase(Locale.ROOT))
         : "correct its name in component.yaml";

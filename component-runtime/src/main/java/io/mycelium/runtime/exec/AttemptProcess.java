@@ -84,6 +84,7 @@ final class AttemptProcess {
     Map<String, String> declared =
         new TreeMap<>(AttemptCommand.defaults(path, seen, slot.memoryBytes()));
     declared.putAll(slot.program().env());
+    variables.putAll(AttemptCommand.ofSettings(AttemptSettings.values(slot.request().facilities())));
     List<String> command = AttemptCommand.expand(operation.command(), variables);
     command.set(0, new Executables(slot.files(), path, sandbox).resolve(command.getFirst()));
     ProcessBuilder builder = new ProcessBuilder(command).directory(slot.files().toFile());

@@ -91,7 +91,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
     }
     ProgramFolders folders =
         ProgramFolders.create(slot.files(), slot.request().storage().data(), invocation.folders());
-    try {
+    try (AttemptSettings _ = new AttemptSettings(slot.request().facilities(), folders.secrets())) {
       writeSecrets(folders.secrets());
       return supervise(AttemptProcess.start(slot, invocation, folders), folders);
     } catch (AttemptException e) {

@@ -21,13 +21,20 @@ final class ProgramQueue {
 
   private final FairLine<Runnable> line = new FairLine<>();
 
+  private int maxRunning;
   private int running;
   private long reservedBytes;
 
   ProgramQueue(ProgramSettings settings, Executor threads) {
     this.settings = settings;
     this.threads = threads;
-  }
+ this.maxRunning = settings.maxRunning();
+ }
+
+ synchronized void limit(int most) {
+ maxRunning = most;
+ startWhatFits();
+ }
 
   /**
    * Runs an attempt now or later; it must call {@link #release} at its end.
@@ -40,7 +47,7 @@ final class ProgramQueue {
     startWhatFits();
     if (waiting.containsKey(attempt)) {
       waits.accept(
-          running >= settings.maxRunning()
+          running >= maxRunning
               ? "not started: the node runs %d programs (mycelium.programs.max-running)"
                   .formatted(running)
               : "not started: other programs have %s of %s (mycelium.programs.total-memory)"
@@ -62,9 +69,9 @@ final class ProgramQueue {
   }
 
   private void startWhatFits() {
-    for (Runnable next : line.next(running < settings.maxRunning() ? line.size() : 0, 0, _ -> 0)) {
+    for (Runnable next : line.next(running < maxRunning ? line.size() : 0, 0, _ -> 0)) {
       long memoryBytes = waiting.getOrDefault(next, 0L);
-      if (running < settings.maxRunning()
+      if (running < maxRunning
           && memoryBytes <= settings.totalMemoryBytes() - reservedBytes) {
         threads.execute(next);
         running++;

@@ -114,6 +114,11 @@ public final class ProgramTier implements Tier {
         : Math.min(settings.programs().defaultMemoryBytes(), totalBytes);
   }
 
+  /** Changes how many attempts may run at once; none is stopped. */
+ public void limit(int maxRunning) {
+ queue.limit(maxRunning);
+ }
+
   /** Kills all attempts; completes when their processes are gone, or their time is over. */
   public CompletableFuture<Void> end() {
     return CompletableFuture.allOf(

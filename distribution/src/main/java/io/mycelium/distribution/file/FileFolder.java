@@ -339,4 +339,9 @@ public final class FileFolder {
     Files.delete(path(digest));
     quota.removed(sizeBytes);
   }
+
+  /** Changes the quota for further files. */
+  public void limit(FileLimits limits) {
+    quota.limit(limits);
+  }
 }

@@ -14,7 +14,7 @@ final class FileQuota {
   private static final int BLOCK_BYTES = 4096;
 
   private final Path folder;
-  private final FileLimits limits;
+  private FileLimits limits;
   private final FreeSpace freeSpace;
   private final Set<Room> reserved = new HashSet<>();
   private long storedBytes;
@@ -50,6 +50,10 @@ final class FileQuota {
   private static long blocks(long sizeBytes) {
     return Math.ceilDiv(sizeBytes, BLOCK_BYTES) * BLOCK_BYTES;
   }
+
+  synchronized void limit(FileLimits next) {
+ limits = next;
+ }
 
   synchronized void added(long sizeBytes) {
     storedBytes += blocks(sizeBytes);

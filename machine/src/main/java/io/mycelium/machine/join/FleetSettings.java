@@ -35,7 +35,7 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
   private static final List<String> OF_ONE_MACHINE =
       List.of(
           "mycelium.zone",
-          "mycelium.capabilities",
+          "mycelium.capabilities", "mycelium.labels", "mycelium.cpus",
           "mycelium.kubernetes.node-name",
           "mycelium.kubernetes.kubeconfig",
           "mycelium.api.host",

@@ -1,5 +1,6 @@
 package io.mycelium.machine.settings;
 
+import java.util.HashMap;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
@@ -93,5 +94,15 @@ public record ComponentValues(Map<ComponentId, Map<String, Value>> components) {
         .getOrDefault(component, Map.of())
         .forEach((key, value) -> origins.put(key, value.origin()));
     return origins;
+  }
+
+  /** The same with one value set; refuses it if the component's settings would exceed a limit. */
+  public ComponentValues with(ComponentId component, String key, String text, String origin) {
+    Map<String, Value> values = new TreeMap<>(components.getOrDefault(component, Map.of()));
+    values.put(key, new Value(text, origin));
+    var _ = HeldConfiguration.checked(texts(values));
+    Map<ComponentId, Map<String, Value>> all = new HashMap<>(components);
+    all.put(component, values);
+    return new ComponentValues(all);
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.node.setting.LiveSettings;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentPort;
@@ -22,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 final class AgentLine implements AgentPort {
   private final NodeId node;
   private final AtomicLong incarnation;
-  private final ComponentValues values;
+  private final LiveSettings values;
   private final List<NodeAgent.Command> early = new ArrayList<>();
   private @Nullable ActorRef<NodeAgent.Command> agent;
 
-  AgentLine(NodeId node, AtomicLong incarnation, ComponentValues values) {
+  AgentLine(NodeId node, AtomicLong incarnation, LiveSettings values) {
     this.node = node;
     this.incarnation = incarnation;
     this.values = values;

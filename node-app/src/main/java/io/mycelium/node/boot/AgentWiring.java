@@ -46,7 +46,7 @@ final class AgentWiring {
         new DirectoryWatch(
             () -> WriteProbe.of(context.folders().root()),
             new SystemResources(context.folders().cache(), runtime::memory));
-    this.line = new AgentLine(context.node(), incarnation, context.settings().components());
+    this.line = new AgentLine(context.node(), incarnation, context.live());
   }
 
   /** Why the node can't write its directory. */

@@ -26,11 +26,11 @@ final class CapabilityWiring {
       NodeContext context,
       Supplier<List<Capability>> confinement,
       Supplier<Capability> kubernetes) {
-    List<String> declared = DeclaredCapabilities.from(context.system().settings().config());
+    Supplier<List<String>> declared = context.live().reading(DeclaredCapabilities::from);
     CapabilityProbe probe =
         new CapabilityProbe(
             Path.of("/"), System.getenv().getOrDefault("PATH", ""), System.getProperty("os.arch"));
-    Supplier<List<Capability>> probed = () -> with(probe.probe(declared), confinement.get());
+    Supplier<List<Capability>> probed = () -> with(probe.probe(declared.get()), confinement.get());
     AtomicReference<List<Capability>> latest = new AtomicReference<>(probed.get());
     context.repeatBlocking("probing", PROBE_EVERY, () -> latest.set(probed.get()));
     context.spawn(
@@ -39,7 +39,7 @@ final class CapabilityWiring {
             context.node(),
             () ->
                 with(latest.get(), List.of(kubernetes.get(), Capability.ofPlatform(Platform.HERE))),
-            OfferSettings.from(context.system().settings().config()),
+            context.live().reading(OfferSettings::from),
             context.spores().capabilities(),
             EXCHANGE_EVERY));
   }

@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
@@ -88,7 +89,7 @@ final class EntityWiring {
             observations,
             this::sclerotia,
             taskQueue(reach),
-            tasks,
+            tasks, context.live().reading(ComponentSettings::from),
             HybridClock.of(context.system()),
             withoutPauses(System::nanoTime),
             withoutPauses(journal::nanos)));
@@ -103,7 +104,9 @@ final class EntityWiring {
             share.update(
                 sclerotia(),
                 reach.get().reachable().stream().map(NodeId::value).collect(Collectors.toSet())));
-    return new TaskQueue(QueueLimits.from(context.system().settings().config()), share);
+    TaskQueue queue = new TaskQueue(QueueLimits.from(context.system().settings().config()), share);
+context.live().follow(config -> queue.limit(QueueLimits.from(config)));
+return queue;
   }
 
   private LongSupplier withoutPauses(LongSupplier nanos) {

@@ -41,7 +41,7 @@ record FacilityWiring(
             context.entities(),
             component,
             new KeyValueWriter(context.node(), agent.incarnation())),
-        context.settings().components().of(component),
+        context.live().of(component),
         metrics.open(component),
         new SporeMembers(context.node(), context.spores(), context.reach(), opinions),
         programs.of(component),

@@ -59,6 +59,7 @@ final class FileWiring implements AutoCloseable {
     FileFolder folder =
         new FileFolder(
             context.folders().files(), limits, FreeSpace.ofFileSystem(), InstantSource.system());
+    context.live().follow(config -> folder.limit(FileSettings.from(config)));
     PeerEndpoints endpoints = new PeerEndpoints(context.system(), reach::home);
     FilePeers peers =
         new FilePeers(

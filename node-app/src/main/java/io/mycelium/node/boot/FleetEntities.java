@@ -97,6 +97,7 @@ final class FleetEntities {
    * @param sclerotia the node ids that are sclerotia now
    * @param queue the open tasks whose entities live here
    * @param observer follows those tasks
+   * @param instances the current settings of instances
    * @param clock stamps events
    * @param nanos a monotonic clock
    * @param writableNanos one that stands still while the event log can't be reached
@@ -112,6 +113,7 @@ final class FleetEntities {
       Supplier<Set<String>> sclerotia,
       TaskQueue queue,
       TaskObserver observer,
+ Supplier<ComponentSettings> instances,
       InstantSource clock,
       LongSupplier nanos,
       LongSupplier writableNanos) {}
@@ -165,7 +167,6 @@ final class FleetEntities {
               node, new ShardedInstances(node, entities), drains, ports.clock());
         },
         new NodeCommand.Stop());
-    ComponentSettings settings = ComponentSettings.from(system.settings().config());
     Holders holders =
         new Holders() {
           @Override
@@ -201,7 +202,7 @@ final class FleetEntities {
         ComponentActor.KEY,
         context ->
             ComponentActor.create(
-                InstanceId.parse(context.getEntityId()), settings, instance, context.getShard()),
+                InstanceId.parse(context.getEntityId()), ports.instances(), instance, context.getShard()),
         new ComponentCommand.Stop());
   }
 

@@ -62,11 +62,13 @@ final class LiveNode implements AutoCloseable {
 
   private LiveNode(NodeSetup setup, Consumer<String> ended, Consumer<String> superseded) {
     NodeIdentity identity = setup.identity();
+    NodeSettings settings = NodeSettings.from(setup.system().settings().config());
+    SettingWiring live = new SettingWiring(setup, settings.startLimit());
     this.context =
         new NodeContext(
             setup.system(),
             new NodeId(identity.nodeId()),
-            NodeSettings.from(setup.system().settings().config()),
+settings, live.live(),
             setup.folders(),
             new SporeBoard(setup.expulsion().revoked()::has),
             new ComponentRegistry(ReleaseLog.rootedIn(setup.root())),

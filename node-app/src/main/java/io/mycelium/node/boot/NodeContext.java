@@ -1,5 +1,6 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.node.setting.LiveSettings;
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Entities;
@@ -24,7 +25,8 @@ import org.apache.pekko.actor.typed.Props;
  *
  * @param system the actor system, already a member of the cluster
  * @param node the id of this node
- * @param settings what the operator has set
+ * @param settings the settings of the start
+ * @param live those that can change
  * @param folders where the node keeps its files
  * @param spores the cards of the nodes, from gossip
  * @param registry the release log as this node has verified it
@@ -34,6 +36,7 @@ record NodeContext(
     ActorSystem<?> system,
     NodeId node,
     NodeSettings settings,
+    LiveSettings live,
     NodeFolders folders,
     SporeBoard spores,
     ComponentRegistry registry,

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.fleet.routes.SettingsApi;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.relay.RelayEndpoint;
@@ -54,7 +55,7 @@ public final class RelayRoutes {
   }
 
   private static boolean isOfOneNode(Route route) {
-    return Stream.of("/v1/cache", "/v1/memory", "/v1/{kind}")
+    return SettingsApi.LIST_SETTINGS.equals(route.operation()) || Stream.of("/v1/cache", "/v1/memory", "/v1/{kind}")
         .anyMatch(route.template()::startsWith);
   }
 

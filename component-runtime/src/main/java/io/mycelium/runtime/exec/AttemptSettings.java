@@ -1,0 +1,61 @@
+package io.mycelium.runtime.exec;
+
+import java.nio.file.Path;
+import io.mycelium.distribution.AtomicFile;
+import java.util.Map;
+import java.io.IOException;
+import io.mycelium.api.Registration;
+import io.mycelium.runtime.NodeFacilities;
+import io.mycelium.runtime.HeldConfiguration;
+import java.nio.file.Files;
+import io.mycelium.api.json.Json;
+import io.mycelium.api.Configuration;
+
+/** Keeps the component's current settings in a JSON file that one attempt can read. */
+final class AttemptSettings implements AutoCloseable {
+  /** The file lies among the secrets, since a setting may be one. No secret has this name. */
+  static final String FILE = ".settings.json";
+
+  private final NodeFacilities facilities;
+  private final Path file;
+  private final Registration listening;
+  private boolean closed;
+
+  AttemptSettings(NodeFacilities facilities, Path folder) throws IOException {
+    this.facilities = facilities;
+    this.file = folder.resolve(FILE);
+    Configuration settings = facilities.configuration();
+    this.listening = settings == null ? () -> {} : settings.onChange(_ -> update());
+    try {
+      write();
+    } catch (IOException e) {
+      listening.close();
+      throw e;
+    }
+  }
+
+  static Map<String, String> values(NodeFacilities facilities) {
+    Configuration settings = facilities.configuration();
+    return settings == null ? Map.of() : HeldConfiguration.valuesOf(settings);
+  }
+
+  private void update() {
+    try {
+      write();
+    } catch (IOException e) {
+      facilities.log().line(NodeFacilities.Level.WARN, "an attempt keeps its old settings: " + e);
+    }
+  }
+
+  private synchronized void write() throws IOException {
+    if (!closed) {
+      AtomicFile.replace(file, draft -> Files.write(draft, Json.bytes(values(facilities))));
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    listening.close();
+  }
+}

@@ -1,0 +1,34 @@
+package io.mycelium.fleet.operator;
+
+import java.util.Comparator;
+import java.util.stream.IntStream;
+import java.util.Collection;
+
+/** Helps with a name that was misspelt. */
+public final class Spelling {
+  private Spelling() {}
+
+  /** Lists the known names, and suggests the nearest if one is near. */
+  public static String advice(String typed, Collection<String> known) {
+    return "there are " + String.join(", ", known)
+        + known.stream()
+            .min(Comparator.comparingInt(name -> distance(typed, name)))
+            .filter(name -> distance(typed, name) <= name.length() / 2)
+            .map(name -> ". Did you mean '%s'?".formatted(name))
+            .orElse("");
+  }
+
+  /** The least number of characters to insert, delete or replace. */
+  private static int distance(String from, String to) {
+    int[] row = IntStream.rangeClosed(0, to.length()).toArray();
+    for (int i = 0; i < from.length(); i++) {
+      int[] above = row.clone();
+      row[0] = i + 1;
+      for (int j = 0; j < to.length(); j++) {
+        int replaced = above[j] + (from.charAt(i) == to.charAt(j) ? 0 : 1);
+        row[j + 1] = Math.min(replaced, 1 + Math.min(row[j], above[j + 1]));
+      }
+    }
+    return row[to.length()];
+  }
+}

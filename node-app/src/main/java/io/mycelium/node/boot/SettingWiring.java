@@ -1,0 +1,68 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.persistence.plugin.SystemStore;
+import io.mycelium.audit.setting.SettingLog;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.settings.LiveKeys;
+import io.mycelium.node.setting.LiveSettings;
+import io.mycelium.audit.setting.SettingChange;
+import io.mycelium.node.setting.FleetSettingStore;
+import com.typesafe.config.Config;
+import java.time.Duration;
+import org.slf4j.LoggerFactory;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.fleet.operator.WardenException;
+
+/** Wires the live settings to the journal and to the watch on their store. */
+final class SettingWiring {
+  private static final Logger LOG = LoggerFactory.getLogger(SettingWiring.class);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+  private final SettingLog log;
+  private final LiveSettings live;
+
+  /** Reads the stored settings, so that no component starts without them. */
+  SettingWiring(NodeSetup setup, Duration startLimit) {
+    Config config = setup.system().settings().config();
+    String node = setup.keptPort().node();
+    Path file = setup.keptPort().root().resolve(FleetDirectory.OPERATOR_FILE);
+    this.log = new SettingLog(SystemStore.of(setup.system()).reader());
+    this.live = new LiveSettings(node, config, LiveKeys.setIn(file, node, config));
+    Deadline deadline = Deadline.after(startLimit);
+    while (!read()) {
+      if (deadline.isOver()) {
+        throw new WardenException("the node could not read the live settings from the journal within %s (mycelium.start-limit)".formatted(startLimit));
+      }
+      Deadline.pauseUnlessInterrupted(RETRY_AFTER);
+    }
+  }
+
+  LiveSettings live() {
+    return live;
+  }
+
+  /** Follows changes from now on; the shard regions must have started. */
+  FleetSettingStore start(NodeContext context, FleetSettingStore.Fleet fleet) {
+    var _ = fleet.store().apply("node:" + context.node()).watch(SettingChange.KEY, change -> context.blocking().execute(() -> catchUp(change.version())));
+    return new FleetSettingStore(log, live, fleet);
+  }
+
+  private void catchUp(long revision) {
+    while (!Thread.currentThread().isInterrupted() && !(read() && live.revision() >= revision)) {
+      Deadline.pauseUnlessInterrupted(RETRY_AFTER);
+    }
+  }
+
+  private boolean read() {
+    try {
+      live.use(log.latest());
+      return true;
+    } catch (JournalUnavailableException e) {
+      LOG.debug("the live settings can't be read yet: {}", e.getMessage());
+      return false;
+    }
+  }
+}
