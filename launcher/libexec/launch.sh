@@ -149,7 +149,7 @@ classify() {
     bench) role=startup is_short=false ;;
     '' | -* | cache | certificate | context | describe | doctor | down | events | generate-completion | get | init) ;;
     join-token | login | logout | logs | memory | node | node-process | policy | resident | rollout | secret) ;;
-    status | token | wait) ;;
+    apply | config | diff | export | service | status | token | wait) ;;
     *) is_short=false ;;
   esac
 }

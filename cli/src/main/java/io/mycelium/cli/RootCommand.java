@@ -1,5 +1,8 @@
 package io.mycelium.cli;
 
+import io.mycelium.cli.config.ExportCommand;
+import io.mycelium.cli.config.ApplyCommand;
+import io.mycelium.cli.config.DiffCommand;
 import io.mycelium.cli.config.ConfigCommand;
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.bundle.BundleCommand;
@@ -104,7 +107,7 @@ public final class RootCommand implements Callable<Integer> {
           ScheduleVerbsCommand.class,
           ResidentVerbsCommand.class,
           SecretCommand.class,
- ConfigCommand.class,
+ ConfigCommand.class, ApplyCommand.class, DiffCommand.class, ExportCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,
           KeysCommand.class,

@@ -1,5 +1,9 @@
 package io.mycelium.cli.bundle;
 
+import io.mycelium.fleet.operator.Spelling;
+import java.util.stream.StreamSupport;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.nodes.Tag;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.StringReader;
@@ -27,15 +31,28 @@ import org.yaml.snakeyaml.reader.ReaderException;
  *
  * @param name the path of the field, such as {@code operations.count}; empty for the whole file
  */
-record YamlField(Path file, String name, int line, Node value) {
+public record YamlField(Path file, String name, int line, Node value) {
   /** Parses a text whose lines end with a line feed. */
   static YamlField parse(Path file, String text) {
+    List<YamlField> documents = documents(file, text);
+    if (documents.isEmpty()) {
+      throw new RefusedException(file + " is empty; 'mycelium init DIR' writes an example");
+    }
+    if (documents.size() > 1) {
+      throw documents.get(1).refusal("a second document begins here; remove the line '---' above it");
+    }
+    return documents.getFirst();
+  }
+
+  /** The documents of a text that are not empty. */
+  public static List<YamlField> documents(Path file, String text) {
     try {
-      Node root = new Yaml().compose(new StringReader(text));
-      if (root == null) {
-        throw new RefusedException(file + " is empty; 'mycelium init DIR' writes an example");
-      }
-      return new YamlField(file, "", root.getStartMark().getLine() + 1, root);
+      LoaderOptions options = new LoaderOptions();
+      options.setCodePointLimit(Integer.MAX_VALUE);
+      return StreamSupport.stream(new Yaml(options).composeAll(new StringReader(text)).spliterator(), false)
+          .filter(root -> !root.getTag().equals(Tag.NULL))
+          .map(root -> new YamlField(file, "", root.getStartMark().getLine() + 1, root))
+          .toList();
     } catch (MarkedYAMLException e) {
       Mark begun = e.getContextMark();
       int line = e.getProblemMark().getLine() + 1;
@@ -59,7 +76,7 @@ record YamlField(Path file, String name, int line, Node value) {
   }
 
   /** The fields inside this one, by name. */
-  Map<String, YamlField> fields() {
+  public Map<String, YamlField> fields() {
     if (!(value instanceof MappingNode mapping)) {
       throw refusal("expected lines like 'name: value'");
     }
@@ -70,6 +87,9 @@ record YamlField(Path file, String name, int line, Node value) {
       YamlField field =
           new YamlField(
               file, name.isEmpty() ? key : name + "." + key, keyLine, pair.getValueNode());
+      if (pair.getKeyNode().getTag().equals(Tag.MERGE)) {
+        throw field.refusal("merge keys are not supported; repeat the fields, or use an alias for a whole value");
+      }
       YamlField earlier = fields.put(key, field);
       if (earlier != null) {
         throw field.refusal("it is also in line %d; remove one".formatted(earlier.line));
@@ -79,24 +99,25 @@ record YamlField(Path file, String name, int line, Node value) {
   }
 
   /** The same, if all have one of these names. */
-  Map<String, YamlField> fields(List<String> known) {
+  public Map<String, YamlField> fields(List<String> known) {
     Map<String, YamlField> fields = fields();
     fields.forEach(
         (key, field) -> {
           if (!known.contains(key)) {
-            throw field.refusal("unknown field; there are " + String.join(", ", known));
+            throw field.refusal("unknown field; " + Spelling.advice(key, known));
           }
         });
     return fields;
   }
 
   /** A field inside this one that must be there. */
-  YamlField required(String key) {
+  public YamlField required(String key) {
     return Optional.ofNullable(fields().get(key))
         .orElseThrow(() -> refusal("the field '%s' is missing".formatted(key)));
   }
 
-  String text() {
+  /** The single value, as it is written. */
+  public String text() {
     if (!(value instanceof ScalarNode scalar)) {
       throw refusal("expected a single value; put text with any of []{},: in quotes");
     }
@@ -104,16 +125,21 @@ record YamlField(Path file, String name, int line, Node value) {
   }
 
   List<String> list(String example) {
+ return items(example).stream().map(YamlField::text).toList();
+ }
+
+  /** The items of a list like the example. */
+ public List<YamlField> items(String example) {
     if (!(value instanceof SequenceNode sequence)) {
       throw refusal("expected a list like " + example);
     }
     return sequence.getValue().stream()
-        .map(each -> new YamlField(file, name, each.getStartMark().getLine() + 1, each).text())
+        .map(each -> new YamlField(file, name, each.getStartMark().getLine() + 1, each))
         .toList();
   }
 
   /** The text as a parser reads it. */
-  <T> T as(Function<String, T> parser) {
+  public <T> T as(Function<String, T> parser) {
     return checked(() -> parser.apply(text()));
   }
 
@@ -126,7 +152,8 @@ record YamlField(Path file, String name, int line, Node value) {
     }
   }
 
-  RefusedException refusal(String problem) {
+  /** An error of this field. */
+  public RefusedException refusal(String problem) {
     return new RefusedException(
         "%s, line %d%s: %s"
             .formatted(file, line, name.isEmpty() ? "" : ", field '%s'".formatted(name), problem));

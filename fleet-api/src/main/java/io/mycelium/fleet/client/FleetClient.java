@@ -99,6 +99,11 @@ public final class FleetClient {
     return new ScheduleClient(api);
   }
 
+  /** Changes live settings, and applies fleet files. */
+ public ConfigClient config() {
+ return new ConfigClient(api);
+ }
+
   /** Submits a task, and returns its present state. */
   public Task submit(TaskSubmission task) {
     return post(task, Duration.ZERO);

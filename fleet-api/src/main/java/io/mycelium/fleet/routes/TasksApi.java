@@ -297,7 +297,7 @@ public final class TasksApi {
   /** The answer for each task of a batch, in the order of the request. */
   public record BatchAnswer(List<Submitted> tasks) implements ApiRecord {}
 
-  /** What came of one task of a batch. */
+  /** The result of submitting one task of a batch. */
   @Field(schema = "SubmittedTask")
   public record Submitted(
       String id,

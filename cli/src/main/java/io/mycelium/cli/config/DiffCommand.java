@@ -1,0 +1,36 @@
+package io.mycelium.cli.config;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import io.mycelium.cli.client.FleetOptions;
+import java.util.List;
+import java.util.concurrent.Callable;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.fleet.client.ConfigClient;
+import io.mycelium.cli.output.OutputOptions;
+import picocli.CommandLine.Spec;
+import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
+
+/** Compares a file with the fleet. */
+@Command(name = "diff", description = "Checks a fleet file, and shows the changes that apply would make.", mixinStandardHelpOptions = true)
+public final class DiffCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
+  @Mixin private final FleetFileOptions files = new FleetFileOptions();
+
+  @Option(names = "--exit-code", description = "Exits with 1 if there are changes.")
+  private boolean exitCode;
+
+  @Override
+  public Integer call() {
+    List<FleetChangeFacts> changes = files.checked(files.read(), new ConfigClient(fleet.client()));
+    spec.commandLine().getOut().println(FleetFileOptions.shown(output, changes, "changes to make: "));
+    return exitCode && FleetFileOptions.count(changes) > 0 ? ExitCodes.FAILED : ExitCodes.DONE;
+  }
+}

@@ -1,0 +1,59 @@
+package io.mycelium.fleet.client;
+
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.api.ApiRecord;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.mycelium.fleet.routes.FleetFileApi;
+import io.mycelium.fleet.routes.SettingsApi;
+import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.FleetFile;
+import io.mycelium.fleet.routes.SettingsApi.SettingBody;
+import io.mycelium.fleet.routes.SettingsApi.SettingFacts;
+import io.mycelium.fleet.routes.SettingsApi.SettingChangeFacts;
+
+/** Changes live settings, and applies fleet files. Calls block, and fail as those of {@link FleetClient} do. */
+public final class ConfigClient {
+  private final ApiClient api;
+
+  /** A client that sends its requests through this one. */
+  public ConfigClient(ApiClient api) {
+    this.api = api;
+  }
+
+  /** Sets a value on {@code all}, {@code zone=ZONE} or {@code node=NODE}; null removes it. */
+  public SettingFacts set(String key, String on, @Nullable String value) {
+    return api.send(SettingsApi.CHANGE_SETTING.at().body(new SettingBody(key, on, value))).as(SettingFacts.class);
+  }
+
+  /** All live settings. */
+  public List<SettingFacts> settings() {
+    return all(SettingsApi.LIST_SETTINGS.at(), SettingFacts.class);
+  }
+
+  /** The last changes of the keys that begin with a text. */
+  public List<SettingChangeFacts> history(String key) {
+    return all(SettingsApi.LIST_SETTING_CHANGES.at().query("key", key), SettingChangeFacts.class);
+  }
+
+  /** The fleet at a past time, or with null at present. */
+  public FleetFile export(@Nullable Instant at) {
+    return api.send(FleetFileApi.EXPORT_FLEET.at().query("at", at));
+  }
+
+  /** The changes that {@link #apply} would make, and the entries that it would refuse. */
+  public List<FleetChangeFacts> diff(FleetFile file, boolean prune) {
+    return all(FleetFileApi.DIFF_FLEET.at().query("prune", prune).body(file), FleetChangeFacts.class);
+  }
+
+  /** Makes the fleet as the file says; {@code prune} removes the entries that the file lacks. */
+  public List<FleetChangeFacts> apply(FleetFile file, boolean prune) {
+    return all(FleetFileApi.APPLY_FLEET.at().query("prune", prune).body(file), FleetChangeFacts.class);
+  }
+
+  private <T extends ApiRecord> List<T> all(Call<?, ListPage> call, Class<T> facts) {
+    return api.send(call).items().stream().map(item -> item.as(facts)).toList();
+  }
+}

@@ -1,0 +1,110 @@
+package io.mycelium.node.apply;
+
+import java.util.Objects;
+import java.util.Optional;
+import io.mycelium.fleet.api.ApiRecord;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Resource;
+import java.util.stream.Collectors;
+import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
+import io.mycelium.fleet.api.Json;
+
+/** The differences between a file and the fleet, each with the step that removes it. */
+public final class ApplyPlan {
+  private static final String REFUSE = "refuse";
+  private static final String REMOVE = "remove";
+
+  private final boolean prune;
+  private final List<Step> steps = new ArrayList<>();
+
+  private record Step(FleetChangeFacts change, Runnable action) {
+    String subject() {
+      return "%s '%s'".formatted(change.section(), change.entry());
+    }
+  }
+
+  /** An empty plan; with {@code prune}, it removes the entries that the file lacks. */
+  public ApplyPlan(boolean prune) {
+    this.prune = prune;
+  }
+
+  /** Compares one section. Its removals come first, since they free names, ports and room. */
+  public <E extends ApiRecord> ApplyPlan with(String title, Section<E> section, Map<String, E> file) {
+    Map<String, E> stored = new TreeMap<>(section.stored());
+    Map<String, E> all = new TreeMap<>(stored);
+    stored.forEach((name, entry) -> {
+      if (file.containsKey(name)) {
+        return;
+      }
+      Optional<String> kept = section.reasonToKeep(entry).or(() -> prune ? Optional.empty() : Optional.of("not in the file; --prune removes it"));
+      if (kept.isPresent()) {
+        add(title, name, "keep", List.of(kept.get()), () -> {});
+      } else {
+        all.remove(name);
+        checking(title, name, () -> add(title, name, REMOVE, List.of(), section.removal(name, entry)));
+      }
+    });
+    Map<String, E> wanted = new TreeMap<>();
+    file.forEach((name, entry) -> checking(title, name, () -> wanted.put(name, section.normalized(name, entry))));
+    all.putAll(wanted);
+    wanted.forEach((name, entry) -> {
+      E before = stored.get(name);
+      List<String> fields = before == null ? List.of() : differences(before.fields(), entry.fields());
+      if (before == null || !fields.isEmpty()) {
+        checking(title, name, () -> add(title, name, before == null ? "add" : "change", fields, section.change(name, entry, all)));
+      }
+    });
+    return this;
+  }
+
+  private static List<String> differences(Map<String, Object> before, Map<String, Object> after) {
+    return Stream.concat(before.keySet().stream(), after.keySet().stream()).distinct()
+        .filter(field -> !Objects.equals(before.get(field), after.get(field)))
+        .map(field -> "%s: %s -> %s".formatted(field, Json.write(before.getOrDefault(field, "")), Json.write(after.getOrDefault(field, ""))))
+        .toList();
+  }
+
+  private void checking(String title, String name, Runnable check) {
+    try {
+      check.run();
+    } catch (IllegalArgumentException | ApiException e) {
+      if (e instanceof ApiException failed && failed.error() == ApiError.UNAVAILABLE) {
+        throw e;
+      }
+      add(title, name, REFUSE, List.of(String.valueOf(e.getMessage())), () -> {});
+    }
+  }
+
+  private void add(String title, String name, String action, List<String> details, Runnable step) {
+    steps.add(new Step(new FleetChangeFacts(title, name, action, details), step));
+  }
+
+  /** The differences, in the order of their steps. */
+  public List<Resource> changes() {
+    return steps.stream().map(step -> Resource.of(step.change().entry(), step.change())).toList();
+  }
+
+  /** Runs all steps, or none if an entry is refused; returns the changes. */
+  public List<Resource> run() {
+    String refusals = steps.stream().filter(step -> step.change().action().equals(REFUSE))
+        .map(step -> step.subject() + ": " + step.change().details().getFirst()).collect(Collectors.joining("\n"));
+    if (!refusals.isEmpty()) {
+      throw new ApiException(ApiError.INVALID, "nothing was changed:\n" + refusals);
+    }
+    for (Step step : steps) {
+      try {
+        step.action().run();
+      } catch (IllegalArgumentException | ApiException | UnavailableException e) {
+        throw new ApiException(ApiError.CONFLICT, "stopped at %s: %s\nEarlier changes stay; 'mycelium diff' lists the rest, and 'mycelium apply' continues".formatted(step.subject(), e.getMessage()));
+      }
+    }
+    return changes();
+  }
+}

@@ -1,0 +1,25 @@
+package io.mycelium.node.apply;
+
+import java.util.Optional;
+import io.mycelium.fleet.api.ApiRecord;
+import java.util.Map;
+
+/** The entries of one kind in a fleet file, for one caller. Calls block, and throw their refusals. */
+public interface Section<E extends ApiRecord> {
+  /** The entries that the fleet has, by name. */
+  Map<String, E> stored();
+
+  /** An entry as {@link #stored} would have it. */
+  E normalized(String name, E entry);
+
+  /** Checks a new or changed entry among all that there would be, and returns the step that stores it. */
+  Runnable change(String name, E entry, Map<String, E> all);
+
+  /** Checks a removal, and returns its step. */
+  Runnable removal(String name, E entry);
+
+  /** Why an entry stays although the file lacks it; empty if it may be removed. */
+  default Optional<String> reasonToKeep(E entry) {
+    return Optional.empty();
+  }
+}
