@@ -68,6 +68,9 @@ public sealed interface AuditQuery {
     }
   }
 
+  /** The changes of a live setting up to a time. */
+  record WhySetting(String key, Instant time) implements AuditQuery {}
+
   /** The causes of a node's role at a time. */
   record WhyNode(String node, Instant time) implements AuditQuery {}
 

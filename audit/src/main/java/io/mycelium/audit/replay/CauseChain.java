@@ -1,5 +1,6 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.audit.setting.SettingId;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
@@ -167,6 +168,11 @@ final class CauseChain {
               var _ = history.replay(Kind.RESIDENT, name.value(), time, trail);
               trail.forEach(this::add);
             });
+  }
+
+  /** Collects the changes of a live setting, and returns its values in a sentence. */
+  String ofSetting(String key) {
+    return new SettingTrail(history, time).explain(SettingId.shortKey(key), this::add);
   }
 
   /** Collects the steps of an instance, and returns its state in a sentence. */

@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
       "   or: mycelium audit why job|schedule|resident NAME [--at TIME] [OPTIONS]",
       "   or: mycelium audit why task ID [--at TIME] [OPTIONS]",
       "   or: mycelium audit why file DIGEST|PATH [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why setting KEY [--at TIME] [OPTIONS]",
       "   or: mycelium audit why node NODE [--at TIME] [OPTIONS]"
     },
     mixinStandardHelpOptions = true)
@@ -114,6 +115,9 @@ final class AuditWhyCommand implements Callable<Integer> {
   private AuditQuery query() {
     if (subject.size() == 2 && subject.getFirst().matches("files?")) {
       return new AuditQuery.WhyFile(digest(subject.getLast()), time);
+    }
+    if (subject.size() == 2 && subject.getFirst().matches("settings?")) {
+      return new AuditQuery.WhySetting(subject.getLast(), time);
     }
     Optional<ResourceKind> kind =
         subject.size() == 1

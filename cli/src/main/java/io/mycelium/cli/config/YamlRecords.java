@@ -29,7 +29,7 @@ import com.fasterxml.jackson.databind.node.BinaryNode;
 final class YamlRecords {
   private static final int MAX_DEPTH = 24;
   private static final int MAX_VALUES = 1_000_000;
-  private static final Pattern LITERAL = Pattern.compile("true|false|null|-?(0|[1-9]\\d{0,17})(\\.\\d{1,20}(E-?\\d{1,3})?)?");
+  private static final Pattern LITERAL = Pattern.compile("true|false|null|-?(0|[1-9]\\d{0,900})(\\.\\d{1,20}(E-?\\d{1,3})?)?");
 
   private int values;
 
@@ -80,7 +80,7 @@ final class YamlRecords {
     String text = field.text();
     return switch (type.getSimpleName()) {
       case "int", "long" -> Json.literal(matching(field, type == int.class ? "0|[1-9]\\d{0,8}" : "0|[1-9]\\d{0,17}", "a whole number like 8, without leading zeros"));
-      case "boolean" -> Json.literal(matching(field, "true|false", "true or false"));
+      case "boolean", "Boolean" -> Json.literal(matching(field, "true|false", "true or false"));
       case "byte[]" -> new BinaryNode(field.as(Base64.getDecoder()::decode));
       case "JsonNode" -> field.value() instanceof ScalarNode node && node.isPlain() && LITERAL.matcher(text).matches() && Json.write(Json.literal(text)).equals(text)
           ? Json.literal(text) : new TextNode(text);

@@ -45,6 +45,11 @@ public final class Durations {
     return text.isEmpty() ? "0 s" : text;
   }
 
+  /** The duration as {@link #parse} reads it: {@code 1h30m}. */
+  public static String typed(Duration duration) {
+    return duration.getNano() == 0 && !duration.isNegative() ? text(duration).replace("min", "m").replace(" ", "") : duration.toString();
+  }
+
   /** The time from {@code then} to {@code now}, rounded down to one unit: {@code 5 min}. */
   public static String age(Instant then, Instant now) {
     Duration age = then.isAfter(now) ? Duration.ZERO : Duration.between(then, now);

@@ -55,7 +55,7 @@ public final class ApplyPlan {
     file.forEach((name, entry) -> checking(title, name, () -> wanted.put(name, section.normalized(name, entry))));
     all.putAll(wanted);
     wanted.forEach((name, entry) -> {
-      E before = stored.get(name);
+      E before = Optional.ofNullable(stored.get(name)).or(section::implied).orElse(null);
       List<String> fields = before == null ? List.of() : differences(before.fields(), entry.fields());
       if (before == null || !fields.isEmpty()) {
         checking(title, name, () -> add(title, name, before == null ? "add" : "change", fields, section.change(name, entry, all)));

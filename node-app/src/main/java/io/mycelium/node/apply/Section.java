@@ -1,5 +1,8 @@
 package io.mycelium.node.apply;
 
+import java.util.TreeMap;
+import java.util.Collection;
+import java.util.function.Function;
 import java.util.Optional;
 import io.mycelium.fleet.api.ApiRecord;
 import java.util.Map;
@@ -21,5 +24,17 @@ public interface Section<E extends ApiRecord> {
   /** Why an entry stays although the file lacks it; empty if it may be removed. */
   default Optional<String> reasonToKeep(E entry) {
     return Optional.empty();
+  }
+
+  /** The entry that holds for a name that has none, if there is a default. */
+  default Optional<E> implied() {
+    return Optional.empty();
+  }
+
+  /** The entries of those names that have one, in order. */
+  static <E> Map<String, E> byName(Collection<String> names, Function<String, Optional<E>> entry) {
+    Map<String, E> entries = new TreeMap<>();
+    names.forEach(name -> entry.apply(name).ifPresent(found -> entries.put(name, found)));
+    return entries;
   }
 }

@@ -1,5 +1,10 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.node.api.actors.LiveFleet;
+import io.mycelium.api.KeyValueStore;
+import io.mycelium.audit.views.VersionGate;
+import java.util.function.Function;
+import io.mycelium.node.api.actors.LiveFleetFile;
 import io.mycelium.persistence.plugin.SystemStore;
 import io.mycelium.audit.setting.SettingLog;
 import java.nio.file.Path;
@@ -45,9 +50,10 @@ final class SettingWiring {
   }
 
   /** Follows changes from now on; the shard regions must have started. */
-  FleetSettingStore start(NodeContext context, FleetSettingStore.Fleet fleet) {
-    var _ = fleet.store().apply("node:" + context.node()).watch(SettingChange.KEY, change -> context.blocking().execute(() -> catchUp(change.version())));
-    return new FleetSettingStore(log, live, fleet);
+  FleetSettingStore start(NodeContext context, ContextWiring ports, LiveFleet.Parts parts, VersionGate gate) {
+    Function<String, KeyValueStore> store = who -> ports.store(SettingChange.STORE, who);
+    var _ = store.apply("node:" + context.node()).watch(SettingChange.KEY, change -> context.blocking().execute(() -> catchUp(change.version())));
+    return new FleetSettingStore(log, live, new FleetSettingStore.Fleet(store, parts.names(), component -> LiveFleetFile.requirePublished(parts, component), gate));
   }
 
   private void catchUp(long revision) {

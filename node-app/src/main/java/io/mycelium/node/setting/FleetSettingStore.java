@@ -1,5 +1,6 @@
 package io.mycelium.node.setting;
 
+import java.util.function.Consumer;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.audit.setting.SettingChange;
 import java.util.TreeSet;
@@ -35,9 +36,9 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
    * The parts of the fleet that a change needs.
    *
    * @param store the key-value store, written in the name of a principal
-   * @param isPublished whether a component has a release
+   * @param requirePublished refuses a component without a release
    */
-  public record Fleet(Function<String, KeyValueStore> store, Supplier<NodeNames> names, Predicate<ComponentId> isPublished, VersionGate gate) {}
+  public record Fleet(Function<String, KeyValueStore> store, Supplier<NodeNames> names, Consumer<ComponentId> requirePublished, VersionGate gate) {}
 
   /** The stored settings, which this node uses from now on. */
   public SettingLog.Revision latest() {
@@ -68,8 +69,8 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
     SettingRules.node(id.on()).filter(node -> !nodes.contains(node)).ifPresent(node -> {
       throw new IllegalArgumentException("there is no node '%s'; %s".formatted(node, Spelling.advice(node, nodes)));
     });
-    if (!id.component().isEmpty() && !fleet.isPublished().test(new ComponentId(id.component()))) {
-      throw new ApiException(ApiError.NOT_FOUND, "component %s has no release; publish it first, or see 'mycelium get releases'".formatted(id.component()));
+    if (!id.component().isEmpty()) {
+ fleet.requirePublished().accept(new ComponentId(id.component()));
     }
     fleet.gate().refusal("a live setting", SINCE).ifPresent(Outcome::orThrow);
   }

@@ -37,13 +37,20 @@ record JobAdmission(
    * @param first the id of the first task, by which the policy judges the request
    * @return the plan with the range of versions that its tasks get
    */
-  JobPlan admit(TaskId first, JobPlan plan, Submitter by, IntPredicate wanted) {
+  JobPlan checked(TaskId first, JobPlan plan, Submitter by, IntPredicate wanted) {
     JobPlan allowed = allowed(first, plan, by);
     NetworkTask template = allowed.template();
     requireNode(template.work().requirements().node());
 
     prerequisites.refusal(first, template.work()).ifPresent(Outcome::orThrow);
     new ItemReader(journal).files(plan, wanted, this::keep);
+    return allowed;
+  }
+
+  /** The same, and adds the residents that the tasks need. */
+  JobPlan admit(TaskId first, JobPlan plan, Submitter by, IntPredicate wanted) {
+    JobPlan allowed = checked(first, plan, by, wanted);
+    NetworkTask template = allowed.template();
     Extensions.of(registry().log(), template.loads().getFirst().component())
         .flatMap(
             extension -> residents.ensure(extension, template.work().operation(), principal(by)))

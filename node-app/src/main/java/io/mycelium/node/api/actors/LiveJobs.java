@@ -60,6 +60,10 @@ public final class LiveJobs {
 
   /** The requests for schedules. */
   public ScheduleControl schedules() {
+    return scheduleOrders();
+ }
+
+ ScheduleOrders scheduleOrders() {
     return new ScheduleOrders(plans, launches, schedules);
   }
 

@@ -49,7 +49,7 @@ final class ReleaseOrders {
         replyTo -> new ReleaseCommand.SetPolicy(policy, windows, from, cause, replyTo));
   }
 
-  private static UpdatePolicy policy(String name) {
+  static UpdatePolicy policy(String name) {
     return Arrays.stream(UpdatePolicy.values())
         .filter(policy -> policy.name().equalsIgnoreCase(name))
         .findFirst()
@@ -140,7 +140,7 @@ final class ReleaseOrders {
             .toList());
   }
 
-  private static String lower(UpdatePolicy policy) {
+  static String lower(UpdatePolicy policy) {
     return policy.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -29,10 +29,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Admits the requests for schedules, and sends them to the entities. */
 record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedules)
     implements ScheduleControl {
-  private static final int MAX_SCHEDULES = 1_000;
+  static final int MAX_SCHEDULES = 1_000;
 
-  @Override
-  public Resource add(ScheduleBody body, Submitter by) {
+  /** The rule of a request. Only items that the request itself has are stored. */
+  ScheduleRule rule(ScheduleBody body, Submitter by) {
     ScheduleName name = new ScheduleName(body.name());
     var _ = new CronTimes(body.cron(), body.timeZone());
     ScheduleRule rule =
@@ -49,6 +49,18 @@ record ScheduleOrders(JobPlans plans, Launches launches, ScheduleQueries schedul
       throw new IllegalArgumentException(
           "a schedule takes no option 'at' or 'after', because its cron line says when it runs; leave them out");
     }
+    return rule;
+  }
+
+  /** Refuses a rule as {@link #add} would, but adds nothing. */
+  void check(ScheduleName name, ScheduleRule rule, Submitter by) {
+    var _ = launches.admission().checked(nextTask(name, rule), rule.plan(), by, _ -> true);
+  }
+
+  @Override
+  public Resource add(ScheduleBody body, Submitter by) {
+    ScheduleName name = new ScheduleName(body.name());
+    ScheduleRule rule = rule(body, by);
     List<String> names = schedules.names().open();
     if (names.size() >= MAX_SCHEDULES && !names.contains(name.value())) {
       throw new ApiException(

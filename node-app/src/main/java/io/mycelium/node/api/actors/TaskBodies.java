@@ -86,6 +86,21 @@ final class TaskBodies {
         Scheduling.parse(options));
   }
 
+  /** The options that make this work, without those that have their defaults. */
+  static Map<String, String> options(Work work) {
+    Work.Requirements needs = work.requirements();
+    Map<String, String> options = new TreeMap<>(work.options().options());
+    options.put(NODE, needs.node() == null ? "" : needs.node().value());
+    options.put(ZONE, needs.zone() == null ? "" : needs.zone());
+    options.put(NOT_ON, needs.notOn().stream().map(NodeId::value).collect(Collectors.joining(",")));
+    options.put(REQUIRES, String.join(",", needs.capabilities()));
+    options.put(MEMORY, needs.memoryBytes() == 0 ? "" : Long.toString(needs.memoryBytes()));
+    options.put(TIME_LIMIT, work.timeLimit().equals(DEFAULT_TIME_LIMIT) ? "" : Durations.typed(work.timeLimit()));
+    options.put(ON_CUT_OFF, work.onCutOff() instanceof Work.OnCutOff.Continue(var ttl) ? Durations.typed(ttl) : "");
+    options.values().removeIf(String::isEmpty);
+    return options;
+  }
+
   private static TaskFile file(NamedFile file) {
     try {
       return new TaskFile(file.name(), file.sizeBytes(), new Digest(file.digest()));

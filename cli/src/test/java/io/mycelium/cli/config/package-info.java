@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.cli.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+package io.mycelium.fleet.routes;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.api.Field;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.ApiRecord;
+import java.util.List;
+
+/** What a fleet runs and how it is set, as {@code apply} takes it and {@code export} writes it. */
+@Field(closed = true)
+public record FleetFile(
+    Map<String, ServiceEntry> services,
+    Map<String, ResidentEntry> residents,
+    Map<String, ScheduleEntry> schedules,
+    @Field("By component") Map<String, UpdatePolicyEntry> updatePolicies,
+    @Field("By all, zone=ZONE or node=NODE, then by KEY or COMPONENT:KEY") Map<String, Map<String, String>> settings)
+    implements ApiRecord {
+  private static final String INPUT = "A text is passed as it is, any other value as JSON";
+  private static final String OPTIONS = "The options of its tasks; each is a text or a list of texts";
+  private static final String ON = "all, sclerotia, zone=ZONE or node=NODE,...";
+
+  /** The fields of the entries that start tasks. */
+  public interface TaskFields {
+    /** The component of the tasks. */
+    String component();
+
+    /** Its operation. */
+    String operation();
+
+    /** The range of acceptable versions. */
+    String versions();
+
+    /** The input as a text or as JSON. */
+    @Nullable JsonNode input();
+
+    /** The input as bytes instead. */
+    byte @Nullable [] inputBase64();
+
+    /** The options of the tasks. */
+    Map<String, JsonNode> options();
+  }
+
+  /** A service. */
+  @Field(closed = true)
+  public record ServiceEntry(@Field(required = true) String component,
+      @Field(required = true) String operation,
+      @Field(orElse = "\"*\"") String versions,
+      @Field(INPUT) @Nullable JsonNode input,
+      byte @Nullable [] inputBase64,
+      @Field(OPTIONS) Map<String, JsonNode> options,
+      @Field(orElse = "\"all\"", value = ON) String on,
+      @Field(orElse = "\"1\"", value = "A number, or a range such as 0..3") String replicas,
+      @Field(required = true, min = 1, max = 65_535) int port,
+      @Field(orElse = "" + ServicesApi.DEFAULT_CONNECTIONS) int connections,
+      @Field(orElse = "\"" + ServicesApi.DEFAULT_IDLE + "\"") String idle,
+      @Field(orElse = "\"" + ServicesApi.DEFAULT_DRAIN_TIMEOUT + "\"") String drainTimeout)
+      implements ApiRecord, TaskFields {}
+
+  /** A resident. */
+  @Field(closed = true)
+  public record ResidentEntry(@Field(required = true) String component,
+      @Field(required = true) String operation,
+      @Field(orElse = "\"*\"") String versions,
+      @Field(INPUT) @Nullable JsonNode input,
+      byte @Nullable [] inputBase64,
+      @Field(OPTIONS) Map<String, JsonNode> options,
+      @Field(required = true, value = ON) String on,
+      @Field(orElse = "1", value = "How many nodes an update replaces at once") int batch)
+      implements ApiRecord, TaskFields {}
+
+  /** A schedule. */
+  @Field(closed = true)
+  public record ScheduleEntry(@Field(required = true) String component,
+      @Field(required = true) String operation,
+      @Field(orElse = "\"*\"") String versions,
+      @Field(INPUT) @Nullable JsonNode input,
+      byte @Nullable [] inputBase64,
+      @Field(OPTIONS) Map<String, JsonNode> options,
+      @Field(required = true, value = "Minute, hour, day, month and weekday") String cron,
+      @Field(orElse = "\"UTC\"") String timeZone,
+      @Field(orElse = "\"skip\"", oneOf = "skip queue allow") String overlap,
+      @Field(orElse = "\"once\"", oneOf = "skip once") String missed,
+      @Field("Without it, the schedule stays paused or active") @Nullable Boolean paused,
+      @Field("Stored input files of every task") List<NamedFile> files,
+      @Field("The digests of stored pages of items, which make each run a job") List<String> pages,
+      @Field(orElse = "" + JobsApi.DEFAULT_PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL) int parallel)
+      implements ApiRecord, TaskFields {}
+
+  /** A component's update policy. */
+  @Field(closed = true)
+  public record UpdatePolicyEntry(
+      @Field(required = true, oneOf = "manual patch minor always") String policy,
+      @Field("Such as Mon-Fri 22:00-04:00 Europe/Berlin") List<String> windows)
+      implements ApiRecord {}
+}

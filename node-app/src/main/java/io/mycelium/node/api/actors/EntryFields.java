@@ -1,0 +1,95 @@
+package io.mycelium.node.api.actors;
+
+import java.util.stream.Collectors;
+import io.mycelium.actors.task.Work;
+import io.mycelium.fleet.api.NodeNames;
+import java.util.TreeMap;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.Optional;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import java.util.Map;
+import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.NamedFile;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.function.UnaryOperator;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.api.ApiException;
+import org.jspecify.annotations.Nullable;
+import java.util.Arrays;
+import java.util.Set;
+import io.mycelium.fleet.routes.FleetFile;
+import java.util.List;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.actors.resident.Selector;
+
+/** Translates the fields that services, residents and schedules share between a file and a rule. */
+record EntryFields(NodeNames names) {
+  private static final Set<String> OPTIONS_WITH_NODES = Set.of("node", "not-on");
+
+  /** A longer or deeper input is exported as a text. */
+  private static final int MAX_JSON_BYTES = 900;
+  private static final int MAX_JSON_CONTAINERS = 16;
+
+  TaskTemplate template(FleetFile.TaskFields entry, List<NamedFile> files) {
+    JsonNode input = entry.input();
+    if (input != null && entry.inputBase64() != null) {
+      throw new IllegalArgumentException("it has both 'input' and 'input-base64'; give one of them");
+    }
+    byte[] bytes = input == null ? entry.inputBase64() : (input.isTextual() ? input.asText() : Json.write(input)).getBytes(UTF_8);
+    Map<String, String> options = new TreeMap<>();
+    entry.options().forEach((name, value) -> options.put(name, TaskBody.option(value)));
+    return new TaskTemplate(entry.component(), entry.versions(), entry.operation(), bytes, null, withNodes(options, names::id), files);
+  }
+
+  Selector selector(String on) {
+    return Selector.parse(on, node -> new NodeId(names.id(node)));
+  }
+
+  String on(Selector selector) {
+    return selector.kind() == Selector.Kind.NODE ? new Selector(selector.kind(), selector.values().stream().map(this::name).sorted().toList()).toString() : selector.toString();
+  }
+
+  Map<String, JsonNode> options(Work work) {
+    return withNodes(TaskBodies.options(work), this::name);
+  }
+
+  /** A node's name, if that leads back to the same id. */
+  private String name(String id) {
+    String name = names.nameOfId().getOrDefault(id, id);
+    return names.find(name).equals(Optional.of(id)) ? name : id;
+  }
+
+  private static Map<String, JsonNode> withNodes(Map<String, String> options, UnaryOperator<String> node) {
+    Map<String, JsonNode> json = new TreeMap<>();
+    options.forEach((name, text) -> json.put(name, new TextNode(OPTIONS_WITH_NODES.contains(name)
+        ? TaskSubmission.items(options, name).stream().map(node).collect(Collectors.joining(",")) : text)));
+    return json;
+  }
+
+  /** The most readable form that gives the same bytes; null if the input is empty or no text. */
+  static @Nullable JsonNode input(Work work) {
+    if (work.input().length == 0 || binaryInput(work) != null) {
+      return null;
+    }
+    String text = new String(work.input(), UTF_8);
+    try {
+      JsonNode json = Json.readObject(work.input(), "the input");
+      boolean isSmall = work.input().length <= MAX_JSON_BYTES && text.chars().filter(each -> each == '{' || each == '[').count() <= MAX_JSON_CONTAINERS;
+      return isSmall && Json.write(json).equals(text) ? json : new TextNode(text);
+    } catch (ApiException notAnObject) {
+      return new TextNode(text);
+    }
+  }
+
+  static byte @Nullable [] binaryInput(Work work) {
+    return Arrays.equals(new String(work.input(), UTF_8).getBytes(UTF_8), work.input()) ? null : work.input();
+  }
+
+  static void requireAtMost(int limit, Map<String, ?> all, String what) {
+    if (all.size() > limit) {
+      throw new IllegalArgumentException("the fleet would have %d %s, the limit is %d; remove some".formatted(all.size(), what, limit));
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.mycelium.node.api.actors;
+
+import java.util.Map;
+import io.mycelium.actors.task.Work;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.fleet.api.NamedFile;
+import java.util.Optional;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.schedule.ScheduleRule;
+import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
+import io.mycelium.actors.job.Submitter;
+import java.util.List;
+import io.mycelium.fleet.routes.FleetFile.ScheduleEntry;
+import io.mycelium.node.apply.Section;
+
+/** The schedules of a fleet file. */
+record ScheduleSection(ScheduleOrders orders, EntryFields fields, Submitter by) implements Section<ScheduleEntry> {
+  @Override
+  public Map<String, ScheduleEntry> stored() {
+    return Section.byName(orders.schedules().names().open(), this::find);
+  }
+
+  private Optional<ScheduleEntry> find(String name) {
+    return orders.schedules().find(new ScheduleName(name)).flatMap(found -> entry(found.state()));
+  }
+
+  Optional<ScheduleEntry> entry(ScheduleState state) {
+    return Optional.ofNullable(state.set()).map(set -> entry(set.rule(), state.paused()));
+  }
+
+  private ScheduleEntry entry(ScheduleRule rule, boolean paused) {
+    NetworkTask.Need need = rule.plan().template().loads().getFirst();
+    Work work = rule.plan().template().work();
+    return new ScheduleEntry(need.component().value(), work.operation(), need.range().toString(), EntryFields.input(work), EntryFields.binaryInput(work), fields.options(work), rule.cron(), rule.timeZone(), ScheduleQueries.text(rule.overlap()), ScheduleQueries.text(rule.missed()), paused,
+        work.files().stream().map(file -> new NamedFile(file.name(), file.sizeBytes(), file.digest().hex())).toList(),
+        rule.plan().pages().stream().map(page -> page.digest().hex()).toList(), rule.plan().parallel());
+  }
+
+  private ScheduleBody body(String name, ScheduleEntry entry) {
+    return new ScheduleBody(name, entry.cron(), entry.timeZone(), entry.overlap(), entry.missed(), true, fields.template(entry, entry.files()), entry.parallel(), List.of(), entry.pages());
+  }
+
+  @Override
+  public ScheduleEntry normalized(String name, ScheduleEntry entry) {
+    boolean paused = Optional.ofNullable(entry.paused()).or(() -> find(name).map(ScheduleEntry::paused)).orElse(false);
+    return entry(orders.rule(body(name, entry), by), paused);
+  }
+
+  @Override
+  public Runnable change(String name, ScheduleEntry entry, Map<String, ScheduleEntry> all) {
+    ScheduleName schedule = new ScheduleName(name);
+    ScheduleBody body = body(name, entry);
+    EntryFields.requireAtMost(ScheduleOrders.MAX_SCHEDULES, all, "schedules");
+    orders.check(schedule, orders.rule(body, by), by);
+    return () -> {
+      var _ = orders.add(body, by);
+      var _ = orders.pause(schedule, Boolean.TRUE.equals(entry.paused()), by);
+    };
+  }
+
+  @Override
+  public Runnable removal(String name, ScheduleEntry entry) {
+    return () -> orders.remove(new ScheduleName(name), by);
+  }
+}

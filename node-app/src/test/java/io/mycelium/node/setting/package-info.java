@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.node.setting;
+
+import org.jspecify.annotations.NullMarked;
