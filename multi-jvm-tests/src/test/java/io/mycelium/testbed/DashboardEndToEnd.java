@@ -326,7 +326,7 @@ final class DashboardEndToEnd {
 
   @Test
   @Order(8)
-  void jobsAndSchedules_areListed_andExplained() throws IOException {
+  void jobsSchedulesAndSettings_areListed_andExplained() throws IOException {
     Path names = Files.writeString(fleet.work().resolve("names"), "Ada\n" + MARKUP);
     verbs.refused(
         "run",
@@ -346,6 +346,8 @@ final class DashboardEndToEnd {
 
     look("jobs", "letters", "2 failed", "yearly.manual-1");
     look("jobs/letters", "line-2", MARKUP);
+ verbs.done("config", "set", "greeter:note", MARKUP);
+ look("settings", "greeter:note", MARKUP, "in force");
     show("why/jobs/letters", "main", "submitted job letters");
     show("why/schedules/yearly", "main", "triggered run");
   }

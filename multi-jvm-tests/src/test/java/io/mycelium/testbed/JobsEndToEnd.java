@@ -63,26 +63,8 @@ final class JobsEndToEnd {
 
   @Test
   void guide_doesWhatItSays() throws Exception {
-    Path programs = Files.createDirectories(work.resolve("programs"));
-    Shell.program(
-        programs.resolve("mycelium"),
-        "MYCELIUM_SKIP_BUILD=1 MYCELIUM_DATA=%s exec %s \"$@\""
-            .formatted(fleet.directory(), verbs.launcher()));
-    Shell shell = new Shell(work, programs, work);
-    Files.createDirectories(work.resolve("line-count"));
-    String output = "";
-    for (Tutorial.Block block :
-        Tutorial.read(fleet.projectHome().resolve("docs/operating/jobs.md")).blocks()) {
-      if (block.isFile()) {
-        Files.writeString(work.resolve(block.argument()), block.text());
-      } else if (block.language().equals("text")) {
-        assertThat(Tutorial.missing(block.text(), output)).as("%s", output).isEmpty();
-      } else {
-        Shell.Ended ended = shell.run(block.text());
-        output = ended.output();
-        assertThat(ended.code() != 0).as("%s", output).isEqualTo(block.argument().equals("fails"));
-      }
-    }
+    new Guide(fleet).run("docs/operating/jobs.md");
+
     assertThat(count("Task|job.books.", "task.retried")).isEqualTo(2);
     assertThat(done("audit why task job.nightly.manual-1.7"))
         .contains("added schedule nightly", "submitted job");

@@ -64,6 +64,7 @@ final class OpenApiEndToEnd {
     files();
     jobs();
     reads(node);
+    settings();
     others(node);
 
     assertThat(faults).isEmpty();
@@ -193,6 +194,14 @@ final class OpenApiEndToEnd {
       body.put(fields[i], fields[i + 1]);
     }
     return body;
+  }
+
+  private void settings() {
+    send("changeSetting", Map.of("key", "labels.disk", "value", "ssd"));
+    Map<String, Object> file = Map.of("schedules", Map.of("filed", work("operation", "monitor.sample", "cron", "@yearly")));
+    Stream.of("diffFleet", "applyFleet").forEach(id -> send(id, file));
+    Stream.of("listSettings", "listSettingChanges", "exportFleet", "getFleetFileSchema").forEach(this::call);
+    check("explainSetting", api.get(path("explainSetting") + "?key=labels.disk"));
   }
 
   private JsonNode call(String id, String... names) {

@@ -1,0 +1,31 @@
+package io.mycelium.testbed;
+
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs the blocks of a page of the manual against a fleet. */
+record Guide(Fleet fleet) {
+  /** Writes its files, runs its commands, and compares their output with its texts. */
+  void run(String page) throws IOException, InterruptedException {
+    Path work = fleet.work();
+    Path programs = Files.createDirectories(work.resolve("programs"));
+    Shell.program(programs.resolve("mycelium"), "MYCELIUM_SKIP_BUILD=1 MYCELIUM_DATA=%s exec %s \"$@\"".formatted(fleet.directory(), fleet.verbs().launcher()));
+    Shell shell = new Shell(work, programs, work);
+    String output = "";
+    for (Tutorial.Block block : Tutorial.read(fleet.projectHome().resolve(page)).blocks()) {
+      if (block.isFile()) {
+        Path file = work.resolve(block.argument());
+        Files.createDirectories(file.resolveSibling(""));
+        Files.writeString(file, block.text());
+      } else if (block.language().equals("text")) {
+        assertThat(Tutorial.missing(block.text(), output)).as("%s", output).isEmpty();
+      } else {
+        Shell.Ended ended = shell.run(block.text());
+        output = ended.output();
+        assertThat(ended.code() != 0).as("%s", output).isEqualTo(block.argument().equals("fails"));
+      }
+    }
+  }
+}
