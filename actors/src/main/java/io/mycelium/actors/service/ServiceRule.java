@@ -1,0 +1,27 @@
+package io.mycelium.actors.service;
+
+import io.mycelium.actors.resident.ResidentRule;
+import java.time.Duration;
+/**
+ * What a service runs, how often, and on which port.
+ *
+ * @param tasks the template of its replicas, and the nodes that may run them
+ * @param port the port on which members accept its connections
+ * @param drainTimeout how long a replica that has left the endpoints may keep its connections
+ */
+public record ServiceRule(ResidentRule tasks, Scaling scaling, int port, Duration drainTimeout) {
+  private static final int MAX_PORT = 65_535;
+  private static final Duration MAX_DRAIN_TIMEOUT = Duration.ofHours(24);
+
+  /** Refuses values beyond the limits. */
+  public ServiceRule {
+    if (port < 1 || port > MAX_PORT) {
+      throw new IllegalArgumentException(
+          "port is %d; give 1 to %d, such as 8080".formatted(port, MAX_PORT));
+    }
+    if (drainTimeout.isNegative() || drainTimeout.compareTo(MAX_DRAIN_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "drain-timeout is %d s; give 0s to 24h".formatted(drainTimeout.toSeconds()));
+    }
+  }
+}
