@@ -1,5 +1,6 @@
 package io.mycelium.cli;
 
+import io.mycelium.cli.resident.ServiceVerbsCommand;
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.bundle.BundleCommand;
 import io.mycelium.cli.client.FleetOptions;
@@ -101,7 +102,7 @@ public final class RootCommand implements Callable<Integer> {
           TaskCommand.class,
           JobVerbsCommand.class,
           ScheduleVerbsCommand.class,
-          ResidentVerbsCommand.class,
+          ResidentVerbsCommand.class, ServiceVerbsCommand.class,
           SecretCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,

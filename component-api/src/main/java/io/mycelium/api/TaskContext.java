@@ -53,6 +53,17 @@ public interface TaskContext {
   }
 
   /**
+   * The free TCP port that the node has chosen for this attempt, which should listen there on
+   * 127.0.0.1. An operation that runs as a health check gets the port of the attempt that it
+   * checks. Since API 0.1.1.
+   *
+   * @throws IllegalStateException if the component declares no health check for the operation
+   */
+  default int port() {
+    throw new IllegalStateException("this context has no port");
+  }
+
+  /**
    * Reports the task's progress. Reports are throttled: only the last of each interval is kept.
    *
    * @param fraction from 0 to 1

@@ -13,6 +13,8 @@ import io.mycelium.api.TaskId;
  * @param listener is told how it goes
  * @param folders its input and output files
  * @param priority its priority if it has to wait on the node
+ * @param port the port that it may listen on; 0 for none
+ * @param isCheck whether it is a health check of the attempt that has this port
  */
 public record TaskInvocation(
     TaskId task,
@@ -21,7 +23,7 @@ public record TaskInvocation(
     byte[] input,
     Listener listener,
     AttemptFolders folders,
-    int priority) {
+    int priority, int port, boolean isCheck) {
   /** Is told how a task goes, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** How far it is; thinned out. */
@@ -46,6 +48,11 @@ public record TaskInvocation(
     }
   }
 
+/** An attempt without a port. */
+public TaskInvocation(TaskId task, long attempt, String operation, byte[] input, Listener listener, AttemptFolders folders, int priority) {
+ this(task, attempt, operation, input, listener, folders, priority, 0, false);
+}
+
   /** An attempt of the default priority. */
   public TaskInvocation(
       TaskId task,
@@ -62,4 +69,9 @@ public record TaskInvocation(
       TaskId task, long attempt, String operation, byte[] input, Listener listener) {
     this(task, attempt, operation, input, listener, AttemptFolders.NONE);
   }
+
+/** The same with a port. */
+public TaskInvocation on(int chosen) {
+ return new TaskInvocation(task, attempt, operation, input, listener, folders, priority, chosen, isCheck);
+}
 }

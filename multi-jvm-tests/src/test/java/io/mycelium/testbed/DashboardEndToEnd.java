@@ -326,7 +326,7 @@ final class DashboardEndToEnd {
 
   @Test
   @Order(8)
-  void jobsAndSchedules_areListed_andExplained() throws IOException {
+  void jobsSchedulesAndServices_areListed_andExplained() throws IOException {
     Path names = Files.writeString(fleet.work().resolve("names"), "Ada\n" + MARKUP);
     verbs.refused(
         "run",
@@ -342,12 +342,18 @@ final class DashboardEndToEnd {
         "schedule add yearly --cron @yearly --component greeter --operation greet --versions ^1.0.0"
             .split(" "));
     verbs.done("schedule", "trigger", "yearly");
+IdleService.publish(fleet);
+verbs.done(("service add web --component sleeper --operation serve --port " + IdleService.freePort()).split(" "));
     logIn("node-2");
 
     look("jobs", "letters", "2 failed", "yearly.manual-1");
     look("jobs/letters", "line-2", MARKUP);
     show("why/jobs/letters", "main", "submitted job letters");
     show("why/schedules/yearly", "main", "triggered run");
+look("services", "web", "1 of 1");
+look("services/web", "service.web.1");
+show("why/services/web", "main", "added service web");
+verbs.done("service", "remove", "web");
   }
 
   @Test

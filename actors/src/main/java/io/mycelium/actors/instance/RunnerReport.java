@@ -1,5 +1,7 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.actors.event.Added;
+import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
 import java.util.List;
@@ -25,14 +27,18 @@ public sealed interface RunnerReport extends WireMessage {
    * @param fraction from 0 to 1
    * @param status the structured status as JSON text, or empty
    * @param queued whether the attempt still waits for its processors
+   * @param health null if the operation has no health check
    */
   record Progress(
-      TaskId task, long attempt, double fraction, String message, String status, boolean queued)
+      TaskId task, long attempt, double fraction, String message, String status, boolean queued, @Added @Nullable Health health)
       implements RunnerReport {
     /** Supplies the status that a node of an earlier build omits. */
     public Progress {
       status = Objects.requireNonNullElse(status, "");
     }
+
+/** Progress without a health check. */
+public Progress(TaskId task, long attempt, double fraction, String message, String status, boolean queued) { this(task, attempt, fraction, message, status, queued, null); }
 
     /** Progress without a status. */
     public Progress(TaskId task, long attempt, double fraction, String message) {

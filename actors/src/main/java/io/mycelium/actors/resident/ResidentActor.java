@@ -1,5 +1,6 @@
 package io.mycelium.actors.resident;
 
+import java.util.ArrayList;
 import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
@@ -21,7 +22,7 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 
 /**
  * The event-sourced entity of one resident. {@link ResidentDecisions} decides which tasks start and
- * stop; this class persists the events, and {@link ResidentTasks} sends the commands.
+ * stop; this class persists the events, and {@link OwnedTasks} sends the commands.
  */
 public final class ResidentActor
     extends AuditedEntity<ResidentCommand, ResidentEvent, ResidentState> {
@@ -40,7 +41,7 @@ public final class ResidentActor
   private final ResidentName name;
   private final ResidentPorts ports;
   private final Cause own;
-  private final ResidentTasks tasks;
+  private final OwnedTasks tasks;
   private final Runnable passivate;
 
   private ResidentActor(
@@ -53,7 +54,7 @@ public final class ResidentActor
     this.ports = ports;
     this.own = Cause.of("resident:" + name, "reconcile");
     this.tasks =
-        new ResidentTasks(
+        new OwnedTasks(
             ports.entities(),
             own,
             context.messageAdapter(TaskReply.class, ResidentCommand.FromTask::new));
@@ -109,7 +110,7 @@ public final class ResidentActor
       case ResidentCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case ResidentCommand.Tick() -> tick(state);
       case ResidentCommand.FromTask(var reply) ->
-          tasks.answered(state, reply, now())
+          tasks.answered(owned(state), reply, now())
               ? reconcile(state, situation(state))
               : Decision.none();
       case ResidentCommand.Wake() -> Decision.none();
@@ -143,7 +144,7 @@ public final class ResidentActor
       return Decision.none();
     }
     Situation situation = situation(state);
-    tasks.poll(state, situation);
+    tasks.poll(owned(state), situation.now());
     return reconcile(state, situation);
   }
 
@@ -151,8 +152,19 @@ public final class ResidentActor
       ResidentState state, Situation situation) {
     List<ResidentEvent> events = ResidentDecisions.reconcile(name, state, situation);
     return Decision.<ResidentEvent, ResidentState>persistAll(events)
-        .thenRun(after -> tasks.carryOut(events, after));
-  }
+        .thenRun(after -> tasks.carryOut(owned(state), owned(after)));
+}
+
+private static List<OwnedTasks.Owned> owned(ResidentState state) {
+  ResidentRule rule = state.rule();
+  List<OwnedTasks.Owned> owned = new ArrayList<>();
+  state.runs().forEach((node, run) -> {
+    boolean isWanted = run.stage() == ResidentState.Stage.STARTED && run.revision() == state.revision();
+    owned.add(new OwnedTasks.Owned(run.task(), node, run.stage() == ResidentState.Stage.STOPPING,
+        rule != null && isWanted ? rule.task(node, run.version()) : null));
+  });
+  return owned;
+}
 
   private ResidentReply described(ResidentState state) {
     return ResidentDescriptions.of(name, state, situation(state));
@@ -161,14 +173,8 @@ public final class ResidentActor
   private Situation situation(ResidentState state) {
     FleetView view = ports.fleet().get();
     long logIndex = view.releases().logIndex();
-    ResidentRule rule = state.rule();
-    Map<NodeId, Target> targets = Map.of();
-    if (rule != null) {
-      // A node that is behind would choose an older version, or one that the rules forbid.
-      boolean current = ports.rulesKnown().test(rule.component()) && logIndex >= state.logIndex();
-      targets =
-          Target.of(rule, ports.ranges().apply(rule.component(), rule.range()), view, current);
-    }
+ResidentRule rule = state.rule();
+Map<NodeId, Target> targets = rule == null ? Map.of() : ports.targets(rule, view, state.logIndex());
     return new Situation(targets, tasks.observations(), logIndex, now());
   }
 

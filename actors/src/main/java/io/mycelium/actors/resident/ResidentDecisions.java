@@ -53,7 +53,7 @@ final class ResidentDecisions {
     round.state.runs().forEach(round::stop);
     if (!state.removing()) {
       situation.targets().forEach(round::start);
-      round.updateOne();
+      round.updateBatch();
     } else if (round.state.runs().isEmpty()) {
       round.add(new ResidentEvent.Removed());
     }
@@ -92,7 +92,7 @@ final class ResidentDecisions {
     }
     // A task that has not answered yet may well be running.
     boolean isDown =
-        run.stage() == Stage.ENDED || situation.of(run).filter(is -> !is.isRunning()).isPresent();
+        run.stage() == Stage.ENDED || situation.of(run).filter(is -> !is.isHealthy()).isPresent();
     return switch (situation.targets().get(node)) {
       // Only a task that is down: a node that has just joined has not heard all cards yet.
       case null -> Optional.of("the node has left the fleet").filter(_ -> isDown);
@@ -125,16 +125,16 @@ final class ResidentDecisions {
     add(new ResidentEvent.TaskStarted(node, task, version, situation.logIndex(), reason));
   }
 
-  /** Stops one outdated task, if all tasks run steadily; so a failing update goes no further. */
-  private void updateOne() {
+  /** Stops a batch of outdated tasks, if all run steadily; so a failing update goes no further. */
+  private void updateBatch() {
     if (!state.runs().values().stream().allMatch(situation::isSteady)) {
       return;
     }
+int left = rule.batchSize();
     for (Map.Entry<NodeId, Run> each : state.runs().entrySet()) {
       Optional<String> reason = situation.update(state, each.getKey(), each.getValue());
-      if (reason.isPresent()) {
-        add(new ResidentEvent.TaskStopping(each.getKey(), each.getValue().task(), reason.get()));
-        return;
+      if (reason.isPresent() && left > 0) {
+        add(new ResidentEvent.TaskStopping(each.getKey(), each.getValue().task(), reason.get())); left--;
       }
     }
   }

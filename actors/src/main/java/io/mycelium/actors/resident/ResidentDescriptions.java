@@ -83,8 +83,7 @@ final class ResidentDescriptions {
       reason =
           situation
               .of(run)
-              .map(Observation::detail)
-              .filter(is -> !is.isEmpty())
+              .map(Observation::problem)
               .orElse("submitted");
     } else {
       status = update.isPresent() ? Status.UPDATING : Status.RUNNING;

@@ -1,5 +1,6 @@
 package io.mycelium.actors.resident;
 
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.api.NodeId;
@@ -9,8 +10,10 @@ import io.mycelium.api.Version;
 /** The events of {@link ResidentActor}. */
 public sealed interface ResidentEvent {
   /** The rule was added, or has replaced another. */
-  @EventType(name = "resident.rule-set", openness = Openness.OPENED)
-  record RuleSet(ResidentRule rule) implements ResidentEvent {}
+  @EventType(name = "resident.rule-set", version = 2, baseVersion = 1, openness = Openness.OPENED)
+  record RuleSet(ResidentRule rule) implements ResidentEvent, Extensible {
+@Override
+public boolean usesAddedFields() { return rule.batch() != null; } }
 
   /**
    * A node gets a task.

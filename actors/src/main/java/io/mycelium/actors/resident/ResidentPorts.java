@@ -1,5 +1,7 @@
 package io.mycelium.actors.resident;
 
+import io.mycelium.api.NodeId;
+import java.util.Map;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.ComponentId;
@@ -12,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What residents need of their node.
+ * What residents and services need of their node.
  *
  * @param rulesKnown whether the update rules of a component were heard lately
  * @param ranges the range that a task gets which asks for this one
@@ -26,4 +28,12 @@ public record ResidentPorts(
     BiFunction<ComponentId, VersionRange, VersionRange> ranges,
     InstantSource clock,
     LongSupplier nanos,
-    Duration tick) {}
+    Duration tick) {
+
+/** What a rule asks of each member; an earlier choice has seen the log up to {@code logIndex}. */
+public Map<NodeId, Target> targets(ResidentRule rule, FleetView view, long logIndex) {
+ // A node that is behind would choose an older version, or one that the rules forbid.
+ boolean current = rulesKnown.test(rule.component()) && view.releases().logIndex() >= logIndex;
+ return Target.of(rule, ranges.apply(rule.component(), rule.range()), view, current);
+}
+}

@@ -1,5 +1,6 @@
 package io.mycelium.actors.resident;
 
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Folding;
 import io.mycelium.api.NodeId;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param started the number of tasks started under this name, also before a removal
  * @param logIndex the highest index of the release log by which a version was chosen
  */
-@EventType(name = "resident.state")
+@EventType(name = "resident.state", version = 2, baseVersion = 1)
 public record ResidentState(
     @Nullable ResidentRule rule,
     boolean removing,
@@ -27,7 +28,7 @@ public record ResidentState(
     long started,
     long logIndex,
     Map<NodeId, Run> runs)
-    implements Folding<ResidentEvent, ResidentState> {
+    implements Folding<ResidentEvent, ResidentState>, Extensible {
   /** Before the first event. */
   public static final ResidentState EMPTY = new ResidentState(null, false, 0, 0, 0, Map.of());
 
@@ -65,8 +66,7 @@ public record ResidentState(
       case ResidentEvent.RuleSet(var next) -> {
         boolean sameTasks =
             rule != null
-                && rule.component().equals(next.component())
-                && rule.work().equals(next.work());
+                && rule.hasTasksOf(next);
         yield new ResidentState(
             next, false, sameTasks ? revision : revision + 1, started, logIndex, runs);
       }
@@ -86,6 +86,9 @@ public record ResidentState(
           new ResidentState(null, false, revision, started, logIndex, runs);
     };
   }
+
+@Override
+public boolean usesAddedFields() { return rule != null && rule.batch() != null; }
 
   private Run run(NodeId node) {
     return Objects.requireNonNull(runs.get(node), () -> "no task is recorded on node " + node);

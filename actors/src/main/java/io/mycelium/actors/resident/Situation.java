@@ -22,19 +22,18 @@ record Situation(
     Map<TaskId, Observation> observations,
     long logIndex,
     Duration now) {
-  /** How long a task must have run before an update goes on to the next node. */
-  static final Duration STEADY_AFTER = Duration.ofSeconds(5);
+  
 
   Optional<Observation> of(Run run) {
     return Optional.ofNullable(observations.get(run.task()));
   }
 
   boolean isRunning(Run run) {
-    return run.stage() == Stage.STARTED && of(run).filter(Observation::isRunning).isPresent();
+    return run.stage() == Stage.STARTED && of(run).filter(Observation::isHealthy).isPresent();
   }
 
   boolean isSteady(Run run) {
-    return isRunning(run) && of(run).filter(seen -> seen.hasLasted(STEADY_AFTER, now)).isPresent();
+    return isRunning(run) && of(run).filter(seen -> seen.isSteady(now)).isPresent();
   }
 
   /** Why the task on a node has to be replaced; empty if it need not. */

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** What a rule asks of one node now. */
-sealed interface Target {
+public sealed interface Target {
   /** The node runs this version. */
   record Wanted(Version version) implements Target {}
 

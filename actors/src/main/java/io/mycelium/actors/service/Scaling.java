@@ -48,8 +48,10 @@ public record Scaling(int min, int max, int connections, Duration idle) {
 
   /** The replicas that this many connections need. */
   int needed(long open) {
-    return Math.clamp(Math.ceilDiv(open, connections), min, max);
-  }
+    return within(Math.ceilDiv(open, connections));
+}
+
+int within(long replicas) { return Math.clamp(replicas, min, max); }
 
   private static String text(int min, int max) {
     return min == max ? Integer.toString(min) : min + ".." + max;

@@ -6,8 +6,8 @@
  * the member has confirmed it. Members report their connections, from which the entity derives the
  * number of replicas, and the moment at which a replica that has left the list can be stopped.
  *
- * <p>INVARIANT: a healthy replica leaves the endpoints only if enough others are healthy, the
- * service is removed, or no node is left that may run it.
+ * <p>INVARIANT: a healthy replica leaves the endpoints only if enough others are healthy, or the
+ * service is removed.
  */
 @NullMarked
 package io.mycelium.actors.service;

@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
@@ -38,6 +39,7 @@ final class AttemptProgress {
   private String detail = "";
   private String status = "";
   private double fraction;
+private @Nullable Health health;
 
   AttemptProgress(long attempt, long nowNanos) {
     this.attempt = attempt;
@@ -146,6 +148,7 @@ final class AttemptProgress {
   boolean progress(RunnerReport.Progress report, long nowNanos) {
     progress(report.fraction(), report.message());
     status = report.status();
+health = report.health();
     boolean started = queued && !report.queued();
     queued = report.queued();
     if (started) {
@@ -153,6 +156,8 @@ final class AttemptProgress {
     }
     return started;
   }
+
+@Nullable Health health() { return health; }
 
   String status() {
     return status;

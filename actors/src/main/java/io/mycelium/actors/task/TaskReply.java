@@ -1,5 +1,7 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.event.Added;
+import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;
@@ -37,6 +39,7 @@ public sealed interface TaskReply extends WireMessage {
    * @param logs the stored logs of ended attempts
    * @param version the release that an ended task ran last; null if it did not run
    * @param past null if the task is archived, and from a node of an earlier build
+   * @param health of the running attempt; null without a health check, or until the node reports
    */
   record Description(
       TaskId task,
@@ -54,8 +57,7 @@ public sealed interface TaskReply extends WireMessage {
       List<TaskFile> outputs,
       List<TaskEvent.LogKept> logs,
       @Nullable Version version,
-      @Nullable Past past)
-      implements TaskReply {
+      @Nullable Past past, @Added @Nullable Health health) implements TaskReply {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Description {
       nodes = List.copyOf(nodes);
@@ -93,8 +95,7 @@ public sealed interface TaskReply extends WireMessage {
           "",
           List.of(),
           List.of(),
-          null,
-          null);
+          null, null, null);
     }
 
     /** Whether the task has succeeded, has failed or was cancelled. */
@@ -104,6 +105,10 @@ public sealed interface TaskReply extends WireMessage {
 
     /** The same with a status, a past, and the files and the release that the state has. */
     public Description with(TaskState.Known state, String status, @Nullable Past past) {
+return with(state, status, past, null);
+}
+
+Description with(TaskState.Known state, String status, @Nullable Past past, @Nullable Health health) {
       TaskState.Ended ended = state instanceof TaskState.Ended end ? end : null;
       return new Description(
           task,
@@ -121,7 +126,7 @@ public sealed interface TaskReply extends WireMessage {
           ended == null ? List.of() : ended.outputs(),
           state.order().logs(),
           ended == null ? null : ended.version(),
-          past);
+past, health);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.mycelium.actors.resident;
 
+import io.mycelium.runtime.health.Health;
 import static io.mycelium.actors.resident.Residents.NAME;
 import static io.mycelium.actors.resident.Residents.ONE;
 import static io.mycelium.actors.resident.Residents.TWO;
@@ -65,7 +66,7 @@ final class ResidentDecisionsTest {
   private void answer(Phase phase, int... nodes) {
     for (int number : nodes) {
       TaskId task = Objects.requireNonNull(state.runs().get(node(number))).task();
-      seen.put(task, Observation.after(seen.get(task), phase, 1, "boom\n at Main", now));
+      seen.merge(task, Observation.of(phase, 1, "boom\n at Main", null, now), Observation::then);
     }
   }
 
@@ -84,6 +85,30 @@ final class ResidentDecisionsTest {
     var shown = (ResidentReply.Description) ResidentDescriptions.of(NAME, state, situation());
     return shown.status() + " " + shown.reason().replaceFirst("0{63}", "node ");
   }
+
+private void checked(boolean healthy) {
+  Health health = new Health(8000, healthy, healthy ? "" : "status 503");
+  state.runs().values().stream().filter(run -> run.version().equals(TWO))
+     .forEach(run -> seen.merge(run.task(), Observation.of(Phase.RUNNING, 1, "", health, now), Observation::then));
+}
+
+@Test
+void update_inBatches_waitsUntilEachIsHealthy() {
+  runningEverywhere();
+  ResidentRule rule = rule("all", "serve");
+  set(new ResidentRule(rule.component(), rule.range(), rule.work(), rule.selector(), 2));
+  assertThat(round(1)).isEmpty();
+
+  newest = TWO;
+  assertThat(round(1)).containsExactly("stop 1", "stop 2");
+  answer(Phase.CANCELLED, 1, 2);
+  assertThat(round(1)).containsExactly("ended 1", "ended 2", "start 1 2.0.0", "start 2 2.0.0");
+  checked(false);
+  assertThat(round(30)).isEmpty();
+  checked(true);
+  assertThat(round(4)).isEmpty();
+  assertThat(round(1)).containsExactly("stop 3");
+}
 
   @Test
   void sclerotia_followPromotionAndDemotion() {

@@ -14,21 +14,21 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Samples for the tests of residents. */
-final class Residents {
-  static final ResidentName NAME = new ResidentName("agent");
-  static final ComponentId COMPONENT = new ComponentId("acme.agent");
-  static final Version ONE = Version.parse("1.0.0");
-  static final Version TWO = Version.parse("2.0.0");
-  static final Version KEEPS_DATA = Version.parse("3.0.0");
+/** Samples for the tests of residents and services. */
+public final class Residents {
+  public static final ResidentName NAME = new ResidentName("agent");
+  public static final ComponentId COMPONENT = new ComponentId("acme.agent");
+  public static final Version ONE = Version.parse("1.0.0");
+  public static final Version TWO = Version.parse("2.0.0");
+  public static final Version KEEPS_DATA = Version.parse("3.0.0");
 
   private Residents() {}
 
-  static NodeId node(int number) {
+  public static NodeId node(int number) {
     return new NodeId("%064x".formatted(number));
   }
 
-  static ResidentRule rule(String on, String operation, String... capabilities) {
+  public static ResidentRule rule(String on, String operation, String... capabilities) {
     return new ResidentRule(
         COMPONENT,
         VersionRange.ANY,
@@ -42,7 +42,7 @@ final class Residents {
   }
 
   /** A member; the state is "up", "drained" or "unreachable". */
-  static NodeFacts member(int number, NodeKind kind, String zone, String state) {
+  public static NodeFacts member(int number, NodeKind kind, String zone, String state) {
     return new NodeFacts(
         node(number),
         1,
@@ -54,12 +54,12 @@ final class Residents {
         state.equals("drained"));
   }
 
-  static NodeFacts member(int number) {
+  public static NodeFacts member(int number) {
     return member(number, NodeKind.RHIZOMORPH, "north", "up");
   }
 
   /** A release log of this length whose newest usable version is this one; null for none. */
-  record Log(long logIndex, @Nullable Version newest) implements FleetView.ReleaseView {
+  public record Log(long logIndex, @Nullable Version newest) implements FleetView.ReleaseView {
     @Override
     public Optional<ReleaseFacts> resolve(ComponentId component, VersionRange range) {
       return Optional.ofNullable(newest)

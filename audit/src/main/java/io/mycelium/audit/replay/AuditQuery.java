@@ -1,5 +1,6 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.service.ServiceName;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.agent.memory.MemorySettings;
@@ -76,6 +77,9 @@ public sealed interface AuditQuery {
 
   /** The rule of a resident, and why it started and stopped its tasks, up to a time. */
   record WhyResident(ResidentName resident, Instant time) implements AuditQuery {}
+
+/** The rule of a service, and why it started and stopped its replicas, up to a time. */
+record WhyService(ServiceName service, Instant time) implements AuditQuery {}
 
   /** Who started a job, and which items failed, up to a time. */
   record WhyJob(JobName job, Instant time) implements AuditQuery {}

@@ -1,5 +1,9 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.service.ServiceActor;
+import io.mycelium.actors.service.ServiceCommand;
+import io.mycelium.actors.service.ServiceEvent;
+import io.mycelium.actors.service.ServiceState;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
@@ -74,6 +78,8 @@ final class History {
 
     static final Kind<ResidentEvent, ResidentState> RESIDENT =
         new Kind<>(prefixOf(ResidentActor.KEY), ResidentActor.EVENTS, ResidentState.EMPTY);
+
+static final Kind<ServiceEvent, ServiceState> SERVICE = new Kind<>(prefixOf(ServiceCommand.KEY), ServiceActor.EVENTS, ServiceState.EMPTY);
 
     static final Kind<JobEvent, JobState> JOB =
         new Kind<>(prefixOf(JobActor.KEY), JobActor.EVENTS, JobState.EMPTY);

@@ -93,7 +93,11 @@ public final class JournalAudit implements FleetAudit {
               CauseChain chain = chain(history, time, notes);
               yield why(resident.value(), time, chain.ofResident(resident), chain, notes);
             }
-            case AuditQuery.WhyJob(var job, Instant time) -> {
+            case AuditQuery.WhyService(var service, Instant time) -> {
+CauseChain chain = chain(history, time, notes);
+yield why(service.value(), time, chain.services().of(service), chain, notes);
+}
+case AuditQuery.WhyJob(var job, Instant time) -> {
               CauseChain chain = chain(history, time, notes);
               yield why(job.value(), time, chain.jobs().ofJob(job), chain, notes);
             }

@@ -1,5 +1,6 @@
 package io.mycelium.cli.audit;
 
+import io.mycelium.actors.service.ServiceName;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.resident.ResidentName;
@@ -37,10 +38,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "why",
     description =
-        "Shows the chain of causes behind an instance, a task, a file, a job, a schedule, a resident or a node's role.",
+        "Shows the chain of causes behind an instance, a task, a file, a job, a schedule, a service, a resident or a node's role.",
     customSynopsis = {
       "mycelium audit why NODE/COMPONENT [--at TIME] [OPTIONS]",
-      "   or: mycelium audit why job|schedule|resident NAME [--at TIME] [OPTIONS]",
+      "   or: mycelium audit why job|schedule|service|resident NAME [--at TIME] [OPTIONS]",
       "   or: mycelium audit why task ID [--at TIME] [OPTIONS]",
       "   or: mycelium audit why file DIGEST|PATH [--at TIME] [OPTIONS]",
       "   or: mycelium audit why node NODE [--at TIME] [OPTIONS]"
@@ -61,7 +62,7 @@ final class AuditWhyCommand implements Callable<Integer> {
       arity = "1..2",
       paramLabel = "SUBJECT",
       description =
-          "An instance such as node-1/counter, or 'task', 'file', 'job', 'schedule', 'resident' or 'node' and a name.")
+          "An instance such as node-1/counter, or 'task', 'file', 'job', 'schedule', 'service', 'resident' or 'node' and a name.")
   private List<String> subject = new ArrayList<>();
 
   @Option(
@@ -122,6 +123,7 @@ final class AuditWhyCommand implements Callable<Integer> {
     if (kind.equals(Optional.of(ResourceKind.RESIDENTS))) {
       return new AuditQuery.WhyResident(new ResidentName(subject.getLast()), time);
     }
+if (kind.equals(Optional.of(ResourceKind.SERVICES))) { return new AuditQuery.WhyService(new ServiceName(subject.getLast()), time); }
     if (kind.equals(Optional.of(ResourceKind.JOBS))) {
       return new AuditQuery.WhyJob(new JobName(subject.getLast()), time);
     }
@@ -139,7 +141,7 @@ final class AuditWhyCommand implements Callable<Integer> {
         List.of(source.names().inResource(ResourceKind.INSTANCES, subject.getLast()).split("/", 2));
     if (!kind.equals(Optional.of(ResourceKind.INSTANCES)) || parts.size() != 2) {
       throw new IllegalArgumentException(
-          "'%s' is neither NODE/COMPONENT nor 'task ID', 'file DIGEST', 'job NAME', 'schedule NAME', 'resident NAME' or 'node NODE'"
+          "'%s' is neither NODE/COMPONENT nor 'task ID', 'file DIGEST', 'job NAME', 'schedule NAME', 'service NAME', 'resident NAME' or 'node NODE'"
               .formatted(String.join(" ", subject)));
     }
     return new AuditQuery.WhyInstance(parts.getFirst(), new ComponentId(parts.getLast()), time);

@@ -1,5 +1,8 @@
 package io.mycelium.cli.bundle;
 
+import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.fleet.operator.Durations;
+import java.util.ArrayList;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.TextFile;
@@ -45,7 +48,8 @@ public record ProgramFolder(PreparedBundle bundle, boolean hasVersion) {
           "retention",
           "env",
           "operations");
-  private static final List<String> OPERATION_FIELDS = List.of("command", "description");
+  private static final List<String> OPERATION_FIELDS = List.of("command", "description", "health");
+private static final List<String> HEALTH_FIELDS = List.of("http", "tcp", "command", "interval", "timeout", "start-timeout");
 
   /** Whether the folder holds a program. */
   static boolean isAt(Path folder) {
@@ -69,13 +73,14 @@ public record ProgramFolder(PreparedBundle bundle, boolean hasVersion) {
     ProgramFiles content = ProgramFiles.read(folder);
     Map<String, Program.Operation> operations = new TreeMap<>();
     Map<String, String> descriptions = new TreeMap<>();
+Map<String, String> env = fields.containsKey("env") ? env(root.required("env")) : Map.of();
     YamlField listed = root.required("operations");
     for (Map.Entry<String, YamlField> each : listed.fields().entrySet()) {
       YamlField field = each.getValue();
       String description = read(field.fields(OPERATION_FIELDS), "description", String::strip, "");
       descriptions.put(
           field.checked(() -> Declaration.checkOperation(each.getKey(), description)), description);
-      operations.put(each.getKey(), operation(field.required("command"), folder, content));
+      operations.put(each.getKey(), operation(field, env, folder, content));
     }
     if (operations.isEmpty()) {
       throw listed.refusal("add an operation, like 'main: {command: [sh, main.sh]}'");
@@ -83,7 +88,7 @@ public record ProgramFolder(PreparedBundle bundle, boolean hasVersion) {
     Program program =
         new Program(
             operations,
-            fields.containsKey("env") ? env(root.required("env")) : Map.of(),
+env,
             read(fields, "network", ProgramFolder::flag, false),
             content.executables(),
             content.links());
@@ -106,7 +111,34 @@ public record ProgramFolder(PreparedBundle bundle, boolean hasVersion) {
         new PreparedBundle(kept, content.files()), fields.containsKey("version"));
   }
 
-  private static Program.Operation operation(YamlField command, Path folder, ProgramFiles content)
+  private static Program.Operation operation(YamlField field, Map<String, String> env, Path folder, ProgramFiles content) throws IOException {
+  List<String> command = command(field.required("command"), folder, content);
+  if (field.fields().containsKey("health")) {
+    return new Program.Operation(command, health(field.required("health"), folder, content));
+  }
+  boolean listens = !env.containsKey("PORT") && command.stream().anyMatch(Program.PORT.asPredicate());
+  return new Program.Operation(command, listens ? HealthCheck.of(HealthCheck.Kind.TCP, List.of()) : null);
+}
+
+private static HealthCheck health(YamlField health, Path folder, ProgramFiles content) throws IOException {
+  Map<String, YamlField> fields = health.fields(HEALTH_FIELDS);
+  List<HealthCheck> given = new ArrayList<>();
+  if (fields.containsKey("http")) {
+    given.add(health.required("http").as(path -> HealthCheck.of(HealthCheck.Kind.HTTP, List.of(path))));
+  }
+  if (read(fields, "tcp", ProgramFolder::flag, false)) {
+    given.add(HealthCheck.of(HealthCheck.Kind.TCP, List.of()));
+  }
+  if (fields.containsKey("command")) {
+    given.add(HealthCheck.of(HealthCheck.Kind.COMMAND, command(health.required("command"), folder, content)));
+  }
+  if (given.size() != 1) {
+    throw health.refusal("give one of 'http: /PATH', 'tcp: true' and 'command: [sh, check.sh]'");
+  }
+  return health.checked(() -> given.getFirst().withTimes((name, usual) -> read(fields, name, Durations::parse, usual)));
+}
+
+private static List<String> command(YamlField command, Path folder, ProgramFiles content)
       throws IOException {
     Program.Operation operation =
         command.checked(
@@ -115,7 +147,7 @@ public record ProgramFolder(PreparedBundle bundle, boolean hasVersion) {
     if (problem.isPresent()) {
       throw command.refusal(problem.get());
     }
-    return operation;
+return operation.command();
   }
 
   private static Map<String, String> env(YamlField env) {

@@ -1,4 +1,4 @@
-/** The commands that add and remove residents. */
+/** The commands that add and remove residents and services. */
 @NullMarked
 package io.mycelium.cli.resident;
 

@@ -1,5 +1,6 @@
 package io.mycelium.cli.bundle;
 
+import io.mycelium.distribution.extension.HealthCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -78,6 +79,11 @@ final class ProgramFolderTest {
           "  b: {command: sh b.sh}" | line 5, field 'operations.b.command': expected a list
           "  b: {command: []}" | line 5, field 'operations.b.command': the command is empty
           "  b: {description: x}" | line 5, field 'operations.b': the field 'command' is missing
+          "    health: {}" | field 'operations.main.health': give one of
+          "    health: {http: /, tcp: true}" | field 'operations.main.health': give one of
+          "    health: {http: up}" | field 'operations.main.health.http': 'up' is not a path
+          "    health: {tcp: true, timeout: 2h}" | give 100 ms to 1 h
+          "    health: {command: [./gone]}" | './gone' is no file in
           "  b c: {command: [sh]}" | line 5, field 'operations.b c'
           "  b: {command: [./gone]}" | './gone' is no file in
           "  b: {command: [component.yaml]}" | is not executable: run chmod +x
@@ -88,6 +94,15 @@ final class ProgramFolderTest {
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining(message);
   }
+
+@Test
+void port_inACommand_impliesACheck_unlessTheFileSetsIt() throws IOException {
+  String listens = PLAIN.replace("a.sh", "--port=$PORT");
+
+  assertThat(read(listens).declaration().healthChecks()).isEqualTo(Map.of("main", HealthCheck.of(HealthCheck.Kind.TCP, List.of())));
+  assertThat(read(listens + "env: {PORT: 80}").declaration().healthChecks()).isEmpty();
+  assertThat(read(PLAIN.replace("a.sh", "$PORTAL")).declaration().healthChecks()).isEmpty();
+}
 
   @Test
   void script_withCrLf_isRefusedAsACommand() throws IOException {
@@ -107,13 +122,15 @@ final class ProgramFolderTest {
     SigningKey key = SigningKey.generate(new SecureRandom());
     Path bundle = temp.resolve("a.bundle");
     Path slot = Files.createDirectory(temp.resolve("slot"));
-    var _ = read(PLAIN.replace("sh, a.sh", "./alias")).sign(key, bundle);
+    PreparedBundle prepared = read(PLAIN.replace("sh, a.sh", "./alias") + "    health: {http: /up, timeout: 2s}");
+var _ = prepared.sign(key, bundle);
 
     try (BundleReader reader = BundleReader.open(bundle)) {
       VerifiedManifest signed =
           ComponentSignatureVerifier.verify(
               reader.envelope(), TrustView.of(NamePattern.ALL, key.publicKeys()));
       assertThat(reader.extract(signed, _ -> true, slot)).hasSize(2);
+assertThat(signed.manifest().declaration()).isEqualTo(prepared.declaration());
       signed.manifest().program().orElseThrow().restoreIn(slot);
     }
 

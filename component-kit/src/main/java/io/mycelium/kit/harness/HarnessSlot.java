@@ -1,5 +1,6 @@
 package io.mycelium.kit.harness;
 
+import io.mycelium.runtime.health.AttemptPorts;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
@@ -83,18 +84,17 @@ public final class HarnessSlot {
     AttemptFolders folders = new AttemptFolders(attempts.resolve(id));
     stage(files, folders);
     HarnessTask.Reports reports = new HarnessTask.Reports();
-    return new HarnessTask(
-        "task %s '%s' of %s".formatted(id, operation, name()),
-        reports,
-        folders,
-        run(
+    int port = AttemptPorts.take(new TaskId(id));
+RunningTask running = run(
             new TaskInvocation(
                 new TaskId(id),
                 1,
                 operation,
                 json.getBytes(StandardCharsets.UTF_8),
                 reports,
-                folders)));
+                folders).on(port));
+var _ = running.outcome().thenRun(() -> AttemptPorts.release(port));
+return new HarnessTask("task %s '%s' of %s".formatted(id, operation, name()), reports, folders, running, port);
   }
 
   private static void stage(Map<String, byte[]> files, AttemptFolders folders) {

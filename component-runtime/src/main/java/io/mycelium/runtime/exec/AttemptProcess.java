@@ -84,7 +84,10 @@ final class AttemptProcess {
     Map<String, String> declared =
         new TreeMap<>(AttemptCommand.defaults(path, seen, slot.memoryBytes()));
     declared.putAll(slot.program().env());
-    List<String> command = AttemptCommand.expand(operation.command(), variables);
+    if (attempt.port() != 0) {
+declared.put("PORT", Integer.toString(attempt.port()));
+}
+List<String> command = AttemptCommand.expand(AttemptCommand.of(operation, attempt), variables);
     command.set(0, new Executables(slot.files(), path, sandbox).resolve(command.getFirst()));
     ProcessBuilder builder = new ProcessBuilder(command).directory(slot.files().toFile());
     builder.environment().clear();
@@ -93,7 +96,7 @@ final class AttemptProcess {
       builder.environment().putAll(declared);
       return builder;
     }
-    return builder.command(sandbox.around(command, declared, folders, slot.program().network()));
+    return builder.command(sandbox.around(command, declared, folders, slot.program().network() || attempt.port() != 0));
   }
 
   Process process() {

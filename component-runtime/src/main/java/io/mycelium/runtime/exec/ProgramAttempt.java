@@ -42,6 +42,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private volatile @Nullable AttemptLimits limits;
   private volatile List<Long> left = List.of();
   private volatile boolean waited;
+private volatile boolean started;
   private boolean hasSecrets;
 
   ProgramAttempt(ProgramSlot.Parts slot, TaskInvocation invocation) {
@@ -52,6 +53,11 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   /** Has it run as soon as the node has room. */
   void enqueue() {
+if (invocation.isCheck()) {
+  // A check that waited behind other programs would end a healthy attempt.
+  slot.threads().execute(this);
+  return;
+}
     slot.queue()
         .add(
             this,
@@ -65,6 +71,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
 
   @Override
   public void run() {
+started = true;
     TaskOutcome result = new TaskOutcome.Failed("the node could not run the program");
     try {
       if (waited) {
@@ -79,7 +86,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
       result = new TaskOutcome.Failed("the node could not run the program: " + e);
     } finally {
       limits = null;
-      slot.queue().release(slot.memoryBytes());
+      if (!invocation.isCheck()) { slot.queue().release(slot.memoryBytes()); }
       outcome.complete(killAtNanos == null ? result : new TaskOutcome.Cancelled());
     }
   }
@@ -92,7 +99,8 @@ final class ProgramAttempt implements RunningTask, Runnable {
     ProgramFolders folders =
         ProgramFolders.create(slot.files(), slot.request().storage().data(), invocation.folders());
     try {
-      writeSecrets(folders.secrets());
+      // Secrets come from the journal, whose outage must not fail a check.
+if (!invocation.isCheck()) { writeSecrets(folders.secrets()); }
       return supervise(AttemptProcess.start(slot, invocation, folders), folders);
     } catch (AttemptException e) {
       // What a stopped program has written is incomplete, and may be what fills the disk.
@@ -212,6 +220,9 @@ final class ProgramAttempt implements RunningTask, Runnable {
   public CompletableFuture<TaskOutcome> outcome() {
     return outcome;
   }
+
+@Override
+public boolean hasStarted() { return started; }
 
   @Override
   public void cancel() {

@@ -65,12 +65,17 @@ final class ProgramSlot implements LoadedSlot {
             .formatted(
                 parts.sandbox() == null
                     ? "no sandbox (%s)".formatted(whyNoSandbox)
-                    : "bubblewrap sandbox %s network"
-                        .formatted(parts.program().network() ? "with" : "without"),
+                    : "bubblewrap sandbox " + network(),
                 ProgramSettings.mebibytes(parts.memoryBytes()),
                 parts.node().processes().pids(),
                 parts.node().confinement().describe()));
   }
+
+private String network() {
+if (parts.program().network()) { return "with network"; }
+return parts.program().operations().values().stream().allMatch(each -> each.health() == null)
+  ? "without network" : "with network for the operations that have a port";
+}
 
   @Override
   public long memoryBytes() {

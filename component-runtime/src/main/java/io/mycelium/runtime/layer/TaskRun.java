@@ -138,6 +138,14 @@ final class TaskRun implements TaskContext, RunningTask {
     return folders().outputs();
   }
 
+@Override
+public int port() {
+  if (invocation.port() == 0) {
+    throw new IllegalStateException("operation '%s' has no port: declare a health check for it in extension.json".formatted(operation()));
+  }
+  return invocation.port();
+}
+
   /** A folder that was created after the end would never be deleted. */
   private AttemptFolders folders() {
     if (ended || outcome.isDone()) {

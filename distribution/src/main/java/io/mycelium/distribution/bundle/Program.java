@@ -1,5 +1,7 @@
 package io.mycelium.distribution.bundle;
 
+import io.mycelium.distribution.extension.HealthCheck;
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,14 +37,18 @@ public record Program(
   /** The longest word of a command, and the longest value of a variable. */
   public static final int MAX_WORD_LENGTH = 8_192;
 
+/** Stands for the attempt's port in a command. */
+public static final Pattern PORT = Pattern.compile("\\$PORT\\b|\\$\\{PORT}");
+
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,199}");
 
   /**
    * One operation.
    *
    * @param command the program and its arguments, never given to a shell
+   * @param health null for none; with one, an attempt gets a port and the network
    */
-  public record Operation(List<String> command) {
+  public record Operation(List<String> command, @Nullable HealthCheck health) {
     /** Refuses a command that no process can be started with. */
     public Operation {
       if (command.isEmpty() || command.getFirst().isBlank()) {
@@ -52,6 +58,9 @@ public record Program(
       command.forEach(Program::checkWord);
       command = List.copyOf(command);
     }
+
+/** An operation without a health check. */
+public Operation(List<String> command) { this(command, null); }
   }
 
   /** Refuses variables that can't be set, and links that could leave the bundle. */

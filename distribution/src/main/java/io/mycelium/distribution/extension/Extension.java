@@ -1,5 +1,6 @@
 package io.mycelium.distribution.extension;
 
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.ComponentId;
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The commands, tables and residents that a component declares.
+ * The commands, tables, residents and health checks that a component declares.
  *
  * @param json the text that it was read from
  * @param verb the first word of its commands: the component's name, unless the installation has
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * @param install how to publish the component; empty if it does not say
  * @param timeoutSeconds the default of {@code --timeout}
  * @param preload whether a node loads the component before it becomes a sclerotium
+ * @param health the health checks, by the operation that they check
  */
 public record Extension(
     ComponentId component,
@@ -33,7 +35,7 @@ public record Extension(
     List<Command> commands,
     List<Table> tables,
     List<Resident> residents,
-    boolean preload) {
+    boolean preload, Map<String, HealthCheck> health) {
   /** The largest extension, without white space. */
   public static final int MAX_BYTES = 32 << 10;
 
@@ -66,7 +68,7 @@ public record Extension(
                         in.objectsIfAny("commands", Command::read),
                         in.objectsIfAny("tables", Table::read),
                         in.objectsIfAny("residents", Resident::read),
-                        in.flag("preload")));
+                        in.flag("preload"), HealthCheck.readAll(in)));
     read.check();
     BundledExtensions.checkPrivileges(read);
     return read;
@@ -96,6 +98,8 @@ public record Extension(
       operations.add(resident.operation());
       operations.addAll(resident.neededBy());
     }
+operations.addAll(health.keySet());
+health.values().stream().filter(check -> check.kind() == HealthCheck.Kind.OPERATION).forEach(check -> operations.addAll(check.target()));
     return operations;
   }
 

@@ -99,6 +99,9 @@ public final class FleetClient {
     return new ScheduleClient(api);
   }
 
+/** Keeps healthy replicas behind one port. */
+public ServiceClient services() { return new ServiceClient(api); }
+
   /** Submits a task, and returns its present state. */
   public Task submit(TaskSubmission task) {
     return post(task, Duration.ZERO);

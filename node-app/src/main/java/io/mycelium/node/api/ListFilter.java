@@ -30,7 +30,7 @@ public final class ListFilter {
       case TASKS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, NODE, NODE, TIME, "submitted");
       case RESIDENTS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, NODE, "nodes");
       case JOBS -> Map.of(STATE, STATE, COMPONENT, COMPONENT, TIME, "submitted");
-      case SCHEDULES -> Map.of(STATE, STATE, COMPONENT, COMPONENT);
+      case SCHEDULES, SERVICES -> Map.of(STATE, STATE, COMPONENT, COMPONENT);
       case SWARMS -> Map.of(STATE, STATE);
       case KEYS, UPDATES -> Map.of();
     };

@@ -1,5 +1,6 @@
 package io.mycelium.node.attempt;
 
+import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AttemptFiles;
@@ -141,6 +142,9 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   public void status(String json) {
     runner.status(json);
   }
+
+@Override
+public void health(Health health) { runner.health(health); }
 
   @Override
   public void log(String line) {

@@ -1,5 +1,8 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.service.ServiceActor;
+import io.mycelium.actors.service.ServiceCommand;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.ClusterMembership;
@@ -133,7 +136,7 @@ final class FleetEntities {
     FleetEntities started = new FleetEntities(system, ports);
     started.homeBound();
     started.spread();
-    started.residents();
+    started.residentsAndServices();
     return started;
   }
 
@@ -258,7 +261,7 @@ final class FleetEntities {
     spread(FleetSupervisor.KEY, context -> FleetSupervisor.create(fleet), new FleetCommand.Stop());
   }
 
-  private void residents() {
+  private void residentsAndServices() {
     ResidentPorts resident =
         new ResidentPorts(
             entities,
@@ -275,6 +278,7 @@ final class FleetEntities {
             ResidentActor.create(
                 new ResidentName(context.getEntityId()), resident, context.getShard()),
         new ResidentCommand.Stop());
+spread(ServiceCommand.KEY, context -> ServiceActor.create(new ServiceName(context.getEntityId()), resident, context.getShard()), new ServiceCommand.Stop());
   }
 
   private <M> void home(

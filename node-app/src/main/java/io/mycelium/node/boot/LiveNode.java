@@ -1,5 +1,7 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.node.api.actors.RuleChecks;
+import io.mycelium.node.api.actors.ServiceOrders;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetReply;
@@ -100,6 +102,8 @@ final class LiveNode implements AutoCloseable {
             dashboard.start(journal, proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files().routes());
+ServiceOrders services = new ServiceOrders(parts, new RuleChecks(parts, api), _ -> Optional.empty());
+routes.addAll(NamedNodeRoutes.over(ServiceWiring.start(context, services), setup.names(), (_, _) -> Map.of()));
     LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
     routes.addAll(
         NamedNodeRoutes.over(

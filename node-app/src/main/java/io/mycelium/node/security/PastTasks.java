@@ -54,8 +54,8 @@ public record PastTasks(
       TaskEvent event = TaskActor.EVENTS.decode(row.envelope().payload());
       if (event instanceof TaskEvent.Submitted submitted) {
         principal = submitted.cause().principal();
-        // The policy is asked about a resident when it is added, not about each of its tasks.
-        if (!principal.startsWith("core:") || ResidentName.ofTask(new TaskId(id)).isEmpty()) {
+        // The policy is asked about a resident or service when it is added, not about its tasks.
+        if (!principal.startsWith("service:") && (!principal.startsWith("core:") || ResidentName.ofTask(new TaskId(id)).isEmpty())) {
           checks.addAll(facts.ofTask(id, submitted.body(), principal, role(principal, known)));
         }
       } else if (event instanceof TaskEvent.Running running) {

@@ -9,6 +9,7 @@ import { jobView, jobsView } from './jobs.js';
 import { loginView } from './login.js';
 import { render } from './preact.js';
 import { readRoute, route } from './route.js';
+import { serviceView, servicesView } from './services.js';
 import { Pending, factsOf, forget, onRedraw, redraw, trouble, watch } from './store.js';
 import { submitView } from './submit.js';
 import { declaredTables, extensions, tableView, unknownView } from './tables.js';
@@ -24,6 +25,7 @@ const NAVIGATION = [
   ['transfers', 'Transfers', 'M8 4v16m-4-4 4 4 4-4M16 20V4m-4 4 4-4 4 4'],
   ['tasks', 'Tasks', 'M11 6h9M11 12h9M11 18h9M3.5 6l1.5 1.5L7.5 5M3.5 12l1.5 1.5L7.5 11M4 18h3'],
   ['jobs', 'Jobs', 'M4 6h16v14H4zM4 10h16M8 3v5M16 3v5'],
+  ['services', 'Services', 'M3 12h7M10 12l6-7h5M10 12h11M10 12l6 7h5'],
   ['audit', 'Audit', 'M4 12a8 8 0 1 0 2.5-5.8L4 8.5M4 4v4.5h4.5M12 8v4l3 2'],
 ];
 
@@ -36,6 +38,7 @@ const VIEWS = new Map(Object.entries({
   tasks: ['tasks', tasksView, taskView],
   submit: ['tasks', submitView],
   jobs: ['jobs', jobsView, jobView],
+  services: ['services', servicesView, serviceView],
   audit: ['audit', auditView],
   why: ['audit', auditView, whyView],
 }));

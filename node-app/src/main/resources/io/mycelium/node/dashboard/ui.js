@@ -15,9 +15,9 @@ export function el(selector, ...children) {
 
 const TONES = {
   good: 'up active succeeded published complete done cached intact healthy',
-  busy: 'running placed preparing loading fetching downloading discovering verifying canary soak promoting starting migrating creating',
-  warn: 'submitted waiting drained draining unloading cancelling stopping paused planned yanked barred rolling-back unreachable degraded',
-  bad: 'lost failed leaked revoked quarantined rolled-back not-intact unavailable',
+  busy: 'running placed preparing loading fetching downloading discovering verifying canary soak promoting starting migrating creating updating',
+  warn: 'submitted waiting drained draining unloading cancelling stopping paused planned yanked barred rolling-back unreachable degraded removing',
+  bad: 'lost failing failed leaked revoked quarantined rolled-back not-intact unavailable',
 };
 
 export const tone = (state) =>

@@ -1,4 +1,4 @@
-// The events that led to the state of a task, a job, a schedule, an instance or a node.
+// The events that led to the state of a task, a job, a schedule, a service, an instance or a node.
 import { path, withQuery } from './api.js';
 import { localIso, localTime, named, nodeName } from './format.js';
 import { route } from './route.js';
@@ -17,6 +17,7 @@ function subject(kind, name) {
     case 'tasks': return [path`tasks/${name}`, `Task ${name}`, path`#/tasks/${name}`];
     case 'jobs': return [path`jobs/${name}`, `Job ${name}`, path`#/jobs/${name}`];
     case 'schedules': return [path`schedules/${name}`, `Schedule ${name}`, '#/jobs'];
+    case 'services': return [path`services/${name}`, `Service ${name}`, path`#/services/${name}`];
     case 'nodes': return [path`nodes/${name}`, nodeName(name), path`#/nodes/${name}`];
     case 'instances': return [path`instances/${node}/${component}`, `${component} on ${nodeName(node)}`, path`#/components/${component}`];
     default: return [];
@@ -26,7 +27,7 @@ function subject(kind, name) {
 export function whyView(kind, name = '') {
   const [asked, title, present] = subject(kind, name);
   if (!asked) {
-    return [header('Not found'), empty('Causes are known of tasks, jobs, schedules, instances and nodes')];
+    return [header('Not found'), empty('Causes are known of tasks, jobs, schedules, services, instances and nodes')];
   }
   const { at } = route.query;
   // Each answer is a replay, of which a node runs only two at a time.

@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent.runner;
 
+import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerReport;
@@ -25,6 +26,7 @@ final class RunnerAttempt {
   private boolean progressChanged;
   private boolean cancelled;
   private boolean queued;
+private @Nullable Health health;
   private Duration stopping = Duration.ZERO;
   private @Nullable RunnerReport outcome;
 
@@ -98,6 +100,9 @@ final class RunnerAttempt {
     progressChanged = true;
   }
 
+/** Reports at once, because connections may be waiting. */
+void health(Health now) { health = now; progressChanged = true; report(); }
+
   void logged(String line) {
     lines.add(line);
     if (lines.size() >= MAX_LINES_PER_REPORT) {
@@ -128,6 +133,6 @@ final class RunnerAttempt {
   private RunnerReport progress() {
     LeaseHolder holder = lease.holder();
     return new RunnerReport.Progress(
-        holder.task(), holder.attempt(), fraction, message, status, queued);
+        holder.task(), holder.attempt(), fraction, message, status, queued, health);
   }
 }

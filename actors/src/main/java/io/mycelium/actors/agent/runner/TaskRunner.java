@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent.runner;
 
+import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
@@ -93,6 +94,8 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     record Progress(double fraction, String message) implements Say {}
 
     record Status(String json) implements Say {}
+
+record Checked(Health health) implements Say {}
 
     record Line(String text) implements Say {}
 
@@ -311,6 +314,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     switch (say) {
       case Say.Progress(double fraction, String message) -> attempt.progressed(fraction, message);
       case Say.Status(String json) -> attempt.status(json);
+case Say.Checked(Health health) -> attempt.health(health);
       case Say.Line(String text) -> attempt.logged(text);
       case Say.End(RunnerReport report) -> {
         if (report instanceof RunnerReport.Failed failed && !attempt.isCancelled()) {
@@ -364,6 +368,9 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     public void status(String json) {
       say(new Say.Status(json));
     }
+
+@Override
+public void health(Health health) { say(new Say.Checked(health)); }
 
     @Override
     public void log(String line) {

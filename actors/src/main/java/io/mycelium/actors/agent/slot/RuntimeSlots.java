@@ -1,5 +1,8 @@
 package io.mycelium.actors.agent.slot;
 
+import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.runtime.health.CheckedAttempt;
+import java.util.Map;
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.api.Component;
@@ -145,7 +148,7 @@ public final class RuntimeSlots implements Slots {
           loaded,
           unpacked,
           new IsolationPolicy.Choice(choice.isolation(), loaded.confinement().orElse(choice.why())),
-          mostCounted(wanted, manifest.manifest()));
+          mostCounted(wanted, manifest.manifest()), manifest.manifest().declaration().healthChecks());
     } catch (LoadException e) {
       if (choice.isolation() == Isolation.PROGRAM) {
         deleteTree(unpacked);
@@ -158,7 +161,7 @@ public final class RuntimeSlots implements Slots {
               .map(
                   left ->
                       new Left(
-                          new Working(left.component(), unpacked, choice, Long.MAX_VALUE),
+                          new Working(left.component(), unpacked, choice, Long.MAX_VALUE, Map.of()),
                           left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
@@ -280,7 +283,7 @@ public final class RuntimeSlots implements Slots {
   }
 
   private record Working(
-      LoadedSlot component, Path unpacked, IsolationPolicy.Choice isolation, long mostCountedBytes)
+      LoadedSlot component, Path unpacked, IsolationPolicy.Choice isolation, long mostCountedBytes, Map<String, HealthCheck> checks)
       implements Loaded {
     @Override
     public long ownBytes() {
@@ -322,8 +325,7 @@ public final class RuntimeSlots implements Slots {
             }
           };
       try {
-        RunningTask running =
-            component.run(
+        TaskInvocation attempt =
                 new TaskInvocation(
                     call.holder().task(),
                     call.holder().attempt(),
@@ -331,7 +333,9 @@ public final class RuntimeSlots implements Slots {
                     call.input(),
                     relay,
                     AttemptFolders.in(call.folder()),
-                    call.priority()));
+                    call.priority());
+HealthCheck check = checks.get(call.operation());
+RunningTask running = check == null ? component.run(attempt) : CheckedAttempt.start(component::run, attempt, check, listener::health);
         var _ = running.outcome().thenAccept(outcome -> end(outcome, listener));
         return running::cancel;
       } catch (RejectedExecutionException | IllegalArgumentException e) {

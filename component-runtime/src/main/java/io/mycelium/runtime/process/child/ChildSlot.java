@@ -176,7 +176,7 @@ final class ChildSlot {
                   run.operation(),
                   run.input(),
                   new ToTheNode(run.run()),
-                  AttemptFolders.in(run.folder())));
+                  AttemptFolders.in(run.folder())).on(run.port()));
       runs.put(run.run(), running);
       continuation.started(run.task(), run.attempt(), running);
       var _ =

@@ -48,7 +48,7 @@ class FrameTest {
               List.of(new Contract("acme.Clock", VersionRange.parse("1.2.0"))),
               List.of(new Contract("acme.Other", VersionRange.parse("[,2.0.0)")))),
           new ToChild.Run(
-              1, new TaskId("t"), 2, "search", new byte[] {5}, Path.of("/attempts/t@2")),
+              1, new TaskId("t"), 2, "search", new byte[] {5}, Path.of("/attempts/t@2"), 8080),
           new ToChild.Cancel(1),
           new ToChild.Defer(3, Version.parse("2.0.0")),
           new ToChild.Stop(),

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.actors;
 
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.fleet.FleetCommand;
@@ -83,6 +84,7 @@ final class ActorFleetQueries implements FleetQueries {
    * @param residents all residents
    * @param jobs all jobs
    * @param schedules all schedules
+   * @param services all services
    * @param times when statements were appended to the release log
    * @param readiness whether this node takes requests
    * @param metrics this node's metrics
@@ -100,7 +102,7 @@ final class ActorFleetQueries implements FleetQueries {
       TaskBoard tasks,
       ResidentOrders residents,
       JobQueries jobs,
-      ScheduleQueries schedules,
+      ScheduleQueries schedules, ServiceQueries services,
       StatementTimes times,
       Supplier<Readiness> readiness,
       Supplier<MetricSnapshots> metrics,
@@ -128,6 +130,7 @@ final class ActorFleetQueries implements FleetQueries {
       case RESIDENTS -> sources.residents().list();
       case JOBS -> sources.jobs().page(ListQuery.ALL).items();
       case SCHEDULES -> sources.schedules().list();
+case SERVICES -> sources.services().list();
       case KEYS -> KeyView.keys(sources.registry().verified());
       case SWARMS -> sources.swarms().all().stream().map(SwarmView::of).toList();
       case UPDATES -> updates();
@@ -185,6 +188,7 @@ final class ActorFleetQueries implements FleetQueries {
       case RESIDENTS -> sources.residents().describe(new ResidentName(name));
       case JOBS -> sources.jobs().describe(new JobName(name));
       case SCHEDULES -> sources.schedules().describe(new ScheduleName(name));
+case SERVICES -> sources.services().describe(new ServiceName(name));
       case NODES ->
           named(kind, name).map(node -> CapabilityView.with(node, sources.spores().capabilities()));
       case RELEASES, STATEMENTS, KEYS, SWARMS, UPDATES -> named(kind, name);

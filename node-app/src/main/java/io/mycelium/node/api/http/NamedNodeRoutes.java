@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import io.mycelium.fleet.routes.ServicesApi;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -62,7 +63,8 @@ public final class NamedNodeRoutes {
             || TasksApi.SUBMIT_TASKS.equals(route.operation())
             || JobsApi.SUBMIT_JOB.equals(route.operation())
             || SchedulesApi.ADD_SCHEDULE.equals(route.operation())
-            || TasksApi.ADD_RESIDENT.equals(route.operation())
+            || ServicesApi.ADD_SERVICE.equals(route.operation())
+|| TasksApi.ADD_RESIDENT.equals(route.operation())
             || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();
     ApiResponse response =

@@ -1,5 +1,6 @@
 package io.mycelium.node.api.http;
 
+import java.util.Objects;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.Selector;
 import io.mycelium.api.NodeId;
@@ -124,7 +125,7 @@ public final class Routes {
         new ResidentName(body.name()),
         Selector.parse(body.on(), NodeId::new),
         body.task(),
-        body.replace());
+        body.replace(), Objects.requireNonNullElse(body.batch(), 1));
   }
 
   private static List<Route> others(FleetApi fleet) {

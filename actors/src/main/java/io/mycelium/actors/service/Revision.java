@@ -1,0 +1,9 @@
+package io.mycelium.actors.service;
+
+import io.mycelium.api.Version;
+/**
+ * What a replica runs.
+ *
+ * @param template counts the rules that have changed the component or the work
+ */
+public record Revision(long template, Version version) {}

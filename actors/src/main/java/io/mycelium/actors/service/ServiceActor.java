@@ -1,0 +1,187 @@
+package io.mycelium.actors.service;
+
+import io.mycelium.actors.event.AuditedEntity;
+import io.mycelium.actors.event.Cause;
+import io.mycelium.actors.event.Decision;
+import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.resident.OwnedTasks;
+import io.mycelium.actors.resident.ResidentPorts;
+import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import io.mycelium.actors.resident.Target;
+
+/**
+ * The event-sourced entity of one service. {@link ServiceDecisions} decides; this class persists
+ * the events, and then tells the tasks and the members.
+ */
+public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEvent, ServiceState> {
+  /** The codec of the stored events. */
+  public static final EventCodec<ServiceEvent> EVENTS = EventCodec.of(ServiceEvent.class);
+
+  static final EventCodec<ServiceState> STATES = EventCodec.of(ServiceState.class);
+
+  private final ServiceName name;
+  private final ResidentPorts ports;
+  private final Cause own;
+  private final OwnedTasks tasks;
+  private final ServiceMembers members;
+  private final ServiceTimes times = new ServiceTimes();
+  private final Runnable passivate;
+  private final Runnable subscribe;
+
+  private ServiceActor(ServiceName name, ResidentPorts ports, ActorContext<ServiceCommand> context, ActorRef<ClusterSharding.ShardCommand> shard) {
+    super(PersistenceId.of(ServiceCommand.KEY.name(), name.value()), EVENTS, ports.clock());
+    this.name = name;
+    this.ports = ports;
+    this.own = Cause.of("service:" + name, "reconcile");
+    this.tasks = new OwnedTasks(ports.entities(), own, context.messageAdapter(TaskReply.class, ServiceCommand.FromTask::new));
+    this.members = new ServiceMembers(name);
+    this.passivate = () -> shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
+    ActorRef<Receptionist.Listing> listings = context.messageAdapter(Receptionist.Listing.class,
+        found -> new ServiceCommand.Members(List.copyOf(found.getServiceInstances(ServiceRouting.KEY))));
+    this.subscribe = () -> context.getSystem().receptionist().tell(Receptionist.subscribe(ServiceRouting.KEY, listings));
+  }
+
+  /** The entity of a service; {@code shard} is asked to passivate it while it has no rule. */
+  public static Behavior<ServiceCommand> create(ServiceName name, ResidentPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
+    return Behaviors.setup(context -> Behaviors.withTimers(timers ->
+        new ServiceActor(name, ports, context, shard).repeating(timers, new ServiceCommand.Tick(), ports.tick())));
+  }
+
+  @Override
+  protected ServiceState empty() {
+    return ServiceState.EMPTY;
+  }
+
+  @Override
+  protected ServiceState after(ServiceState state, ServiceEvent event) {
+    return state.after(event);
+  }
+
+  @Override
+  protected Optional<EventCodec<ServiceState>> states() {
+    return Optional.of(STATES);
+  }
+
+  /** A listing may have been dropped while the journal was away. */
+  @Override
+  protected void recovered(ServiceState state) {
+    subscribe.run();
+  }
+
+  @Override
+  protected Cause causeOf(ServiceCommand command) {
+    return switch (command) {
+      case ServiceCommand.Add add -> add.cause();
+      case ServiceCommand.Remove remove -> remove.cause();
+      default -> own;
+    };
+  }
+
+  @Override
+  protected Decision<ServiceEvent, ServiceState> decide(ServiceState state, ServiceCommand command) {
+    return switch (command) {
+      case ServiceCommand.Add add -> add(state, add);
+      case ServiceCommand.Remove(_, var replyTo) ->
+          store(state, state.rule() == null || state.removing() ? List.of() : List.of(new ServiceEvent.RemovalRequested()))
+              .thenReply(replyTo::tell, this::described);
+      case ServiceCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
+      case ServiceCommand.Tick() -> tick(state);
+      case ServiceCommand.FromTask(var reply) -> tasks.answered(owned(state), reply, now()) ? reconcile(state) : Decision.none();
+      case ServiceCommand.Report report -> {
+        members.reported(state, report, now());
+        yield reconcile(state);
+      }
+      case ServiceCommand.Members(var actors) -> {
+        members.listed(actors);
+        members.push(state, now());
+        yield Decision.none();
+      }
+      case ServiceCommand.Wake() -> Decision.none();
+      case ServiceCommand.Stop() -> {
+        if (state.rule() != null) {
+          // Sharding buffers this until the shard has moved, and so restarts the entity there.
+          ports.entities().tell(ServiceCommand.KEY, name.value(), new ServiceCommand.Wake());
+        }
+        yield Decision.stop();
+      }
+    };
+  }
+
+  private Decision<ServiceEvent, ServiceState> add(ServiceState state, ServiceCommand.Add add) {
+    boolean isFree = state.rule() == null || state.removing();
+    boolean differs = !add.rule().equals(state.rule());
+    if (!isFree && differs && !add.replace()) {
+      return Decision.reply(add.replyTo()::tell, new ServiceReply.OtherRule());
+    }
+    boolean retries = add.replace() && state.revisions().rejected() != null;
+    return store(state, isFree || differs || retries ? List.of(new ServiceEvent.RuleSet(add.rule())) : List.of())
+        .thenReply(add.replyTo()::tell, this::described);
+  }
+
+  private Decision<ServiceEvent, ServiceState> tick(ServiceState state) {
+    if (state.rule() == null) {
+      passivate.run();
+      return Decision.none();
+    }
+    tasks.poll(owned(state), now());
+    members.push(state, now());
+    return reconcile(state);
+  }
+
+  private Decision<ServiceEvent, ServiceState> reconcile(ServiceState state) {
+    return store(state, ServiceDecisions.reconcile(name, state, situation(state)));
+  }
+
+  private Decision.Proceed<ServiceEvent, ServiceState> store(ServiceState before, List<ServiceEvent> events) {
+    return events.isEmpty()
+        ? Decision.none()
+        : Decision.<ServiceEvent, ServiceState>persistAll(events).thenRun(after -> {
+              members.push(after, now());
+              tasks.carryOut(owned(before), owned(after)).forEach(tasks::follow);
+            });
+  }
+
+  private static List<OwnedTasks.Owned> owned(ServiceState state) {
+    return state.replicas().stream()
+        .map(each -> new OwnedTasks.Owned(each.task(), each.node(), each.stage() == Replica.Stage.STOPPING,
+            state.template(each.revision()).filter(_ -> each.stage() == Replica.Stage.STARTING)
+                .map(rule -> rule.task(each.node(), each.revision().version())).orElse(null)))
+        .toList();
+  }
+
+  private ServiceReply described(ServiceState state) {
+    return new ServiceDescriptions(state, situation(state)).of(name);
+  }
+
+  private ServiceSituation situation(ServiceState state) {
+    FleetView view = ports.fleet().get();
+    Function<ResidentRule, Map<NodeId, Target>> targets = rule -> ports.targets(rule, view, state.counters().logIndex());
+    ServiceSituation situation = new ServiceSituation(
+        view.nodes().stream().collect(Collectors.toMap(FleetView.NodeFacts::node, node -> node)),
+        Optional.ofNullable(state.rule()).map(ServiceRule::tasks).map(targets).orElse(Map.of()),
+        state.fallback().map(targets).orElse(Map.of()),
+        tasks.observations(), members.reports(), view.releases().logIndex(), times);
+    times.advance(state, situation.connections(), now());
+    return situation;
+  }
+
+  private Duration now() {
+    return Duration.ofNanos(ports.nanos().getAsLong());
+  }
+}

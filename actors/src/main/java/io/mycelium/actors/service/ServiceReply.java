@@ -1,0 +1,39 @@
+package io.mycelium.actors.service;
+
+import io.mycelium.actors.event.WireMessage;
+import java.util.List;
+/** The replies of {@link ServiceActor}. */
+public sealed interface ServiceReply extends WireMessage {
+  /** There is no service of this name. */
+  record Unknown() implements ServiceReply {}
+
+  /** The service has another rule, which stays. */
+  record OtherRule() implements ServiceReply {}
+
+  /**
+   * The current status of the service.
+   *
+   * @param reason why it is not running as the rule asks; empty if it is
+   * @param addresses HOST:PORT of the members that listen
+   */
+  record Description(String name, ServiceRule rule, Status status, String reason, int wanted,
+      long connections, List<String> addresses, List<Replica> replicas) implements ServiceReply {}
+
+  /** The status of a service: the first of these that applies. */
+  enum Status {
+    /** The service is being removed. */
+    REMOVING,
+    /** A member can't listen on the port, or a replica has failed and is not replaced yet. */
+    FAILING,
+    /** Replicas are being replaced. */
+    UPDATING,
+    /** Too few replicas are healthy, or a member does not know the endpoints yet. */
+    STARTING,
+    /** The last update has failed, and the replicas are as they were before it. */
+    ROLLED_BACK,
+    /** The replicas are as the rule asks. */
+    RUNNING,
+    /** No replica is needed until a connection comes. */
+    IDLE
+  }
+}

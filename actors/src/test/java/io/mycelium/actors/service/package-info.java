@@ -1,0 +1,4 @@
+@NullMarked
+package io.mycelium.actors.service;
+
+import org.jspecify.annotations.NullMarked;

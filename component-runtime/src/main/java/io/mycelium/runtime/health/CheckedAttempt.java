@@ -1,0 +1,163 @@
+package io.mycelium.runtime.health;
+
+import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.TaskOutcome;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import io.mycelium.distribution.Deadline;
+
+/** An attempt with a port, which fails if it does not become or stay healthy. */
+public final class CheckedAttempt implements RunningTask {
+  /** The failed checks in a row that end a healthy attempt. */
+  static final int MAX_FAILURES = 3;
+
+  /** A young attempt is checked often, because a connection may be waiting for it. */
+  private static final long MIN_PAUSE_MS = 10;
+
+  private static final long MAX_PAUSE_MS = 500;
+
+  /** An unhealthy attempt that ignores its cancellation has failed after this time. */
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+
+  private final HealthProbe probe;
+  private final RunningTask running;
+  private final Consumer<Health> listener;
+  private final CompletableFuture<TaskOutcome> outcome = new CompletableFuture<>();
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private volatile @Nullable TaskOutcome unhealthy;
+  private @Nullable Health reported;
+
+  private CheckedAttempt(HealthProbe probe, RunningTask running, Consumer<Health> listener) {
+    this.probe = probe;
+    this.running = running;
+    this.listener = listener;
+  }
+
+  /**
+   * Starts an attempt in a slot, and returns at once.
+   *
+   * @param listener is told each change of the attempt's health
+   * @throws RejectedExecutionException if the slot refuses the attempt, or no port is free
+   */
+  public static RunningTask start(Function<TaskInvocation, RunningTask> slot, TaskInvocation invocation, HealthCheck check, Consumer<Health> listener) {
+    TaskInvocation attempt = invocation.on(AttemptPorts.take(invocation.task()));
+    CheckedAttempt checked;
+    try {
+      checked = new CheckedAttempt(new HealthProbe(check, attempt, slot), slot.apply(attempt), listener);
+    } catch (RuntimeException e) {
+      AttemptPorts.release(attempt.port());
+      throw e;
+    }
+    listener.accept(new Health(0, false, "it has not started"));
+    var _ = checked.running.outcome().thenAccept(checked::ended);
+    Thread.ofVirtual().name("health-check").start(checked::watch);
+    return checked;
+  }
+
+  private void ended(TaskOutcome how) {
+    stopping.countDown();
+    AttemptPorts.release(probe.attempt().port());
+    outcome.complete(Objects.requireNonNullElse(unhealthy, how));
+  }
+
+  private void watch() {
+    try {
+      if (awaitStart() && awaitHealth()) {
+        awaitFailures();
+      }
+    } catch (InterruptedException | RuntimeException e) {
+      fail("the node could not check it: " + e);
+    }
+  }
+
+  private boolean awaitStart() throws InterruptedException {
+    for (int round = 0; !running.hasStarted(); round++) {
+      if (!pause(growing(round))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean awaitHealth() throws InterruptedException {
+    Deadline end = Deadline.after(probe.check().startTimeout());
+    report("its first check has not ended");
+    for (int round = 0; pause(growing(round)); round++) {
+      String problem = problemOr("the slot has no room for the check");
+      report(problem);
+      if (problem.isEmpty()) {
+        return true;
+      }
+      if (end.isOver()) {
+        fail("not healthy within its start-timeout of %s: %s".formatted(probe.check().startTimeout(), problem));
+      }
+    }
+    return false;
+  }
+
+  private void awaitFailures() throws InterruptedException {
+    int failures = 0;
+    while (pause(probe.check().interval())) {
+      String problem = problemOr("");
+      failures = problem.isEmpty() ? 0 : failures + 1;
+      if (failures == MAX_FAILURES) {
+        fail("%d health checks in a row have failed: %s".formatted(failures, problem));
+      }
+    }
+  }
+
+  private String problemOr(String withoutRoom) throws InterruptedException {
+    try {
+      return probe.problem();
+    } catch (RejectedExecutionException e) {
+      return withoutRoom;
+    }
+  }
+
+  private static Duration growing(int round) {
+    return Duration.ofMillis(Math.clamp(2L * round, MIN_PAUSE_MS, MAX_PAUSE_MS));
+  }
+
+  /** Waits; false as soon as the attempt ends or is told to. */
+  private boolean pause(Duration time) throws InterruptedException {
+    return !stopping.await(time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void report(String problem) {
+    Health health = new Health(probe.attempt().port(), problem.isEmpty(), problem);
+    if (!health.equals(reported)) {
+      reported = health;
+      listener.accept(health);
+    }
+  }
+
+  private void fail(String problem) {
+    if (stopping.getCount() > 0) {
+      TaskOutcome failed = new TaskOutcome.Failed("[unhealthy] " + problem);
+      unhealthy = failed;
+      report(problem);
+      cancel();
+      var _ = outcome.completeOnTimeout(failed, STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  @Override
+  public CompletableFuture<TaskOutcome> outcome() {
+    return outcome;
+  }
+
+  @Override
+  public void cancel() {
+    stopping.countDown();
+    running.cancel();
+  }
+}

@@ -1,0 +1,85 @@
+package io.mycelium.runtime.health;
+
+import io.mycelium.api.TaskId;
+import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.runtime.AttemptFolders;
+import io.mycelium.runtime.RunningTask;
+import io.mycelium.runtime.TaskInvocation;
+import io.mycelium.runtime.TaskOutcome;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import com.sun.net.httpserver.HttpServer;
+
+final class CheckedAttemptTest {
+  private static final Duration SOON = Duration.ofSeconds(30);
+  private static final Duration SHORT = Duration.ofMillis(100);
+  private static final TaskId TASK = new TaskId("checked");
+
+  private final List<Health> heard = new CopyOnWriteArrayList<>();
+
+  @TempDir private Path temp;
+
+  private record Run(CompletableFuture<TaskOutcome> outcome) implements RunningTask {
+    @Override
+    public void cancel() {
+      outcome.complete(new TaskOutcome.Cancelled());
+    }
+  }
+
+  private RunningTask start(HealthCheck.Kind kind, List<String> target, Duration startTimeout, Supplier<TaskOutcome> checks) {
+    return CheckedAttempt.start(
+        call -> new Run(call.isCheck() ? CompletableFuture.completedFuture(checks.get()) : new CompletableFuture<>()),
+        new TaskInvocation(TASK, 1, "serve", new byte[0], HealthProbe.SILENT, new AttemptFolders(temp.resolve("attempt"))),
+        new HealthCheck(kind, target, SHORT, SOON, startTimeout), heard::add);
+  }
+
+  @Test
+  void attempt_thatNeverListens_fails_andFreesItsPort() {
+    RunningTask attempt = start(HealthCheck.Kind.TCP, List.of(), SHORT, TaskOutcome.Cancelled::new);
+
+    assertThat(attempt.outcome()).succeedsWithin(SOON).asString().contains("[unhealthy]", "start-timeout", "nothing listens");
+    assertThat(AttemptPorts.of(TASK)).isEmpty();
+  }
+
+  @Test
+  void onlyThreeFailuresInARow_endAHealthyAttempt() {
+    Iterator<Boolean> passes = List.of(false, true, false, false, true, false, false, false).iterator();
+    RunningTask attempt = start(HealthCheck.Kind.OPERATION, List.of("check"), SOON,
+        () -> passes.next() ? new TaskOutcome.Succeeded(new byte[0]) : new TaskOutcome.Failed("stuck"));
+
+    assertThat(attempt.outcome()).succeedsWithin(SOON).asString().contains("3 health checks in a row", "stuck");
+    assertThat(passes).isExhausted();
+    assertThat(heard).extracting(Health::healthy).endsWith(false, true, false);
+    assertThat(temp.toFile().list()).containsExactly("attempt");
+  }
+
+  @Test
+  void http_needsAGoodStatus_andACancellationIsNoFailure() throws IOException {
+    RunningTask attempt = start(HealthCheck.Kind.HTTP, List.of("/up"), SOON, TaskOutcome.Cancelled::new);
+    AtomicInteger status = new AtomicInteger(503);
+    HttpServer server = HttpServer.create(new InetSocketAddress(AttemptPorts.LOOPBACK, AttemptPorts.of(TASK).orElseThrow()), 0);
+    server.createContext("/up", exchange -> exchange.sendResponseHeaders(status.getAndSet(204), -1));
+    server.start();
+    try {
+      await().atMost(SOON).until(() -> heard.getLast().healthy());
+    } finally {
+      attempt.cancel();
+      server.stop(0);
+    }
+
+    assertThat(heard).extracting(Health::problem).endsWith("GET /up got the status 503", "");
+    assertThat(attempt.outcome()).isCompletedWithValue(new TaskOutcome.Cancelled());
+  }
+}

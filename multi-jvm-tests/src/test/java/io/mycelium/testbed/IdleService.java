@@ -1,0 +1,31 @@
+package io.mycelium.testbed;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+/** A service that needs no web server, for tests that only look at it. */
+final class IdleService {
+  static final String COMPONENT = "sleeper";
+
+  private IdleService() {}
+
+  /** Publishes a program whose operation {@code serve} is healthy at once. */
+  static void publish(Fleet fleet) throws IOException {
+    Path folder = Files.createDirectories(fleet.work().resolve(COMPONENT));
+    Files.writeString(folder.resolve("component.yaml"), """
+        component: sleeper
+        memory: 16 MiB
+        operations:
+          serve: {command: [sleep, 1d], health: {command: [test, $PORT, -gt, 0]}}
+        """);
+    fleet.verbs().done("publish", folder.toString());
+  }
+
+  static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+}

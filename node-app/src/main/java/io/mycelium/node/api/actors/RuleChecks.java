@@ -1,0 +1,76 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.service.ServiceName;
+import io.mycelium.actors.service.ServiceRule;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.Version;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.ResourceKind;
+import io.mycelium.node.api.FleetApi;
+import java.util.Optional;
+/**
+ * Checks the rule of a resident or a service against the releases, the security policy and the
+ * nodes' versions. Calls block, change nothing, and throw their refusals.
+ */
+public final class RuleChecks {
+  private static final Version SINCE = Version.parse("0.2.0");
+
+  private final ComponentRegistry registry;
+  private final ResidentOrders residents;
+  private final TaskAdmission policy;
+  private final VersionGate gate;
+
+  /** The checks of one node. */
+  public RuleChecks(LiveFleet.Parts parts, FleetApi api) {
+    EntityClient asking = new EntityClient(parts.entities(), parts.journal());
+    this.registry = parts.registry();
+    this.residents = new ResidentOrders(asking, registry, parts.journal());
+    this.policy = new TaskAdmission(parts.policy(), parts.facts(), asking);
+    this.gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), parts.names());
+  }
+
+  /** Checks a resident. */
+  public void check(ResidentName name, ResidentRule rule, Principal who) {
+    ofBatch(rule.batchSize(), gate).ifPresent(Outcome::orThrow);
+    checkTasks("resident." + name, rule, who);
+  }
+
+  /** Checks a service, but not its port. */
+  public void check(ServiceName name, ServiceRule rule, Principal who) {
+    gate.refusal("a service", SINCE).ifPresent(Outcome::orThrow);
+    ResidentRule tasks = rule.tasks();
+    checkTasks("service." + name, tasks, who);
+    residents.newest(tasks).flatMap(version -> registry.manifest(tasks.component(), version))
+        .ifPresent(release -> checkOperation(release.manifest().declaration(), tasks.work().operation()));
+  }
+
+  static Optional<Outcome.Refused> ofBatch(int batch, VersionGate gate) {
+    return batch == 1 ? Optional.empty() : gate.refusal("an update in batches", SINCE);
+  }
+
+  private void checkTasks(String id, ResidentRule rule, Principal who) {
+    NetworkTask body = new NetworkTask.RunComponent(rule.component(), rule.range(), rule.work());
+    residents.unreleased(rule).or(() -> policy.refusal(new TaskId(id), body, who)).ifPresent(Outcome::orThrow);
+  }
+
+  private static void checkOperation(Declaration release, String operation) {
+    if (!release.operations().containsKey(operation)) {
+      throw new IllegalArgumentException("%s %s has no operation '%s'; it has: %s"
+          .formatted(release.component(), release.version(), operation, String.join(", ", release.operations().keySet())));
+    }
+    if (!release.healthChecks().containsKey(operation)) {
+      String remedy = release.extras().program() == null
+          ? "add \"health\": [{\"for\": \"%s\", \"tcp\": true}] to extension.json, listen on task.port()".formatted(operation)
+          : "add 'health: {tcp: true}' to it in component.yaml, listen on $PORT";
+      throw new IllegalArgumentException("operation '%s' of %s %s has no port; %s, and publish again"
+          .formatted(operation, release.component(), release.version(), remedy));
+    }
+  }
+}
