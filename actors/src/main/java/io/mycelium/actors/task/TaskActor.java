@@ -14,6 +14,7 @@ import io.mycelium.actors.task.TaskReply.Refused;
 import io.mycelium.api.TaskId;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -372,9 +373,13 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     }
     switch (report) {
       case RunnerReport.Progress progress -> {
+        boolean healthChanged = !Objects.equals(memory.health(), progress.health());
         if (memory.progress(progress, ports.nanos().getAsLong())
             && state instanceof TaskState.Running running) {
           alarms.limit(running.order().body().work().timeLimit());
+        }
+        if (healthChanged) {
+          awaiting.inform(() -> described(state));
         }
       }
       case RunnerReport.LogLines(var ignored, var attempt, var lines) -> memory.log(lines);

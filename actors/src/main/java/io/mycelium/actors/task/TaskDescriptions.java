@@ -32,7 +32,7 @@ final class TaskDescriptions {
                   memory.log(),
                   memory.linesBefore(),
                   null)
-              .with(current, memory.status(), past.facts());
+              .with(current, memory.status(), past.facts(), memory.health());
       case TaskState.Ended ended ->
           new Description(
                   task,

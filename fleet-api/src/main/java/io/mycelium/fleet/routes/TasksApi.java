@@ -326,8 +326,23 @@ public final class TasksApi {
       @Field("Any JSON value, instead of input; the task gets it as compact UTF-8 text")
           @Nullable JsonNode inputJson,
       @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a text or a list of texts")
-          Map<String, JsonNode> options)
+          Map<String, JsonNode> options,
+      @Field("How many nodes an update replaces at once; 1 by default") @Nullable Integer batch)
       implements ApiRecord {
+    /** A resident that updates one node at a time. */
+    public ResidentBody(
+        String name,
+        String on,
+        boolean replace,
+        String component,
+        String versions,
+        String operation,
+        byte @Nullable [] input,
+        @Nullable JsonNode inputJson,
+        Map<String, JsonNode> options) {
+      this(name, on, replace, component, versions, operation, input, inputJson, options, null);
+    }
+
     /** The template of its tasks. */
     public TaskSubmission task() {
       return new TaskBody(

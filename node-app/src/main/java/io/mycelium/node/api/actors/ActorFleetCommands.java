@@ -273,6 +273,11 @@ final class ActorFleetCommands implements FleetCommands {
           Outcome.Reason.CONFLICT,
           "task %s belongs to a resident, which starts a new task by itself".formatted(task));
     }
+    if (ServiceQueries.owns(asking, task)) {
+      return refused(
+          Outcome.Reason.CONFLICT,
+          "task %s belongs to a service, which starts a new task by itself".formatted(task));
+    }
     Cause cause = cause(who, "retry");
     return admission
         .refusalOfRetry(task, who)
@@ -345,6 +350,7 @@ final class ActorFleetCommands implements FleetCommands {
   public Outcome addResident(ResidentOrder order, Principal who) {
     return admission
         .refusal(order, who)
+        .or(() -> RuleChecks.ofBatch(order.batch(), inputs.gate()))
         .orElseGet(() -> residents.add(order, cause(who, "add-resident")));
   }
 
