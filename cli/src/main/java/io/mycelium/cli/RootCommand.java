@@ -1,6 +1,5 @@
 package io.mycelium.cli;
 
-import io.mycelium.cli.resident.ServiceVerbsCommand;
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.bundle.BundleCommand;
 import io.mycelium.cli.client.FleetOptions;
@@ -39,6 +38,7 @@ import io.mycelium.cli.release.ReleaseCommand;
 import io.mycelium.cli.release.ReleaseWitnessCommand;
 import io.mycelium.cli.release.RolloutCommand;
 import io.mycelium.cli.resident.ResidentVerbsCommand;
+import io.mycelium.cli.resident.ServiceVerbsCommand;
 import io.mycelium.cli.secret.SecretCommand;
 import io.mycelium.cli.security.CertificateCommand;
 import io.mycelium.cli.security.PolicyCommand;
@@ -102,7 +102,8 @@ public final class RootCommand implements Callable<Integer> {
           TaskCommand.class,
           JobVerbsCommand.class,
           ScheduleVerbsCommand.class,
-          ResidentVerbsCommand.class, ServiceVerbsCommand.class,
+          ResidentVerbsCommand.class,
+          ServiceVerbsCommand.class,
           SecretCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,

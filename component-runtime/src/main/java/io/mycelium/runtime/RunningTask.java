@@ -10,6 +10,8 @@ public interface RunningTask {
   /** Tells it to stop: sets its flag and interrupts its thread. It ends when it ends. */
   void cancel();
 
-/** False while the attempt waits for room on the node. */
-default boolean hasStarted() { return true; }
+  /** False while the attempt waits for room on the node. */
+  default boolean hasStarted() {
+    return true;
+  }
 }

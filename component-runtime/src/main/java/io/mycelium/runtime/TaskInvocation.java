@@ -23,7 +23,9 @@ public record TaskInvocation(
     byte[] input,
     Listener listener,
     AttemptFolders folders,
-    int priority, int port, boolean isCheck) {
+    int priority,
+    int port,
+    boolean isCheck) {
   /** Is told how a task goes, on threads of the runtime and the task; must not block for long. */
   public interface Listener {
     /** How far it is; thinned out. */
@@ -48,10 +50,17 @@ public record TaskInvocation(
     }
   }
 
-/** An attempt without a port. */
-public TaskInvocation(TaskId task, long attempt, String operation, byte[] input, Listener listener, AttemptFolders folders, int priority) {
- this(task, attempt, operation, input, listener, folders, priority, 0, false);
-}
+  /** An attempt without a port. */
+  public TaskInvocation(
+      TaskId task,
+      long attempt,
+      String operation,
+      byte[] input,
+      Listener listener,
+      AttemptFolders folders,
+      int priority) {
+    this(task, attempt, operation, input, listener, folders, priority, 0, false);
+  }
 
   /** An attempt of the default priority. */
   public TaskInvocation(
@@ -70,8 +79,9 @@ public TaskInvocation(TaskId task, long attempt, String operation, byte[] input,
     this(task, attempt, operation, input, listener, AttemptFolders.NONE);
   }
 
-/** The same with a port. */
-public TaskInvocation on(int chosen) {
- return new TaskInvocation(task, attempt, operation, input, listener, folders, priority, chosen, isCheck);
-}
+  /** The same with a port. */
+  public TaskInvocation on(int chosen) {
+    return new TaskInvocation(
+        task, attempt, operation, input, listener, folders, priority, chosen, isCheck);
+  }
 }

@@ -342,18 +342,20 @@ final class DashboardEndToEnd {
         "schedule add yearly --cron @yearly --component greeter --operation greet --versions ^1.0.0"
             .split(" "));
     verbs.done("schedule", "trigger", "yearly");
-IdleService.publish(fleet);
-verbs.done(("service add web --component sleeper --operation serve --port " + IdleService.freePort()).split(" "));
+    IdleService.publish(fleet);
+    verbs.done(
+        ("service add web --component sleeper --operation serve --port " + IdleService.freePort())
+            .split(" "));
     logIn("node-2");
 
     look("jobs", "letters", "2 failed", "yearly.manual-1");
     look("jobs/letters", "line-2", MARKUP);
     show("why/jobs/letters", "main", "submitted job letters");
     show("why/schedules/yearly", "main", "triggered run");
-look("services", "web", "1 of 1");
-look("services/web", "service.web.1");
-show("why/services/web", "main", "added service web");
-verbs.done("service", "remove", "web");
+    look("services", "web", "1 of 1");
+    look("services/web", "service.web.1");
+    show("why/services/web", "main", "added service web");
+    verbs.done("service", "remove", "web");
   }
 
   @Test

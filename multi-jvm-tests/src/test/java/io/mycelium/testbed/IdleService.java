@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+
 /** A service that needs no web server, for tests that only look at it. */
 final class IdleService {
   static final String COMPONENT = "sleeper";
@@ -14,7 +15,9 @@ final class IdleService {
   /** Publishes a program whose operation {@code serve} is healthy at once. */
   static void publish(Fleet fleet) throws IOException {
     Path folder = Files.createDirectories(fleet.work().resolve(COMPONENT));
-    Files.writeString(folder.resolve("component.yaml"), """
+    Files.writeString(
+        folder.resolve("component.yaml"),
+        """
         component: sleeper
         memory: 16 MiB
         operations:

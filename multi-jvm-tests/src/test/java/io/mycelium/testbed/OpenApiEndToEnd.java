@@ -63,7 +63,7 @@ final class OpenApiEndToEnd {
     releases(node);
     files();
     jobs();
-services();
+    services();
     reads(node);
     others(node);
 
@@ -133,13 +133,25 @@ services();
     call("removeSchedule", "yearly");
   }
 
-private void services() throws IOException {
-IdleService.publish(fleet);
-send("addService", Map.of("name", "web", "component", IdleService.COMPONENT, "operation", "serve", "replicas", "1", "port", IdleService.freePort()));
-fleet.verbs().done("wait", "service", "web", "--for", "healthy=1");
-call("listServices");
-Stream.of("get", "explain", "remove").forEach(verb -> call(verb + "Service", "web"));
-}
+  private void services() throws IOException {
+    IdleService.publish(fleet);
+    send(
+        "addService",
+        Map.of(
+            "name",
+            "web",
+            "component",
+            IdleService.COMPONENT,
+            "operation",
+            "serve",
+            "replicas",
+            "1",
+            "port",
+            IdleService.freePort()));
+    fleet.verbs().done("wait", "service", "web", "--for", "healthy=1");
+    call("listServices");
+    Stream.of("get", "explain", "remove").forEach(verb -> call(verb + "Service", "web"));
+  }
 
   private void files() {
     // The body is the text in JSON, with its quotes.

@@ -1,9 +1,14 @@
 package io.mycelium.testbed;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.ServiceClient;
+import io.mycelium.fleet.routes.ServicesApi.ReplicaFacts;
+import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
+import io.mycelium.fleet.routes.ServicesApi.ServiceFacts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -21,15 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.mycelium.fleet.routes.ServicesApi.ReplicaFacts;
-import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
-import io.mycelium.fleet.routes.ServicesApi.ServiceFacts;
 
 /** The replicas of services on three nodes: health, updates, drains, failures and refusals. */
 @Tag("services")
 final class ReplicasEndToEnd {
-  private static final String JAVA_SERVER = """
+  private static final String JAVA_SERVER =
+      """
       package demo;
       import io.mycelium.api.*;
       import java.net.*;
@@ -57,7 +59,12 @@ final class ReplicasEndToEnd {
       """;
 
   @RegisterExtension
-  static final FleetExtension FLEET = FleetExtension.of(FleetPlan.aFleet().withNodes(3).publishing("security-services", "10m").withSetting("mycelium.programs.sandbox", "required"));
+  static final FleetExtension FLEET =
+      FleetExtension.of(
+          FleetPlan.aFleet()
+              .withNodes(3)
+              .publishing("security-services", "10m")
+              .withSetting("mycelium.programs.sandbox", "required"));
 
   private final Fleet fleet = FLEET.fleet();
 
@@ -71,7 +78,10 @@ final class ReplicasEndToEnd {
     int port = IdleService.freePort();
     publishSite("1.0.0", "/");
     done("service add web --component site --operation serve --replicas 2 --port " + port);
-    assertThat(await("web", is -> is.state().equals("running")).endpoints()).extracting(ReplicaFacts::node).hasSize(2).doesNotHaveDuplicates();
+    assertThat(await("web", is -> is.state().equals("running")).endpoints())
+        .extracting(ReplicaFacts::node)
+        .hasSize(2)
+        .doesNotHaveDuplicates();
 
     publishSite("1.0.1", "/");
     await("web", is -> serves(is) && is.version().equals("1.0.1") && is.others().isEmpty());
@@ -87,7 +97,12 @@ final class ReplicasEndToEnd {
     FleetNode lost = fleet.nodeOfId(moved.endpoints().getFirst().node()).hold().kill();
     await("web", is -> is.healthy() == 2 && isOff(is, lost) && is.state().equals("rolled-back"));
     assertThat(ask(port, "GET / HTTP/1.0\r\n\r\n")).endsWith("1.0.1");
-    assertThat(done("audit why service web")).contains("added service web", "rolled back from version 1.0.2 to 1.0.1", "(drained)", "its connections have ended");
+    assertThat(done("audit why service web"))
+        .contains(
+            "added service web",
+            "rolled back from version 1.0.2 to 1.0.1",
+            "(drained)",
+            "its connections have ended");
     assertThat(done("audit why task service.web.1")).contains("version 1.0.1 replaces 1.0.0");
     assertThat(refused("task retry service.web.1")).contains("belongs to a service");
     remove("web");
@@ -97,16 +112,24 @@ final class ReplicasEndToEnd {
   @ValueSource(booleans = {false, true})
   void javaComponent_wakesOnAConnection_andStopsWhenIdle(boolean inProcess) throws IOException {
     String name = inProcess ? "in-process" : "in-layer";
-    WrittenComponent component = new WrittenComponent(name, "1.0.0", JAVA_SERVER, "", "", "", inProcess);
+    WrittenComponent component =
+        new WrittenComponent(name, "1.0.0", JAVA_SERVER, "", "", "", inProcess);
     Path prepared = component.prepare(fleet.projectHome(), fleet.work());
     Path file = prepared.resolve("declaration.json");
     ObjectNode declared = (ObjectNode) Json.parse(Files.readString(file));
     declared.putObject("operations").put("serve", "Serves").put("check", "Checks");
-    declared.putObject("extension").putArray("health").addObject().put("for", "serve").put("run", "check");
+    declared
+        .putObject("extension")
+        .putArray("health")
+        .addObject()
+        .put("for", "serve")
+        .put("run", "check");
     Files.writeString(file, Json.write(declared));
     component.publish(fleet, prepared);
     int port = IdleService.freePort();
-    String add = "service add %s --component %s --replicas 0..2 --idle 1s --port %d --operation ".formatted(name, name, port);
+    String add =
+        "service add %s --component %s --replicas 0..2 --idle 1s --port %d --operation "
+            .formatted(name, name, port);
 
     assertThat(refused(add + "check")).contains("has no port", "extension.json");
     done(add + "serve");
@@ -119,7 +142,9 @@ final class ReplicasEndToEnd {
   @Test
   void resident_thatTurnsUnhealthy_isRestarted() throws IOException {
     Path folder = Files.createDirectories(fleet.work().resolve("agent"));
-    Files.writeString(folder.resolve("component.yaml"), """
+    Files.writeString(
+        folder.resolve("component.yaml"),
+        """
         component: agent
         operations:
           serve:
@@ -146,7 +171,8 @@ final class ReplicasEndToEnd {
 
     assertThat(refused(add + port)).contains("belongs to service 'one'");
     try (ServerSocket foreign = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      assertThat(refused(add + foreign.getLocalPort())).contains(Integer.toString(foreign.getLocalPort()));
+      assertThat(refused(add + foreign.getLocalPort()))
+          .contains(Integer.toString(foreign.getLocalPort()));
     }
     assertThat(refused(add + "70000")).contains("1 to 65535");
     assertThat(refused(add + port + " --replicas 3..1")).contains("'3..1'", "0..100");
@@ -154,7 +180,10 @@ final class ReplicasEndToEnd {
     assertThat(refused(add.replace(" serve", " srve") + port)).contains("it has: serve");
     assertThat(refused(add.replace("two", "one") + port)).contains("--replace");
     assertThat(refused("service remove two")).contains("there is no service 'two'");
-    done("policy set " + Files.writeString(fleet.work().resolve("rules"), "deny task not-two: task.id == 'service.two'"));
+    done(
+        "policy set "
+            + Files.writeString(
+                fleet.work().resolve("rules"), "deny task not-two: task.id == 'service.two'"));
     try {
       assertThat(refused(add + IdleService.freePort())).contains("rule 'not-two'");
     } finally {
@@ -166,7 +195,9 @@ final class ReplicasEndToEnd {
   private void publishSite(String version, String checked) throws IOException {
     Path folder = Files.createDirectories(fleet.work().resolve("site"));
     Files.writeString(folder.resolve("index.html"), version);
-    Files.writeString(folder.resolve("component.yaml"), """
+    Files.writeString(
+        folder.resolve("component.yaml"),
+        """
         component: site
         version: %s
         memory: 64 MiB
@@ -174,13 +205,16 @@ final class ReplicasEndToEnd {
           serve:
             command: [python3, -m, http.server, --bind, 127.0.0.1, $PORT]
             health: {http: %s, start-timeout: %s}
-        """.formatted(version, checked, checked.equals("/") ? "1m" : "4s"));
+        """
+            .formatted(version, checked, checked.equals("/") ? "1m" : "4s"));
     done("publish " + folder);
   }
 
   private static boolean serves(ServiceFacts service) {
     assertThat(service.healthy()).as("%s", service).isGreaterThanOrEqualTo(2);
-    assertThat(ask(service.port(), "GET / HTTP/1.0\r\n\r\n")).contains(" 200 ").doesNotEndWith("1.0.2");
+    assertThat(ask(service.port(), "GET / HTTP/1.0\r\n\r\n"))
+        .contains(" 200 ")
+        .doesNotEndWith("1.0.2");
     return true;
   }
 
@@ -200,7 +234,10 @@ final class ReplicasEndToEnd {
 
   private ServiceFacts await(String name, Predicate<ServiceFacts> wanted) {
     ServiceClient services = services();
-    return Awaitility.await().atMost(Waiting.LIMIT).ignoreExceptionsInstanceOf(ApiException.class).until(() -> services.status(name), wanted);
+    return Awaitility.await()
+        .atMost(Waiting.LIMIT)
+        .ignoreExceptionsInstanceOf(ApiException.class)
+        .until(() -> services.status(name), wanted);
   }
 
   private void remove(String name) {

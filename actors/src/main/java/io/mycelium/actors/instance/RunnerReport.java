@@ -1,9 +1,9 @@
 package io.mycelium.actors.instance;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.health.Health;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,15 +30,24 @@ public sealed interface RunnerReport extends WireMessage {
    * @param health null if the operation has no health check
    */
   record Progress(
-      TaskId task, long attempt, double fraction, String message, String status, boolean queued, @Added @Nullable Health health)
+      TaskId task,
+      long attempt,
+      double fraction,
+      String message,
+      String status,
+      boolean queued,
+      @Nullable Health health)
       implements RunnerReport {
     /** Supplies the status that a node of an earlier build omits. */
     public Progress {
       status = Objects.requireNonNullElse(status, "");
     }
 
-/** Progress without a health check. */
-public Progress(TaskId task, long attempt, double fraction, String message, String status, boolean queued) { this(task, attempt, fraction, message, status, queued, null); }
+    /** Progress without a health check. */
+    public Progress(
+        TaskId task, long attempt, double fraction, String message, String status, boolean queued) {
+      this(task, attempt, fraction, message, status, queued, null);
+    }
 
     /** Progress without a status. */
     public Progress(TaskId task, long attempt, double fraction, String message) {

@@ -1,9 +1,9 @@
 package io.mycelium.actors.resident;
 
+import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import io.mycelium.actors.task.TaskReply.Phase;
 
 /**
  * The last answer of a task. Not stored, so after a recovery its times start at 0.
@@ -12,7 +12,13 @@ import io.mycelium.actors.task.TaskReply.Phase;
  * @param since when the attempt was first seen in this phase and health, by the monotonic clock
  * @param ran for an attempt that is no longer healthy, how long it was seen so
  */
-public record Observation(Phase phase, long attempt, String detail, @Nullable Health health, Duration since, Duration ran) {
+public record Observation(
+    Phase phase,
+    long attempt,
+    String detail,
+    @Nullable Health health,
+    Duration since,
+    Duration ran) {
   /** The longest detail, in characters; the task has all of it. */
   static final int MAX_DETAIL_LENGTH = 300;
 
@@ -20,7 +26,8 @@ public record Observation(Phase phase, long attempt, String detail, @Nullable He
   public static final Duration STEADY_AFTER = Duration.ofSeconds(5);
 
   /** The observation of a task's first answer. */
-  public static Observation of(Phase phase, long attempt, String text, @Nullable Health health, Duration now) {
+  public static Observation of(
+      Phase phase, long attempt, String text, @Nullable Health health, Duration now) {
     String line = text.lines().findFirst().orElse("");
     String detail = line.substring(0, Math.min(line.length(), MAX_DETAIL_LENGTH));
     return new Observation(phase, attempt, detail, health, now, Duration.ZERO);
@@ -34,7 +41,14 @@ public record Observation(Phase phase, long attempt, String detail, @Nullable He
     boolean same = phase == next.phase && attempt == next.attempt;
     // A task that has just recovered has not heard from its node yet.
     Health known = same && next.health == null ? health : next.health;
-    Observation changed = new Observation(next.phase, next.attempt, next.detail, known, next.since, isHealthy() ? next.since.minus(since) : ran);
+    Observation changed =
+        new Observation(
+            next.phase,
+            next.attempt,
+            next.detail,
+            known,
+            next.since,
+            isHealthy() ? next.since.minus(since) : ran);
     return same && changed.isHealthy() == isHealthy()
         ? new Observation(phase, attempt, next.detail, known, since, ran)
         : changed;

@@ -5,7 +5,9 @@ import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Placement;
 import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
@@ -17,8 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import io.mycelium.actors.task.TaskReply.Phase;
-import io.mycelium.actors.task.TaskCommand;
 
 /** Sends the commands of a resident or a service to its tasks, and keeps their last answers. */
 public final class OwnedTasks {
@@ -100,10 +100,13 @@ public final class OwnedTasks {
         };
     Observation last = observations.get(task);
     if (last == null || !last.hasEnded()) {
-      tasks.stream().filter(each -> each.task().equals(task)).forEach(each -> answered(each, reply, now));
+      tasks.stream()
+          .filter(each -> each.task().equals(task))
+          .forEach(each -> answered(each, reply, now));
     }
     Observation seen = observations.get(task);
-    return seen != null && (seen.hasEnded() || !Objects.equals(seen.health(), last == null ? null : last.health()));
+    return seen != null
+        && (seen.hasEnded() || !Objects.equals(seen.health(), last == null ? null : last.health()));
   }
 
   private void answered(Owned owned, TaskReply reply, Duration now) {
@@ -120,7 +123,8 @@ public final class OwnedTasks {
         observe(task, Observation.of(is.phase(), is.attempt(), detail, is.health(), now));
       }
       // Either the submission, or the cancellation of a task that has ended.
-      case TaskReply.Refused is -> observe(task, Observation.of(Phase.FAILED, 0, is.text(), null, now));
+      case TaskReply.Refused is ->
+          observe(task, Observation.of(Phase.FAILED, 0, is.text(), null, now));
       case TaskReply.Unknown _ -> {
         if (owned.body() != null) {
           tell(task, new TaskCommand.Submit(owned.body(), cause, replyTo));

@@ -1,6 +1,5 @@
 package io.mycelium.actors.resident;
 
-import java.util.ArrayList;
 import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
@@ -9,6 +8,7 @@ import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -153,18 +153,26 @@ public final class ResidentActor
     List<ResidentEvent> events = ResidentDecisions.reconcile(name, state, situation);
     return Decision.<ResidentEvent, ResidentState>persistAll(events)
         .thenRun(after -> tasks.carryOut(owned(state), owned(after)));
-}
+  }
 
-private static List<OwnedTasks.Owned> owned(ResidentState state) {
-  ResidentRule rule = state.rule();
-  List<OwnedTasks.Owned> owned = new ArrayList<>();
-  state.runs().forEach((node, run) -> {
-    boolean isWanted = run.stage() == ResidentState.Stage.STARTED && run.revision() == state.revision();
-    owned.add(new OwnedTasks.Owned(run.task(), node, run.stage() == ResidentState.Stage.STOPPING,
-        rule != null && isWanted ? rule.task(node, run.version()) : null));
-  });
-  return owned;
-}
+  private static List<OwnedTasks.Owned> owned(ResidentState state) {
+    ResidentRule rule = state.rule();
+    List<OwnedTasks.Owned> owned = new ArrayList<>();
+    state
+        .runs()
+        .forEach(
+            (node, run) -> {
+              boolean isWanted =
+                  run.stage() == ResidentState.Stage.STARTED && run.revision() == state.revision();
+              owned.add(
+                  new OwnedTasks.Owned(
+                      run.task(),
+                      node,
+                      run.stage() == ResidentState.Stage.STOPPING,
+                      rule != null && isWanted ? rule.task(node, run.version()) : null));
+            });
+    return owned;
+  }
 
   private ResidentReply described(ResidentState state) {
     return ResidentDescriptions.of(name, state, situation(state));
@@ -173,8 +181,9 @@ private static List<OwnedTasks.Owned> owned(ResidentState state) {
   private Situation situation(ResidentState state) {
     FleetView view = ports.fleet().get();
     long logIndex = view.releases().logIndex();
-ResidentRule rule = state.rule();
-Map<NodeId, Target> targets = rule == null ? Map.of() : ports.targets(rule, view, state.logIndex());
+    ResidentRule rule = state.rule();
+    Map<NodeId, Target> targets =
+        rule == null ? Map.of() : ports.targets(rule, view, state.logIndex());
     return new Situation(targets, tasks.observations(), logIndex, now());
   }
 

@@ -130,11 +130,12 @@ final class ResidentDecisions {
     if (!state.runs().values().stream().allMatch(situation::isSteady)) {
       return;
     }
-int left = rule.batchSize();
+    int left = rule.batchSize();
     for (Map.Entry<NodeId, Run> each : state.runs().entrySet()) {
       Optional<String> reason = situation.update(state, each.getKey(), each.getValue());
       if (reason.isPresent() && left > 0) {
-        add(new ResidentEvent.TaskStopping(each.getKey(), each.getValue().task(), reason.get())); left--;
+        add(new ResidentEvent.TaskStopping(each.getKey(), each.getValue().task(), reason.get()));
+        left--;
       }
     }
   }

@@ -80,11 +80,7 @@ final class ResidentDescriptions {
               .formatted(run.failure(), run.failures(), ResidentDecisions.backoff(run.failures()));
     } else if (!situation.isRunning(run)) {
       status = Status.STARTING;
-      reason =
-          situation
-              .of(run)
-              .map(Observation::problem)
-              .orElse("submitted");
+      reason = situation.of(run).map(Observation::problem).orElse("submitted");
     } else {
       status = update.isPresent() ? Status.UPDATING : Status.RUNNING;
       reason = update.map(why -> why + " once all other nodes run steadily").orElse("");

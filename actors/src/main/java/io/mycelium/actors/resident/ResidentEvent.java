@@ -1,7 +1,7 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -12,8 +12,11 @@ public sealed interface ResidentEvent {
   /** The rule was added, or has replaced another. */
   @EventType(name = "resident.rule-set", version = 2, baseVersion = 1, openness = Openness.OPENED)
   record RuleSet(ResidentRule rule) implements ResidentEvent, Extensible {
-@Override
-public boolean usesAddedFields() { return rule.batch() != null; } }
+    @Override
+    public boolean usesAddedFields() {
+      return rule.batch() != null;
+    }
+  }
 
   /**
    * A node gets a task.

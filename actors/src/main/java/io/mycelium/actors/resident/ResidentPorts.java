@@ -1,13 +1,13 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.api.NodeId;
-import java.util.Map;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.VersionRange;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -30,10 +30,10 @@ public record ResidentPorts(
     LongSupplier nanos,
     Duration tick) {
 
-/** What a rule asks of each member; an earlier choice has seen the log up to {@code logIndex}. */
-public Map<NodeId, Target> targets(ResidentRule rule, FleetView view, long logIndex) {
- // A node that is behind would choose an older version, or one that the rules forbid.
- boolean current = rulesKnown.test(rule.component()) && view.releases().logIndex() >= logIndex;
- return Target.of(rule, ranges.apply(rule.component(), rule.range()), view, current);
-}
+  /** What a rule asks of each member; an earlier choice has seen the log up to {@code logIndex}. */
+  public Map<NodeId, Target> targets(ResidentRule rule, FleetView view, long logIndex) {
+    // A node that is behind would choose an older version, or one that the rules forbid.
+    boolean current = rulesKnown.test(rule.component()) && view.releases().logIndex() >= logIndex;
+    return Target.of(rule, ranges.apply(rule.component(), rule.range()), view, current);
+  }
 }

@@ -1,7 +1,7 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Folding;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -64,9 +64,7 @@ public record ResidentState(
   public ResidentState after(ResidentEvent event) {
     return switch (event) {
       case ResidentEvent.RuleSet(var next) -> {
-        boolean sameTasks =
-            rule != null
-                && rule.hasTasksOf(next);
+        boolean sameTasks = rule != null && rule.hasTasksOf(next);
         yield new ResidentState(
             next, false, sameTasks ? revision : revision + 1, started, logIndex, runs);
       }
@@ -87,8 +85,10 @@ public record ResidentState(
     };
   }
 
-@Override
-public boolean usesAddedFields() { return rule != null && rule.batch() != null; }
+  @Override
+  public boolean usesAddedFields() {
+    return rule != null && rule.batch() != null;
+  }
 
   private Run run(NodeId node) {
     return Objects.requireNonNull(runs.get(node), () -> "no task is recorded on node " + node);

@@ -22,7 +22,6 @@ record Situation(
     Map<TaskId, Observation> observations,
     long logIndex,
     Duration now) {
-  
 
   Optional<Observation> of(Run run) {
     return Optional.ofNullable(observations.get(run.task()));

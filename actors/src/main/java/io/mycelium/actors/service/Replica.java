@@ -2,6 +2,7 @@ package io.mycelium.actors.service;
 
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+
 /**
  * One task of a service.
  *
@@ -10,7 +11,16 @@ import io.mycelium.api.TaskId;
  * @param serial of the first table that shows its stage
  * @param reason why it is in this stage
  */
-public record Replica(TaskId task, NodeId node, String zone, Revision revision, Stage stage, long attempt, int port, long serial, String reason) {
+public record Replica(
+    TaskId task,
+    NodeId node,
+    String zone,
+    Revision revision,
+    Stage stage,
+    long attempt,
+    int port,
+    long serial,
+    String reason) {
 
   /** The stages of a replica, in their order. */
   public enum Stage {
@@ -25,7 +35,8 @@ public record Replica(TaskId task, NodeId node, String zone, Revision revision, 
   }
 
   Replica healthy(long nowAttempt, int nowPort, long nowSerial) {
-    return new Replica(task, node, zone, revision, Stage.HEALTHY, nowAttempt, nowPort, nowSerial, "");
+    return new Replica(
+        task, node, zone, revision, Stage.HEALTHY, nowAttempt, nowPort, nowSerial, "");
   }
 
   Replica at(Stage next, long nowSerial, String why) {

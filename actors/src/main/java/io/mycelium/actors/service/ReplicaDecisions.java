@@ -1,10 +1,10 @@
 package io.mycelium.actors.service;
 
+import io.mycelium.actors.resident.Observation;
+import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.Optional;
-import io.mycelium.actors.resident.Observation;
-import io.mycelium.actors.task.TaskReply.Phase;
 
 /** The next event of one replica, by what its task and the members report. A pure function. */
 record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation situation) {
@@ -20,7 +20,8 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
       case STARTING -> unwanted(replica).or(() -> seen.flatMap(is -> starting(replica, is)));
       case HEALTHY -> seen.flatMap(is -> healthy(replica, is));
       case DRAINING -> draining(replica);
-      case STOPPING -> seen.filter(Observation::hasEnded).map(_ -> new ServiceEvent.Ended(replica.task()));
+      case STOPPING ->
+          seen.filter(Observation::hasEnded).map(_ -> new ServiceEvent.Ended(replica.task()));
     };
   }
 
@@ -42,7 +43,10 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
       return Optional.empty();
     }
     if (seen.isRunning() && health == null) {
-      return fail(replica, seen, "the operation has no port in this version; declare a health check for it");
+      return fail(
+          replica,
+          seen,
+          "the operation has no port in this version; declare a health check for it");
     }
     // The task limits its download, and the node the time until the first check passes.
     return seen.phase() == Phase.SUBMITTED || (health != null && health.port() == 0)
@@ -61,7 +65,8 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
   }
 
   private Optional<ServiceEvent> draining(Replica replica) {
-    if (situation.allReport(is -> is.serial() >= replica.serial() && !is.inUse().contains(replica.task()))) {
+    if (situation.allReport(
+        is -> is.serial() >= replica.serial() && !is.inUse().contains(replica.task()))) {
       return stop(replica, "its connections have ended");
     }
     if (situation.of(replica).filter(seen -> !seen.isRunning()).isPresent()) {
@@ -74,15 +79,24 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
 
   private Optional<ServiceEvent> ended(Replica replica, Observation end) {
     if (end.phase() == Phase.SUCCEEDED) {
-      return fail(replica, end, "the operation returned, but a service's should run until it is cancelled");
+      return fail(
+          replica, end, "the operation returned, but a service's should run until it is cancelled");
     }
-    return end.phase() == Phase.FAILED ? fail(replica, end, end.detail()) : stop(replica, "its task was cancelled");
+    return end.phase() == Phase.FAILED
+        ? fail(replica, end, end.detail())
+        : stop(replica, "its task was cancelled");
   }
 
   private Optional<ServiceEvent> fail(Replica replica, Observation seen, String reason) {
-    int before = situation.failures(state)
-            .filter(last -> last.revision().equals(replica.revision()) && seen.ran().compareTo(RESET_AFTER) < 0)
-            .map(Revisions.Failures::count).orElse(0);
+    int before =
+        situation
+            .failures(state)
+            .filter(
+                last ->
+                    last.revision().equals(replica.revision())
+                        && seen.ran().compareTo(RESET_AFTER) < 0)
+            .map(Revisions.Failures::count)
+            .orElse(0);
     return Optional.of(new ServiceEvent.Failed(replica.task(), before + 1, reason));
   }
 

@@ -1,6 +1,7 @@
 package io.mycelium.actors.service;
 
 import io.mycelium.api.Version;
+
 /**
  * What a replica runs.
  *

@@ -5,6 +5,7 @@ import io.mycelium.api.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /**
  * What a service has learned about the revisions that it has run.
  *
@@ -12,9 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param proven the last revision that all endpoints ran; null before the first endpoint
  * @param failing the latest failures in a row; null for none
  * @param rejected the failures that have caused a rollback; null for none
- * @param replaced whether a replica of the failing revision has become healthy since its last failure
+ * @param replaced whether a replica of the failing revision has become healthy since its last
+ *     failure
  */
-public record Revisions(long template, @Nullable Proven proven, @Nullable Failures failing, @Nullable Failures rejected, boolean replaced) {
+public record Revisions(
+    long template,
+    @Nullable Proven proven,
+    @Nullable Failures failing,
+    @Nullable Failures rejected,
+    boolean replaced) {
 
   /** A revision with its template. */
   public record Proven(Revision revision, ResidentRule tasks) {}
@@ -32,22 +39,33 @@ public record Revisions(long template, @Nullable Proven proven, @Nullable Failur
     if (last != null && last.tasks().hasTasksOf(next.tasks())) {
       return new Revisions(template, proven, null, null, false);
     }
-    long number = proven != null && proven.tasks().hasTasksOf(next.tasks()) ? proven.revision().template() : unused;
+    long number =
+        proven != null && proven.tasks().hasTasksOf(next.tasks())
+            ? proven.revision().template()
+            : unused;
     return new Revisions(number, proven, null, null, false);
   }
 
   Revisions failed(Replica replica, int count, String reason) {
-    List<NodeId> nodes = new ArrayList<>(count > 1 && failing != null ? failing.nodes() : List.of());
+    List<NodeId> nodes =
+        new ArrayList<>(count > 1 && failing != null ? failing.nodes() : List.of());
     if (replica.stage() == Replica.Stage.STARTING) {
       nodes.remove(replica.node());
       nodes.add(replica.node());
     }
-    return new Revisions(template, proven, new Failures(replica.revision(), count, List.copyOf(nodes), reason), rejected, false);
+    return new Revisions(
+        template,
+        proven,
+        new Failures(replica.revision(), count, List.copyOf(nodes), reason),
+        rejected,
+        false);
   }
 
-Revisions healthy(Revision revision) {
-return failing != null && failing.revision().equals(revision) ? new Revisions(template, proven, failing, rejected, true) : this;
-}
+  Revisions healthy(Revision revision) {
+    return failing != null && failing.revision().equals(revision)
+        ? new Revisions(template, proven, failing, rejected, true)
+        : this;
+  }
 
   Revisions rolledBack() {
     return new Revisions(template, proven, null, failing, false);
@@ -56,7 +74,8 @@ return failing != null && failing.revision().equals(revision) ? new Revisions(te
   Revisions serving(List<Replica> endpoints, ServiceRule rule) {
     List<Revision> all = endpoints.stream().map(Replica::revision).distinct().toList();
     return all.size() == 1 && all.getFirst().template() == template && !isRejected(all.getFirst())
-        ? new Revisions(template, new Proven(all.getFirst(), rule.tasks()), failing, rejected, replaced)
+        ? new Revisions(
+            template, new Proven(all.getFirst(), rule.tasks()), failing, rejected, replaced)
         : this;
   }
 

@@ -7,6 +7,7 @@ import io.mycelium.actors.event.EventCodec;
 import io.mycelium.actors.resident.OwnedTasks;
 import io.mycelium.actors.resident.ResidentPorts;
 import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.resident.Target;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.NodeId;
@@ -23,7 +24,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.persistence.typed.PersistenceId;
-import io.mycelium.actors.resident.Target;
 
 /**
  * The event-sourced entity of one service. {@link ServiceDecisions} decides; this class persists
@@ -44,23 +44,45 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
   private final Runnable passivate;
   private final Runnable subscribe;
 
-  private ServiceActor(ServiceName name, ResidentPorts ports, ActorContext<ServiceCommand> context, ActorRef<ClusterSharding.ShardCommand> shard) {
+  private ServiceActor(
+      ServiceName name,
+      ResidentPorts ports,
+      ActorContext<ServiceCommand> context,
+      ActorRef<ClusterSharding.ShardCommand> shard) {
     super(PersistenceId.of(ServiceCommand.KEY.name(), name.value()), EVENTS, ports.clock());
     this.name = name;
     this.ports = ports;
     this.own = Cause.of("service:" + name, "reconcile");
-    this.tasks = new OwnedTasks(ports.entities(), own, context.messageAdapter(TaskReply.class, ServiceCommand.FromTask::new));
+    this.tasks =
+        new OwnedTasks(
+            ports.entities(),
+            own,
+            context.messageAdapter(TaskReply.class, ServiceCommand.FromTask::new));
     this.members = new ServiceMembers(name);
     this.passivate = () -> shard.tell(new ClusterSharding.Passivate<>(context.getSelf()));
-    ActorRef<Receptionist.Listing> listings = context.messageAdapter(Receptionist.Listing.class,
-        found -> new ServiceCommand.Members(List.copyOf(found.getServiceInstances(ServiceRouting.KEY))));
-    this.subscribe = () -> context.getSystem().receptionist().tell(Receptionist.subscribe(ServiceRouting.KEY, listings));
+    ActorRef<Receptionist.Listing> listings =
+        context.messageAdapter(
+            Receptionist.Listing.class,
+            found ->
+                new ServiceCommand.Members(
+                    List.copyOf(found.getServiceInstances(ServiceRouting.KEY))));
+    this.subscribe =
+        () ->
+            context
+                .getSystem()
+                .receptionist()
+                .tell(Receptionist.subscribe(ServiceRouting.KEY, listings));
   }
 
   /** The entity of a service; {@code shard} is asked to passivate it while it has no rule. */
-  public static Behavior<ServiceCommand> create(ServiceName name, ResidentPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
-    return Behaviors.setup(context -> Behaviors.withTimers(timers ->
-        new ServiceActor(name, ports, context, shard).repeating(timers, new ServiceCommand.Tick(), ports.tick())));
+  public static Behavior<ServiceCommand> create(
+      ServiceName name, ResidentPorts ports, ActorRef<ClusterSharding.ShardCommand> shard) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new ServiceActor(name, ports, context, shard)
+                        .repeating(timers, new ServiceCommand.Tick(), ports.tick())));
   }
 
   @Override
@@ -94,15 +116,21 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
   }
 
   @Override
-  protected Decision<ServiceEvent, ServiceState> decide(ServiceState state, ServiceCommand command) {
+  protected Decision<ServiceEvent, ServiceState> decide(
+      ServiceState state, ServiceCommand command) {
     return switch (command) {
       case ServiceCommand.Add add -> add(state, add);
       case ServiceCommand.Remove(_, var replyTo) ->
-          store(state, state.rule() == null || state.removing() ? List.of() : List.of(new ServiceEvent.RemovalRequested()))
+          store(
+                  state,
+                  state.rule() == null || state.removing()
+                      ? List.of()
+                      : List.of(new ServiceEvent.RemovalRequested()))
               .thenReply(replyTo::tell, this::described);
       case ServiceCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
       case ServiceCommand.Tick() -> tick(state);
-      case ServiceCommand.FromTask(var reply) -> tasks.answered(owned(state), reply, now()) ? reconcile(state) : Decision.none();
+      case ServiceCommand.FromTask(var reply) ->
+          tasks.answered(owned(state), reply, now()) ? reconcile(state) : Decision.none();
       case ServiceCommand.Report report -> {
         members.reported(state, report, now());
         yield reconcile(state);
@@ -130,7 +158,11 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
       return Decision.reply(add.replyTo()::tell, new ServiceReply.OtherRule());
     }
     boolean retries = add.replace() && state.revisions().rejected() != null;
-    return store(state, isFree || differs || retries ? List.of(new ServiceEvent.RuleSet(add.rule())) : List.of())
+    return store(
+            state,
+            isFree || differs || retries
+                ? List.of(new ServiceEvent.RuleSet(add.rule()))
+                : List.of())
         .thenReply(add.replyTo()::tell, this::described);
   }
 
@@ -148,20 +180,31 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
     return store(state, ServiceDecisions.reconcile(name, state, situation(state)));
   }
 
-  private Decision.Proceed<ServiceEvent, ServiceState> store(ServiceState before, List<ServiceEvent> events) {
+  private Decision.Proceed<ServiceEvent, ServiceState> store(
+      ServiceState before, List<ServiceEvent> events) {
     return events.isEmpty()
         ? Decision.none()
-        : Decision.<ServiceEvent, ServiceState>persistAll(events).thenRun(after -> {
-              members.push(after, now());
-              tasks.carryOut(owned(before), owned(after)).forEach(tasks::follow);
-            });
+        : Decision.<ServiceEvent, ServiceState>persistAll(events)
+            .thenRun(
+                after -> {
+                  members.push(after, now());
+                  tasks.carryOut(owned(before), owned(after)).forEach(tasks::follow);
+                });
   }
 
   private static List<OwnedTasks.Owned> owned(ServiceState state) {
     return state.replicas().stream()
-        .map(each -> new OwnedTasks.Owned(each.task(), each.node(), each.stage() == Replica.Stage.STOPPING,
-            state.template(each.revision()).filter(_ -> each.stage() == Replica.Stage.STARTING)
-                .map(rule -> rule.task(each.node(), each.revision().version())).orElse(null)))
+        .map(
+            each ->
+                new OwnedTasks.Owned(
+                    each.task(),
+                    each.node(),
+                    each.stage() == Replica.Stage.STOPPING,
+                    state
+                        .template(each.revision())
+                        .filter(_ -> each.stage() == Replica.Stage.STARTING)
+                        .map(rule -> rule.task(each.node(), each.revision().version()))
+                        .orElse(null)))
         .toList();
   }
 
@@ -171,12 +214,18 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
 
   private ServiceSituation situation(ServiceState state) {
     FleetView view = ports.fleet().get();
-    Function<ResidentRule, Map<NodeId, Target>> targets = rule -> ports.targets(rule, view, state.counters().logIndex());
-    ServiceSituation situation = new ServiceSituation(
-        view.nodes().stream().collect(Collectors.toMap(FleetView.NodeFacts::node, node -> node)),
-        Optional.ofNullable(state.rule()).map(ServiceRule::tasks).map(targets).orElse(Map.of()),
-        state.fallback().map(targets).orElse(Map.of()),
-        tasks.observations(), members.reports(), view.releases().logIndex(), times);
+    Function<ResidentRule, Map<NodeId, Target>> targets =
+        rule -> ports.targets(rule, view, state.counters().logIndex());
+    ServiceSituation situation =
+        new ServiceSituation(
+            view.nodes().stream()
+                .collect(Collectors.toMap(FleetView.NodeFacts::node, node -> node)),
+            Optional.ofNullable(state.rule()).map(ServiceRule::tasks).map(targets).orElse(Map.of()),
+            state.fallback().map(targets).orElse(Map.of()),
+            tasks.observations(),
+            members.reports(),
+            view.releases().logIndex(),
+            times);
     times.advance(state, situation.connections(), now());
     return situation;
   }

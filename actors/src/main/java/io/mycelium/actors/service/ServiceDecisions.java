@@ -1,5 +1,9 @@
 package io.mycelium.actors.service;
 
+import io.mycelium.actors.resident.Target;
+import io.mycelium.actors.service.Replica.Stage;
+import io.mycelium.actors.task.FleetView.NodeFacts;
+import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.Digest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -10,10 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import io.mycelium.actors.resident.Target;
-import io.mycelium.actors.service.Replica.Stage;
-import io.mycelium.actors.task.FleetView.NodeFacts;
-import io.mycelium.distribution.Backoff;
 
 /** The rules by which a service starts and retires replicas, as a pure function. */
 final class ServiceDecisions {
@@ -46,7 +46,8 @@ final class ServiceDecisions {
   }
 
   /** The events that bring the replicas nearer to the rule. */
-  static List<ServiceEvent> reconcile(ServiceName name, ServiceState state, ServiceSituation situation) {
+  static List<ServiceEvent> reconcile(
+      ServiceName name, ServiceState state, ServiceSituation situation) {
     ServiceRule rule = state.rule();
     if (rule == null) {
       return List.of();
@@ -76,18 +77,29 @@ final class ServiceDecisions {
 
   private void rollBack() {
     Revisions.Proven proven = state.revisions().proven();
-    if (proven == null || situation.fallbacks().values().stream().noneMatch(Target.Wanted.class::isInstance)) {
+    if (proven == null
+        || situation.fallbacks().values().stream().noneMatch(Target.Wanted.class::isInstance)) {
       return;
     }
-    situation.failures(state)
-        .filter(last -> last.count() >= ROLLBACK_AFTER && !last.revision().equals(proven.revision()))
-        .filter(last -> !state.revisions().isRejected(last.revision()) && situation.isAsked(state, last.revision()))
-        .ifPresent(last -> add(new ServiceEvent.RolledBack(last.revision(), proven.revision(), last.reason())));
+    situation
+        .failures(state)
+        .filter(
+            last -> last.count() >= ROLLBACK_AFTER && !last.revision().equals(proven.revision()))
+        .filter(
+            last ->
+                !state.revisions().isRejected(last.revision())
+                    && situation.isAsked(state, last.revision()))
+        .ifPresent(
+            last ->
+                add(
+                    new ServiceEvent.RolledBack(
+                        last.revision(), proven.revision(), last.reason())));
   }
 
   private void scale(Scaling scaling) {
     int needed = scaling.within(situation.times().needed());
-    if (needed > state.wanted() || (needed < state.wanted() && state.in(Stage.STARTING).isEmpty())) {
+    if (needed > state.wanted()
+        || (needed < state.wanted() && state.in(Stage.STARTING).isEmpty())) {
       add(new ServiceEvent.Scaled(needed, situation.connections()));
     }
   }
@@ -97,15 +109,22 @@ final class ServiceDecisions {
     while (state.in(Stage.HEALTHY).size() > state.wanted()) {
       List<Replica> healthy = state.in(Stage.HEALTHY);
       Spread spread = new Spread(healthy);
-      Replica next = Collections.min(healthy,
-          Comparator.comparing(situation::isReachable)
-              .thenComparing(this::isCurrent)
-              .thenComparingInt(each -> -spread.load(each.zone(), each.node())));
-      if (healthy.stream().filter(each -> !each.equals(next) && situation.isSteady(each)).count() < state.wanted()) {
+      Replica next =
+          Collections.min(
+              healthy,
+              Comparator.comparing(situation::isReachable)
+                  .thenComparing(this::isCurrent)
+                  .thenComparingInt(each -> -spread.load(each.zone(), each.node())));
+      if (healthy.stream().filter(each -> !each.equals(next) && situation.isSteady(each)).count()
+          < state.wanted()) {
         return;
       }
-      add(new ServiceEvent.Draining(next.task(), situation.outdated(state, next)
-          .orElse("%d healthy, %d wanted".formatted(healthy.size(), state.wanted()))));
+      add(
+          new ServiceEvent.Draining(
+              next.task(),
+              situation
+                  .outdated(state, next)
+                  .orElse("%d healthy, %d wanted".formatted(healthy.size(), state.wanted()))));
     }
   }
 
@@ -113,8 +132,16 @@ final class ServiceDecisions {
   private void fill() {
     int most = state.wanted() + Math.ceilDiv(state.wanted(), SURGE_DIVISOR);
     for (int have = current().size(); have < state.wanted(); have++) {
-      String reason = live().flatMap(each -> situation.outdated(state, each).map(why -> "a replica has to go, because " + why).stream())
-              .findFirst().orElse("it had %d of %d replicas".formatted(have, state.wanted()));
+      String reason =
+          live()
+              .flatMap(
+                  each ->
+                      situation
+                          .outdated(state, each)
+                          .map(why -> "a replica has to go, because " + why)
+                          .stream())
+              .findFirst()
+              .orElse("it had %d of %d replicas".formatted(have, state.wanted()));
       if (live().filter(situation::isReachable).count() >= most || !start(_ -> true, reason)) {
         return;
       }
@@ -123,25 +150,37 @@ final class ServiceDecisions {
 
   /** Starts one more replica where that evens the spread; {@link #retire} completes the move. */
   private void rebalance() {
-    if (live().count() == state.wanted() && live().allMatch(each -> isCurrent(each) && situation.isSteady(each))) {
+    if (live().count() == state.wanted()
+        && live().allMatch(each -> isCurrent(each) && situation.isSteady(each))) {
       Spread spread = new Spread(current());
-      var _ = start(node -> failedAt(node) < 0 && spread.improvesWith(node), "that spreads the replicas more evenly");
+      var _ =
+          start(
+              node -> failedAt(node) < 0 && spread.improvesWith(node),
+              "that spreads the replicas more evenly");
     }
   }
 
   private boolean start(Predicate<NodeFacts> suits, String reason) {
     Spread spread = new Spread(current());
-    NodeFacts node = situation.nodes().values().stream()
+    NodeFacts node =
+        situation.nodes().values().stream()
             .filter(each -> situation.obstacle(each).isEmpty() && suits.test(each))
-            .min(Comparator.comparingInt(this::failedAt)
+            .min(
+                Comparator.comparingInt(this::failedAt)
                     .thenComparingInt(each -> spread.load(each.zone(), each.node()))
                     .thenComparing(this::preference))
             .orElse(null);
     if (node == null || backsOff(node) || state.replicas().size() >= MAX_TASKS) {
       return false;
     }
-    add(new ServiceEvent.Started(name.task(state.counters().started() + 1), node.node(), node.zone(),
-        situation.goal(state, node.node()).orElseThrow(), situation.logIndex(), reason));
+    add(
+        new ServiceEvent.Started(
+            name.task(state.counters().started() + 1),
+            node.node(),
+            node.zone(),
+            situation.goal(state, node.node()).orElseThrow(),
+            situation.logIndex(),
+            reason));
     return true;
   }
 
@@ -156,11 +195,17 @@ final class ServiceDecisions {
   }
 
   private boolean backsOff(NodeFacts node) {
-    return !state.revisions().replaced() && failures(node).filter(last -> situation.times().since(last).compareTo(BACKOFF.after(last.count())) < 0).isPresent();
+    return !state.revisions().replaced()
+        && failures(node)
+            .filter(
+                last -> situation.times().since(last).compareTo(BACKOFF.after(last.count())) < 0)
+            .isPresent();
   }
 
   private Optional<Revisions.Failures> failures(NodeFacts node) {
-    return situation.failures(state).filter(last -> situation.goal(state, node.node()).equals(Optional.of(last.revision())));
+    return situation
+        .failures(state)
+        .filter(last -> situation.goal(state, node.node()).equals(Optional.of(last.revision())));
   }
 
   private Stream<Replica> live() {

@@ -1,10 +1,10 @@
 package io.mycelium.actors.service;
 
-import java.util.List;
-import java.util.Optional;
 import io.mycelium.actors.resident.Observation;
 import io.mycelium.actors.service.Replica.Stage;
 import io.mycelium.actors.service.ServiceReply.Status;
+import java.util.List;
+import java.util.Optional;
 
 /** Tells how a service is, and why it does not run as its rule asks. */
 record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
@@ -15,13 +15,30 @@ record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
     if (rule == null) {
       return new ServiceReply.Unknown();
     }
-    Finding found = state.removing()
+    Finding found =
+        state.removing()
             ? new Finding(Status.REMOVING, "")
-            : portTaken().or(this::unfinished).or(this::unconfirmed).or(this::rolledBack)
+            : portTaken()
+                .or(this::unfinished)
+                .or(this::unconfirmed)
+                .or(this::rolledBack)
                 .orElse(new Finding(state.wanted() == 0 ? Status.IDLE : Status.RUNNING, ""));
-    return new ServiceReply.Description(name.value(), rule, found.status(), found.reason(), state.wanted(), situation.connections(),
-        situation.reports().values().stream().map(MemberReport::address).filter(is -> !is.isEmpty()).distinct().sorted().toList(),
-        state.replicas().stream().map(each -> each.at(each.stage(), each.serial(), reason(each))).toList());
+    return new ServiceReply.Description(
+        name.value(),
+        rule,
+        found.status(),
+        found.reason(),
+        state.wanted(),
+        situation.connections(),
+        situation.reports().values().stream()
+            .map(MemberReport::address)
+            .filter(is -> !is.isEmpty())
+            .distinct()
+            .sorted()
+            .toList(),
+        state.replicas().stream()
+            .map(each -> each.at(each.stage(), each.serial(), reason(each)))
+            .toList());
   }
 
   private String reason(Replica replica) {
@@ -33,26 +50,51 @@ record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
   }
 
   private Optional<Finding> portTaken() {
-    return situation.reports().values().stream().filter(report -> !report.problem().isEmpty()).findFirst()
+    return situation.reports().values().stream()
+        .filter(report -> !report.problem().isEmpty())
+        .findFirst()
         .map(report -> new Finding(Status.FAILING, report.member() + ": " + report.problem()));
   }
 
   private Optional<Finding> unfinished() {
     List<Replica> healthy = state.in(Stage.HEALTHY);
-    List<String> outdated = healthy.stream().flatMap(each -> situation.outdated(state, each).map(why -> each.task() + ": " + why).stream()).toList();
+    List<String> outdated =
+        healthy.stream()
+            .flatMap(
+                each ->
+                    situation.outdated(state, each).map(why -> each.task() + ": " + why).stream())
+            .toList();
     if (healthy.size() - outdated.size() >= state.wanted()) {
       return outdated.stream().findFirst().map(why -> new Finding(Status.UPDATING, why));
     }
-    return failing().or(() -> Optional.of(outdated.isEmpty()
-        ? new Finding(Status.STARTING, awaited())
-        : new Finding(Status.UPDATING, outdated.getFirst() + "; " + awaited())));
+    return failing()
+        .or(
+            () ->
+                Optional.of(
+                    outdated.isEmpty()
+                        ? new Finding(Status.STARTING, awaited())
+                        : new Finding(Status.UPDATING, outdated.getFirst() + "; " + awaited())));
   }
 
   private Optional<Finding> failing() {
-    return situation.failures(state).filter(_ -> !state.revisions().replaced())
-        .filter(last -> situation.nodes().keySet().stream().flatMap(node -> situation.goal(state, node).stream()).anyMatch(last.revision()::equals))
-        .map(last -> new Finding(Status.FAILING, "version %s: %s; failure %d, backoff %s"
-            .formatted(last.revision().version(), last.reason(), last.count(), ServiceDecisions.BACKOFF.after(last.count()))));
+    return situation
+        .failures(state)
+        .filter(_ -> !state.revisions().replaced())
+        .filter(
+            last ->
+                situation.nodes().keySet().stream()
+                    .flatMap(node -> situation.goal(state, node).stream())
+                    .anyMatch(last.revision()::equals))
+        .map(
+            last ->
+                new Finding(
+                    Status.FAILING,
+                    "version %s: %s; failure %d, backoff %s"
+                        .formatted(
+                            last.revision().version(),
+                            last.reason(),
+                            last.count(),
+                            ServiceDecisions.BACKOFF.after(last.count()))));
   }
 
   private String awaited() {
@@ -60,23 +102,35 @@ record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
     if (!starting.isEmpty()) {
       return "waits for %s: %s".formatted(starting.getFirst().task(), reason(starting.getFirst()));
     }
-    List<String> obstacles = situation.nodes().values().stream().flatMap(node -> situation.obstacle(node).stream()).toList();
+    List<String> obstacles =
+        situation.nodes().values().stream()
+            .flatMap(node -> situation.obstacle(node).stream())
+            .toList();
     return obstacles.size() < situation.nodes().size()
         ? "the next replica starts soon"
-        : "no node can start a replica: " + String.join("; ", obstacles.stream().distinct().limit(3).toList());
+        : "no node can start a replica: "
+            + String.join("; ", obstacles.stream().distinct().limit(3).toList());
   }
 
   private Optional<Finding> unconfirmed() {
-    return situation.allReport(report -> report.serial() >= state.counters().serial()) && state.in(Stage.HEALTHY).stream().allMatch(each -> situation.of(each).isPresent())
+    return situation.allReport(report -> report.serial() >= state.counters().serial())
+            && state.in(Stage.HEALTHY).stream().allMatch(each -> situation.of(each).isPresent())
         ? Optional.empty()
         : Optional.of(new Finding(Status.STARTING, "the endpoints are not confirmed yet"));
   }
 
   private Optional<Finding> rolledBack() {
     return Optional.ofNullable(state.revisions().rejected())
-        .filter(last -> situation.isAsked(state, last.revision()) && state.in(Stage.HEALTHY).stream().noneMatch(each -> each.revision().equals(last.revision())))
-        .map(last -> new Finding(Status.ROLLED_BACK,
-            "the update with version %s has failed: %s; publish a newer version, or try again with 'service add --replace'"
-                .formatted(last.revision().version(), last.reason())));
+        .filter(
+            last ->
+                situation.isAsked(state, last.revision())
+                    && state.in(Stage.HEALTHY).stream()
+                        .noneMatch(each -> each.revision().equals(last.revision())))
+        .map(
+            last ->
+                new Finding(
+                    Status.ROLLED_BACK,
+                    "the update with version %s has failed: %s; publish a newer version, or try again with 'service add --replace'"
+                        .formatted(last.revision().version(), last.reason())));
   }
 }

@@ -4,6 +4,7 @@ import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Openness;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+
 /** The events of {@link ServiceActor}. */
 public sealed interface ServiceEvent {
   /** The rule was added, has replaced another, or is tried again after a rollback. */
@@ -26,7 +27,9 @@ public sealed interface ServiceEvent {
    * @param logIndex how far the release log was known when the version was chosen
    */
   @EventType(name = "service.replica-started")
-  record Started(TaskId task, NodeId node, String zone, Revision revision, long logIndex, String reason) implements OfReplica {}
+  record Started(
+      TaskId task, NodeId node, String zone, Revision revision, long logIndex, String reason)
+      implements OfReplica {}
 
   /** A replica has passed its health check, and becomes an endpoint. */
   @EventType(name = "service.replica-healthy")

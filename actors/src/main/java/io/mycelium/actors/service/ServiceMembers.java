@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
+
 /** Sends a service's table to the members until they confirm it, and keeps their reports. */
 final class ServiceMembers {
   /** A member with connections reports every second, so after this time a report was lost. */
@@ -66,8 +67,19 @@ final class ServiceMembers {
 
   private ServiceRouting.Table table(ServiceState state) {
     ServiceRule rule = state.rule();
-    return new ServiceRouting.Table(name.value(), state.counters().serial(), rule == null || state.removing() ? 0 : rule.port(),
+    return new ServiceRouting.Table(
+        name.value(),
+        state.counters().serial(),
+        rule == null || state.removing() ? 0 : rule.port(),
         state.in(Replica.Stage.HEALTHY).stream()
-            .map(each -> new ServiceRouting.Endpoint(each.task(), each.node(), each.zone(), each.port(), each.revision().version())).toList());
+            .map(
+                each ->
+                    new ServiceRouting.Endpoint(
+                        each.task(),
+                        each.node(),
+                        each.zone(),
+                        each.port(),
+                        each.revision().version()))
+            .toList());
   }
 }

@@ -2,6 +2,7 @@ package io.mycelium.actors.service;
 
 import io.mycelium.actors.event.WireMessage;
 import java.util.List;
+
 /** The replies of {@link ServiceActor}. */
 public sealed interface ServiceReply extends WireMessage {
   /** There is no service of this name. */
@@ -16,8 +17,16 @@ public sealed interface ServiceReply extends WireMessage {
    * @param reason why it is not running as the rule asks; empty if it is
    * @param addresses HOST:PORT of the members that listen
    */
-  record Description(String name, ServiceRule rule, Status status, String reason, int wanted,
-      long connections, List<String> addresses, List<Replica> replicas) implements ServiceReply {}
+  record Description(
+      String name,
+      ServiceRule rule,
+      Status status,
+      String reason,
+      int wanted,
+      long connections,
+      List<String> addresses,
+      List<Replica> replicas)
+      implements ServiceReply {}
 
   /** The status of a service: the first of these that applies. */
   enum Status {

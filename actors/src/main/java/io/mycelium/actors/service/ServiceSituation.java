@@ -1,6 +1,9 @@
 package io.mycelium.actors.service;
 
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.resident.Observation;
+import io.mycelium.actors.resident.Target;
+import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -8,9 +11,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import io.mycelium.actors.resident.Target;
-import io.mycelium.actors.resident.Observation;
-import io.mycelium.actors.task.FleetView.NodeFacts;
 
 /**
  * What a service knows besides its state.
@@ -22,8 +22,14 @@ import io.mycelium.actors.task.FleetView.NodeFacts;
  * @param reports the last of each reachable member
  * @param logIndex how far the release log is known
  */
-record ServiceSituation(Map<NodeId, NodeFacts> nodes, Map<NodeId, Target> targets, Map<NodeId, Target> fallbacks,
-    Map<TaskId, Observation> observations, Map<NodeId, MemberReport> reports, long logIndex, ServiceTimes times) {
+record ServiceSituation(
+    Map<NodeId, NodeFacts> nodes,
+    Map<NodeId, Target> targets,
+    Map<NodeId, Target> fallbacks,
+    Map<TaskId, Observation> observations,
+    Map<NodeId, MemberReport> reports,
+    long logIndex,
+    ServiceTimes times) {
   /** Failures are forgotten after this time, and their nodes are tried again. */
   static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 
@@ -32,7 +38,8 @@ record ServiceSituation(Map<NodeId, NodeFacts> nodes, Map<NodeId, Target> target
   }
 
   boolean isSteady(Replica replica) {
-    return replica.stage() == Replica.Stage.HEALTHY && isReachable(replica)
+    return replica.stage() == Replica.Stage.HEALTHY
+        && isReachable(replica)
         && of(replica).filter(seen -> seen.isSteady(times.now())).isPresent();
   }
 
@@ -48,12 +55,14 @@ record ServiceSituation(Map<NodeId, NodeFacts> nodes, Map<NodeId, Target> target
   /** Whether every reachable member has sent a report that meets the condition. */
   boolean allReport(Predicate<MemberReport> condition) {
     return reports.values().stream().allMatch(condition)
-        && nodes.values().stream().allMatch(node -> !node.reachable() || reports.containsKey(node.node()));
+        && nodes.values().stream()
+            .allMatch(node -> !node.reachable() || reports.containsKey(node.node()));
   }
 
   /** The recent failures in a row. */
   Optional<Revisions.Failures> failures(ServiceState state) {
-    return Optional.ofNullable(state.revisions().failing()).filter(last -> times.since(last).compareTo(FORGET_AFTER) < 0);
+    return Optional.ofNullable(state.revisions().failing())
+        .filter(last -> times.since(last).compareTo(FORGET_AFTER) < 0);
   }
 
   /** The revision that the rule asks of a node, whether it works or not. */
@@ -63,16 +72,23 @@ record ServiceSituation(Map<NodeId, NodeFacts> nodes, Map<NodeId, Target> target
         : Optional.empty();
   }
 
-/** Whether the rule asks some node for this revision. */
-boolean isAsked(ServiceState state, Revision revision) {
- return revision.template() == state.revisions().template() && targets.containsValue(new Target.Wanted(revision.version()));
-}
+  /** Whether the rule asks some node for this revision. */
+  boolean isAsked(ServiceState state, Revision revision) {
+    return revision.template() == state.revisions().template()
+        && targets.containsValue(new Target.Wanted(revision.version()));
+  }
 
   /** The revision that a replica on the node should run. */
   Optional<Revision> goal(ServiceState state, NodeId node) {
     Revisions.Proven proven = state.revisions().proven();
-    return asked(state, node).map(asked ->
-        proven != null && state.revisions().isRejected(asked) && fallbacks.get(node) instanceof Target.Wanted ? proven.revision() : asked);
+    return asked(state, node)
+        .map(
+            asked ->
+                proven != null
+                        && state.revisions().isRejected(asked)
+                        && fallbacks.get(node) instanceof Target.Wanted
+                    ? proven.revision()
+                    : asked);
   }
 
   /** Why a node can't start a replica now; empty if it can. */
@@ -80,7 +96,9 @@ boolean isAsked(ServiceState state, Revision revision) {
     if (node.kind() == NodeKind.HYPHA || node.capacity().memoryTotalBytes() == 0) {
       return Optional.of("not ready for tasks");
     }
-    return targets.get(node.node()) instanceof Target.Undecided(String reason) ? Optional.of(reason) : exclusion(node);
+    return targets.get(node.node()) instanceof Target.Undecided(String reason)
+        ? Optional.of(reason)
+        : exclusion(node);
   }
 
   private Optional<String> exclusion(NodeFacts node) {
@@ -99,10 +117,16 @@ boolean isAsked(ServiceState state, Revision revision) {
       return Optional.of("its node is unreachable");
     }
     Revision own = replica.revision();
-    return exclusion(node).map("its node can't keep it (%s)"::formatted)
-        .or(() -> goal(state, replica.node()).filter(goal -> !goal.equals(own))
-            .map(goal -> goal.template() == own.template()
-                ? "version %s replaces %s".formatted(goal.version(), own.version())
-                : "another rule applies"));
+    return exclusion(node)
+        .map("its node can't keep it (%s)"::formatted)
+        .or(
+            () ->
+                goal(state, replica.node())
+                    .filter(goal -> !goal.equals(own))
+                    .map(
+                        goal ->
+                            goal.template() == own.template()
+                                ? "version %s replaces %s".formatted(goal.version(), own.version())
+                                : "another rule applies"));
   }
 }

@@ -3,6 +3,7 @@ package io.mycelium.actors.service;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Folding;
 import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.service.Replica.Stage;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import io.mycelium.actors.service.Replica.Stage;
 
 /**
  * The state of {@link ServiceActor}.
@@ -20,11 +20,23 @@ import io.mycelium.actors.service.Replica.Stage;
  * @param replicas in the order of their starts
  */
 @EventType(name = "service.state")
-public record ServiceState(@Nullable ServiceRule rule, boolean removing, int wanted, Counters counters, Revisions revisions, List<Replica> replicas)
+public record ServiceState(
+    @Nullable ServiceRule rule,
+    boolean removing,
+    int wanted,
+    Counters counters,
+    Revisions revisions,
+    List<Replica> replicas)
     implements Folding<ServiceEvent, ServiceState> {
   /** Before the first event. */
   public static final ServiceState EMPTY =
-      new ServiceState(null, false, 0, new Counters(0, 0, 0), new Revisions(0, null, null, null, false), List.of());
+      new ServiceState(
+          null,
+          false,
+          0,
+          new Counters(0, 0, 0),
+          new Revisions(0, null, null, null, false),
+          List.of());
 
   /**
    * The numbers that only grow, also across a removal.
@@ -45,19 +57,40 @@ public record ServiceState(@Nullable ServiceRule rule, boolean removing, int wan
     long serial = counters.serial() + 1;
     return switch (event) {
       case ServiceEvent.RuleSet(var next) ->
-          new ServiceState(next, false, next.scaling().within(wanted), nextTable(), revisions.ruleSet(rule, next, serial), replicas);
-      case ServiceEvent.Scaled(int next, _) -> new ServiceState(rule, removing, next, counters, revisions, replicas);
+          new ServiceState(
+              next,
+              false,
+              next.scaling().within(wanted),
+              nextTable(),
+              revisions.ruleSet(rule, next, serial),
+              replicas);
+      case ServiceEvent.Scaled(int next, _) ->
+          new ServiceState(rule, removing, next, counters, revisions, replicas);
       case ServiceEvent.Started started -> with(started);
-      case ServiceEvent.Healthy(var task, long attempt, int port) -> with(replica(task).healthy(attempt, port, serial)).with(revisions.healthy(replica(task).revision())).proving();
-      case ServiceEvent.Draining(var task, var reason) -> with(replica(task).at(Stage.DRAINING, serial, reason)).proving();
-      case ServiceEvent.Stopping(var task, var reason) -> with(replica(task).at(Stage.STOPPING, serial, reason));
+      case ServiceEvent.Healthy(var task, long attempt, int port) ->
+          with(replica(task).healthy(attempt, port, serial))
+              .with(revisions.healthy(replica(task).revision()))
+              .proving();
+      case ServiceEvent.Draining(var task, var reason) ->
+          with(replica(task).at(Stage.DRAINING, serial, reason)).proving();
+      case ServiceEvent.Stopping(var task, var reason) ->
+          with(replica(task).at(Stage.STOPPING, serial, reason));
       case ServiceEvent.Failed(var task, int failures, var reason) ->
-          with(replica(task).at(Stage.STOPPING, serial, reason)).with(revisions.failed(replica(task), failures, reason));
+          with(replica(task).at(Stage.STOPPING, serial, reason))
+              .with(revisions.failed(replica(task), failures, reason));
       case ServiceEvent.Ended(var task) ->
-          new ServiceState(rule, removing, wanted, counters, revisions, replicas.stream().filter(each -> !each.task().equals(task)).toList());
+          new ServiceState(
+              rule,
+              removing,
+              wanted,
+              counters,
+              revisions,
+              replicas.stream().filter(each -> !each.task().equals(task)).toList());
       case ServiceEvent.RolledBack _ -> with(revisions.rolledBack());
-      case ServiceEvent.RemovalRequested() -> new ServiceState(rule, true, 0, nextTable(), revisions, replicas);
-      case ServiceEvent.Removed() -> new ServiceState(null, false, 0, counters, EMPTY.revisions, replicas);
+      case ServiceEvent.RemovalRequested() ->
+          new ServiceState(rule, true, 0, nextTable(), revisions, replicas);
+      case ServiceEvent.Removed() ->
+          new ServiceState(null, false, 0, counters, EMPTY.revisions, replicas);
     };
   }
 
@@ -70,19 +103,30 @@ public record ServiceState(@Nullable ServiceRule rule, boolean removing, int wan
   Optional<ResidentRule> template(Revision revision) {
     return revision.template() == revisions.template()
         ? Optional.ofNullable(rule).map(ServiceRule::tasks)
-        : Optional.ofNullable(revisions.proven()).filter(is -> is.revision().equals(revision)).map(Revisions.Proven::tasks);
+        : Optional.ofNullable(revisions.proven())
+            .filter(is -> is.revision().equals(revision))
+            .map(Revisions.Proven::tasks);
   }
 
   /** The rule that a rollback follows: the proven revision, on the nodes of the present rule. */
   Optional<ResidentRule> fallback() {
     Revisions.Proven proven = revisions.proven();
-    return rule == null || proven == null || (revisions.failing() == null && revisions.rejected() == null)
+    return rule == null
+            || proven == null
+            || (revisions.failing() == null && revisions.rejected() == null)
         ? Optional.empty()
-        : Optional.of(new ResidentRule(proven.tasks().component(), VersionRange.exactly(proven.revision().version()), proven.tasks().work(), rule.tasks().selector()));
+        : Optional.of(
+            new ResidentRule(
+                proven.tasks().component(),
+                VersionRange.exactly(proven.revision().version()),
+                proven.tasks().work(),
+                rule.tasks().selector()));
   }
 
   private Replica replica(TaskId task) {
-    return replicas.stream().filter(each -> each.task().equals(task)).findFirst()
+    return replicas.stream()
+        .filter(each -> each.task().equals(task))
+        .findFirst()
         .orElseThrow(() -> new IllegalStateException("no replica has the task " + task));
   }
 
@@ -95,14 +139,36 @@ public record ServiceState(@Nullable ServiceRule rule, boolean removing, int wan
   }
 
   private ServiceState with(ServiceEvent.Started event) {
-    Replica started = new Replica(event.task(), event.node(), event.zone(), event.revision(), Stage.STARTING, 0, 0, counters.serial(), event.reason());
-    return new ServiceState(rule, removing, wanted, new Counters(counters.started() + 1, counters.serial(), event.logIndex()), revisions,
+    Replica started =
+        new Replica(
+            event.task(),
+            event.node(),
+            event.zone(),
+            event.revision(),
+            Stage.STARTING,
+            0,
+            0,
+            counters.serial(),
+            event.reason());
+    return new ServiceState(
+        rule,
+        removing,
+        wanted,
+        new Counters(counters.started() + 1, counters.serial(), event.logIndex()),
+        revisions,
         Stream.concat(replicas.stream(), Stream.of(started)).toList());
   }
 
   private ServiceState with(Replica changed) {
-    return new ServiceState(rule, removing, wanted, nextTable(), revisions,
-        replicas.stream().map(each -> each.task().equals(changed.task()) ? changed : each).toList());
+    return new ServiceState(
+        rule,
+        removing,
+        wanted,
+        nextTable(),
+        revisions,
+        replicas.stream()
+            .map(each -> each.task().equals(changed.task()) ? changed : each)
+            .toList());
   }
 
   private ServiceState with(Revisions next) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+
 /**
  * When a service has seen things happen, by the monotonic clock. Not stored, so a recovery starts
  * each wait anew.

@@ -1,10 +1,10 @@
 package io.mycelium.actors.service;
 
+import io.mycelium.actors.task.FleetView.NodeFacts;
 import io.mycelium.api.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.mycelium.actors.task.FleetView.NodeFacts;
 
 /** How a set of replicas is spread: first over zones, then over nodes. */
 final class Spread {
@@ -31,7 +31,10 @@ final class Spread {
   /** Whether moving some replica to this node would make the spread more even. */
   boolean improvesWith(NodeFacts node) {
     int there = load(node.zone(), node.node());
-    return replicas.stream().anyMatch(each ->
-        load(each.zone(), each.node()) - there > (each.zone().equals(node.zone()) ? 1 : ZONE_WEIGHT + 1));
+    return replicas.stream()
+        .anyMatch(
+            each ->
+                load(each.zone(), each.node()) - there
+                    > (each.zone().equals(node.zone()) ? 1 : ZONE_WEIGHT + 1));
   }
 }

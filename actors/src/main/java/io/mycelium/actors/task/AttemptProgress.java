@@ -1,11 +1,11 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class AttemptProgress {
   private String detail = "";
   private String status = "";
   private double fraction;
-private @Nullable Health health;
+  private @Nullable Health health;
 
   AttemptProgress(long attempt, long nowNanos) {
     this.attempt = attempt;
@@ -148,7 +148,7 @@ private @Nullable Health health;
   boolean progress(RunnerReport.Progress report, long nowNanos) {
     progress(report.fraction(), report.message());
     status = report.status();
-health = report.health();
+    health = report.health();
     boolean started = queued && !report.queued();
     queued = report.queued();
     if (started) {
@@ -157,7 +157,9 @@ health = report.health();
     return started;
   }
 
-@Nullable Health health() { return health; }
+  @Nullable Health health() {
+    return health;
+  }
 
   String status() {
     return status;

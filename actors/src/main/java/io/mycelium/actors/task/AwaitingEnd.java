@@ -28,10 +28,12 @@ final class AwaitingEnd {
     return caller.path().toStringWithoutAddress().startsWith("/temp/");
   }
 
-/** Tells the callers that are actors of a change; they go on waiting. */
-void inform(Supplier<TaskReply> description) {
- callers.stream().filter(caller -> !isAsk(caller)).forEach(caller -> caller.tell(description.get()));
-}
+  /** Tells the callers that are actors of a change; they go on waiting. */
+  void inform(Supplier<TaskReply> description) {
+    callers.stream()
+        .filter(caller -> !isAsk(caller))
+        .forEach(caller -> caller.tell(description.get()));
+  }
 
   /** Answers all callers. */
   void answer(Supplier<TaskReply> description) {

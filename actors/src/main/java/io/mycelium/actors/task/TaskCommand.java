@@ -49,7 +49,8 @@ public sealed interface TaskCommand extends WireMessage {
 
   /**
    * Asks for a description once the task has ended. The reply comes early if more than {@value
-   * TaskActor#MAX_AWAITING} callers wait, and never if the entity moves; callers must ask again. An actor also gets a description whenever the attempt's health changes.
+   * TaskActor#MAX_AWAITING} callers wait, and never if the entity moves; callers must ask again. An
+   * actor also gets a description whenever the attempt's health changes.
    */
   record AwaitEnd(ActorRef<TaskReply> replyTo) implements TaskCommand {}
 

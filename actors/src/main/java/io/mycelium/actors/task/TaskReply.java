@@ -1,12 +1,12 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Added;
-import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.health.Health;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,9 @@ public sealed interface TaskReply extends WireMessage {
       List<TaskFile> outputs,
       List<TaskEvent.LogKept> logs,
       @Nullable Version version,
-      @Nullable Past past, @Added @Nullable Health health) implements TaskReply {
+      @Nullable Past past,
+      @Nullable Health health)
+      implements TaskReply {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Description {
       nodes = List.copyOf(nodes);
@@ -65,6 +67,44 @@ public sealed interface TaskReply extends WireMessage {
       status = Objects.requireNonNullElse(status, "");
       outputs = List.copyOf(Objects.requireNonNullElse(outputs, List.of()));
       logs = List.copyOf(Objects.requireNonNullElse(logs, List.of()));
+    }
+
+    /** A description without health. */
+    public Description(
+        TaskId task,
+        NetworkTask body,
+        Phase phase,
+        long attempt,
+        @Nullable NodeId node,
+        String detail,
+        double fraction,
+        List<Placement.NotHere> nodes,
+        List<String> log,
+        long linesBefore,
+        byte @Nullable [] result,
+        String status,
+        List<TaskFile> outputs,
+        List<TaskEvent.LogKept> logs,
+        @Nullable Version version,
+        @Nullable Past past) {
+      this(
+          task,
+          body,
+          phase,
+          attempt,
+          node,
+          detail,
+          fraction,
+          nodes,
+          log,
+          linesBefore,
+          result,
+          status,
+          outputs,
+          logs,
+          version,
+          past,
+          null);
     }
 
     /** A description without a status and files. */
@@ -95,7 +135,8 @@ public sealed interface TaskReply extends WireMessage {
           "",
           List.of(),
           List.of(),
-          null, null, null);
+          null,
+          null);
     }
 
     /** Whether the task has succeeded, has failed or was cancelled. */
@@ -105,10 +146,11 @@ public sealed interface TaskReply extends WireMessage {
 
     /** The same with a status, a past, and the files and the release that the state has. */
     public Description with(TaskState.Known state, String status, @Nullable Past past) {
-return with(state, status, past, null);
-}
+      return with(state, status, past, null);
+    }
 
-Description with(TaskState.Known state, String status, @Nullable Past past, @Nullable Health health) {
+    Description with(
+        TaskState.Known state, String status, @Nullable Past past, @Nullable Health health) {
       TaskState.Ended ended = state instanceof TaskState.Ended end ? end : null;
       return new Description(
           task,
@@ -126,7 +168,8 @@ Description with(TaskState.Known state, String status, @Nullable Past past, @Nul
           ended == null ? List.of() : ended.outputs(),
           state.order().logs(),
           ended == null ? null : ended.version(),
-past, health);
+          past,
+          health);
     }
   }
 

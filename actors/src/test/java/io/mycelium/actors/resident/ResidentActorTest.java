@@ -138,9 +138,11 @@ final class ResidentActorTest {
 
     Golden.verify(ResidentEvent.class, ResidentActor.EVENTS, events);
     Golden.verify(ResidentState.class, ResidentActor.STATES, List.of(state));
-ResidentEvent batched = new ResidentEvent.RuleSet(new ResidentRule(RULE.component(), RULE.range(), RULE.work(), RULE.selector(), 2));
-Golden.verify(ResidentActor.EVENTS, batched);
-Golden.verify(ResidentActor.STATES, state.after(batched));
+    ResidentEvent batched =
+        new ResidentEvent.RuleSet(
+            new ResidentRule(RULE.component(), RULE.range(), RULE.work(), RULE.selector(), 2));
+    Golden.verify(ResidentActor.EVENTS, batched);
+    Golden.verify(ResidentActor.STATES, state.after(batched));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.runtime.health.Health;
 import static io.mycelium.actors.resident.Residents.NAME;
 import static io.mycelium.actors.resident.Residents.ONE;
 import static io.mycelium.actors.resident.Residents.TWO;
@@ -19,6 +18,7 @@ import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -86,29 +86,35 @@ final class ResidentDecisionsTest {
     return shown.status() + " " + shown.reason().replaceFirst("0{63}", "node ");
   }
 
-private void checked(boolean healthy) {
-  Health health = new Health(8000, healthy, healthy ? "" : "status 503");
-  state.runs().values().stream().filter(run -> run.version().equals(TWO))
-     .forEach(run -> seen.merge(run.task(), Observation.of(Phase.RUNNING, 1, "", health, now), Observation::then));
-}
+  private void checked(boolean healthy) {
+    Health health = new Health(8000, healthy, healthy ? "" : "status 503");
+    state.runs().values().stream()
+        .filter(run -> run.version().equals(TWO))
+        .forEach(
+            run ->
+                seen.merge(
+                    run.task(),
+                    Observation.of(Phase.RUNNING, 1, "", health, now),
+                    Observation::then));
+  }
 
-@Test
-void update_inBatches_waitsUntilEachIsHealthy() {
-  runningEverywhere();
-  ResidentRule rule = rule("all", "serve");
-  set(new ResidentRule(rule.component(), rule.range(), rule.work(), rule.selector(), 2));
-  assertThat(round(1)).isEmpty();
+  @Test
+  void update_inBatches_waitsUntilEachIsHealthy() {
+    runningEverywhere();
+    ResidentRule rule = rule("all", "serve");
+    set(new ResidentRule(rule.component(), rule.range(), rule.work(), rule.selector(), 2));
+    assertThat(round(1)).isEmpty();
 
-  newest = TWO;
-  assertThat(round(1)).containsExactly("stop 1", "stop 2");
-  answer(Phase.CANCELLED, 1, 2);
-  assertThat(round(1)).containsExactly("ended 1", "ended 2", "start 1 2.0.0", "start 2 2.0.0");
-  checked(false);
-  assertThat(round(30)).isEmpty();
-  checked(true);
-  assertThat(round(4)).isEmpty();
-  assertThat(round(1)).containsExactly("stop 3");
-}
+    newest = TWO;
+    assertThat(round(1)).containsExactly("stop 1", "stop 2");
+    answer(Phase.CANCELLED, 1, 2);
+    assertThat(round(1)).containsExactly("ended 1", "ended 2", "start 1 2.0.0", "start 2 2.0.0");
+    checked(false);
+    assertThat(round(30)).isEmpty();
+    checked(true);
+    assertThat(round(4)).isEmpty();
+    assertThat(round(1)).containsExactly("stop 3");
+  }
 
   @Test
   void sclerotia_followPromotionAndDemotion() {

@@ -1,19 +1,11 @@
 package io.mycelium.actors.service;
 
-import io.mycelium.actors.resident.ResidentPorts;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.mycelium.actors.resident.Residents.ONE;
 import static io.mycelium.actors.resident.Residents.TWO;
 import static io.mycelium.actors.resident.Residents.member;
 import static io.mycelium.actors.resident.Residents.node;
-import io.mycelium.actors.resident.Residents;
-import io.mycelium.actors.resident.Observation;
-import io.mycelium.actors.service.Replica.Stage;
-import io.mycelium.actors.service.ServiceReply.Status;
-import io.mycelium.actors.task.TaskReply.Phase;
-import io.mycelium.actors.task.FleetView.NodeFacts;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Cause;
@@ -21,22 +13,22 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
+import io.mycelium.actors.resident.ResidentPorts;
+import io.mycelium.actors.resident.Residents;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.TaskId;
-import io.mycelium.api.VersionRange;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class ServiceActorTest {
@@ -44,7 +36,8 @@ final class ServiceActorTest {
   private static final Cause CAUSE = Cause.of("ada", "add-service");
   private static final TaskId FIRST = ServiceModel.NAME.task(1);
   private static final ServiceRule RULE = ServiceModel.rule("serve", "0..2");
-  private static final MemberReport WAITING = new MemberReport(node(1), 1, 1, List.of(FIRST), "127.0.0.1:8080", "");
+  private static final MemberReport WAITING =
+      new MemberReport(node(1), 1, 1, List.of(FIRST), "127.0.0.1:8080", "");
 
   private final TestProbe<ServiceRouting> member = ACTORS.createTestProbe();
 
@@ -56,10 +49,23 @@ final class ServiceActorTest {
   @Test
   void connection_startsAReplicaWithoutATick_andARecoveryRepeatsWhatWasLost() {
     RecordingEntities entities = new RecordingEntities();
-    ResidentPorts ports = new ResidentPorts(entities, () -> new FleetView(List.of(member(1)), new Residents.Log(7, ONE)), _ -> true, (_, range) -> range, InstantSource.system(), () -> 0, Duration.ofDays(1));
+    ResidentPorts ports =
+        new ResidentPorts(
+            entities,
+            () -> new FleetView(List.of(member(1)), new Residents.Log(7, ONE)),
+            _ -> true,
+            (_, range) -> range,
+            InstantSource.system(),
+            () -> 0,
+            Duration.ofDays(1));
     ACTORS.system().receptionist().tell(Receptionist.register(ServiceRouting.KEY, member.ref()));
     EventSourcedBehaviorTestKit<ServiceCommand, Envelope, Audited<ServiceState>> kit =
-        AuditedKit.run(ACTORS, ServiceActor.create(ServiceModel.NAME, ports, ACTORS.<ClusterSharding.ShardCommand>createTestProbe().ref()));
+        AuditedKit.run(
+            ACTORS,
+            ServiceActor.create(
+                ServiceModel.NAME,
+                ports,
+                ACTORS.<ClusterSharding.ShardCommand>createTestProbe().ref()));
     ServiceRouting.Table empty = new ServiceRouting.Table("web", 1, 8080, List.of());
 
     kit.<ServiceReply>runCommand(to -> new ServiceCommand.Add(RULE, false, CAUSE, to));
@@ -79,12 +85,20 @@ final class ServiceActorTest {
     Revision one = new Revision(1, ONE);
     Revision two = new Revision(1, TWO);
     TaskId second = ServiceModel.NAME.task(2);
-    List<ServiceEvent> events = List.of(
-        new ServiceEvent.RuleSet(RULE), new ServiceEvent.Scaled(1, 3),
-        new ServiceEvent.Started(FIRST, node(1), "north", one, 7, "needed"), new ServiceEvent.Healthy(FIRST, 1, 4000),
-        new ServiceEvent.Started(second, node(1), "north", two, 8, "update"), new ServiceEvent.Failed(second, 2, "boom"),
-        new ServiceEvent.RolledBack(two, one, "boom"), new ServiceEvent.Ended(second), new ServiceEvent.RemovalRequested(),
-        new ServiceEvent.Draining(FIRST, "removed"), new ServiceEvent.Stopping(FIRST, "drained"), new ServiceEvent.Removed());
+    List<ServiceEvent> events =
+        List.of(
+            new ServiceEvent.RuleSet(RULE),
+            new ServiceEvent.Scaled(1, 3),
+            new ServiceEvent.Started(FIRST, node(1), "north", one, 7, "needed"),
+            new ServiceEvent.Healthy(FIRST, 1, 4000),
+            new ServiceEvent.Started(second, node(1), "north", two, 8, "update"),
+            new ServiceEvent.Failed(second, 2, "boom"),
+            new ServiceEvent.RolledBack(two, one, "boom"),
+            new ServiceEvent.Ended(second),
+            new ServiceEvent.RemovalRequested(),
+            new ServiceEvent.Draining(FIRST, "removed"),
+            new ServiceEvent.Stopping(FIRST, "drained"),
+            new ServiceEvent.Removed());
     ServiceState state = ServiceState.EMPTY;
     for (ServiceEvent event : events.subList(0, 7)) {
       state = state.after(event);
@@ -97,13 +111,34 @@ final class ServiceActorTest {
   @Test
   void messages_keepTheirFormOnTheWire() {
     ActorRef<ServiceReply> to = ACTORS.<ServiceReply>createTestProbe().ref();
-    RoundTrips.verify(ACTORS.system(), ServiceCommand.class, List.of(
-        new ServiceCommand.Add(RULE, true, CAUSE, to), new ServiceCommand.Remove(CAUSE, to), new ServiceCommand.Describe(to),
-        new ServiceCommand.Wake(), new ServiceCommand.Stop(), new ServiceCommand.Tick(), new ServiceCommand.FromTask(new TaskReply.Unknown(FIRST)),
-        new ServiceCommand.Members(List.of(member.ref())), new ServiceCommand.Report(WAITING, member.ref())));
-    RoundTrips.verify(ACTORS.system(), ServiceReply.class, List.of(new ServiceReply.Unknown(), new ServiceReply.OtherRule(),
-        new ServiceModel("north").set("serve", "1").pass(2).described()));
-    RoundTrips.verify(ACTORS.system(), ServiceRouting.class, List.of(
-        new ServiceRouting.Table("web", 2, 8080, List.of(new ServiceRouting.Endpoint(FIRST, node(1), "north", 4000, ONE)))));
+    RoundTrips.verify(
+        ACTORS.system(),
+        ServiceCommand.class,
+        List.of(
+            new ServiceCommand.Add(RULE, true, CAUSE, to),
+            new ServiceCommand.Remove(CAUSE, to),
+            new ServiceCommand.Describe(to),
+            new ServiceCommand.Wake(),
+            new ServiceCommand.Stop(),
+            new ServiceCommand.Tick(),
+            new ServiceCommand.FromTask(new TaskReply.Unknown(FIRST)),
+            new ServiceCommand.Members(List.of(member.ref())),
+            new ServiceCommand.Report(WAITING, member.ref())));
+    RoundTrips.verify(
+        ACTORS.system(),
+        ServiceReply.class,
+        List.of(
+            new ServiceReply.Unknown(),
+            new ServiceReply.OtherRule(),
+            new ServiceModel("north").set("serve", "1").pass(2).described()));
+    RoundTrips.verify(
+        ACTORS.system(),
+        ServiceRouting.class,
+        List.of(
+            new ServiceRouting.Table(
+                "web",
+                2,
+                8080,
+                List.of(new ServiceRouting.Endpoint(FIRST, node(1), "north", 4000, ONE)))));
   }
 }

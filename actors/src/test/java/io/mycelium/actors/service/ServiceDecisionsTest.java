@@ -1,32 +1,35 @@
 package io.mycelium.actors.service;
 
+import static io.mycelium.actors.resident.Residents.ONE;
+import static io.mycelium.actors.resident.Residents.TWO;
+import static io.mycelium.actors.resident.Residents.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mycelium.actors.service.Replica.Stage;
+import io.mycelium.actors.service.ServiceReply.Status;
+import io.mycelium.actors.task.TaskReply.Phase;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.mycelium.actors.resident.Residents.ONE;
-import static io.mycelium.actors.resident.Residents.TWO;
-import static io.mycelium.actors.resident.Residents.member;
-import static io.mycelium.actors.resident.Residents.node;
-import io.mycelium.actors.resident.Residents;
-import io.mycelium.actors.resident.Observation;
-import io.mycelium.actors.service.Replica.Stage;
-import io.mycelium.actors.service.ServiceReply.Status;
-import io.mycelium.actors.task.TaskReply.Phase;
-import io.mycelium.actors.task.FleetView.NodeFacts;
 
 final class ServiceDecisionsTest {
   private final ServiceModel web = new ServiceModel("north", "north", "south");
 
   @Test
   void replicas_spreadOverZones_thenNodes_andReturnToANode() {
-    assertThat(web.set("serve", "2").pass(10).endpoints()).extracting(Replica::zone).containsExactlyInAnyOrder("north", "south");
+    assertThat(web.set("serve", "2").pass(10).endpoints())
+        .extracting(Replica::zone)
+        .containsExactlyInAnyOrder("north", "south");
 
-    assertThat(web.set("serve", "4").mark(3, "unreachable").pass(30).endpoints()).extracting(Replica::node).containsExactlyInAnyOrder(node(1), node(1), node(2), node(2));
+    assertThat(web.set("serve", "4").mark(3, "unreachable").pass(30).endpoints())
+        .extracting(Replica::node)
+        .containsExactlyInAnyOrder(node(1), node(1), node(2), node(2));
 
-    assertThat(web.mark(3, "up").pass(30).endpoints()).extracting(Replica::node).containsExactlyInAnyOrder(node(1), node(2), node(3), node(3));
+    assertThat(web.mark(3, "up").pass(30).endpoints())
+        .extracting(Replica::node)
+        .containsExactlyInAnyOrder(node(1), node(2), node(3), node(3));
   }
 
   @Test
@@ -53,10 +56,14 @@ final class ServiceDecisionsTest {
 
     web.answer(before.getFirst(), Phase.FAILED);
     web.recover();
-    assertThat(web.pass(10).endpoints()).extracting(each -> each.revision().version()).containsExactly(ONE, ONE);
+    assertThat(web.pass(10).endpoints())
+        .extracting(each -> each.revision().version())
+        .containsExactly(ONE, ONE);
 
     web.starts = _ -> Phase.RUNNING;
-    assertThat(web.set("serve", "2").pass(20).endpoints()).extracting(each -> each.revision().version()).containsExactly(TWO, TWO);
+    assertThat(web.set("serve", "2").pass(20).endpoints())
+        .extracting(each -> each.revision().version())
+        .containsExactly(TWO, TWO);
   }
 
   @Test
@@ -83,10 +90,14 @@ final class ServiceDecisionsTest {
   @Test
   void node_withoutRoom_isAvoided_andTriedAgainLater() {
     web.starts = each -> each.node().equals(node(3)) ? Phase.SUBMITTED : Phase.RUNNING;
-    assertThat(web.set("serve", "2").pass(60).endpoints()).extracting(Replica::zone).containsExactly("north", "north");
+    assertThat(web.set("serve", "2").pass(60).endpoints())
+        .extracting(Replica::zone)
+        .containsExactly("north", "north");
 
     web.starts = _ -> Phase.RUNNING;
-    assertThat(web.pass(600).endpoints()).extracting(Replica::zone).containsExactly("north", "south");
+    assertThat(web.pass(600).endpoints())
+        .extracting(Replica::zone)
+        .containsExactly("north", "south");
   }
 
   @Test
@@ -127,7 +138,10 @@ final class ServiceDecisionsTest {
 
       assertThat(model.pass(20).events).as("seed %d", seed).hasSize(events);
       assertThat(model.described().status()).as("seed %d", seed).isEqualTo(Status.RUNNING);
-      assertThat(model.endpoints()).as("seed %d", seed).extracting(Replica::zone).containsExactlyInAnyOrder("a", "a", "b", "b", "c", "c");
+      assertThat(model.endpoints())
+          .as("seed %d", seed)
+          .extracting(Replica::zone)
+          .containsExactlyInAnyOrder("a", "a", "b", "b", "c", "c");
       model.apply(new ServiceEvent.RemovalRequested());
       assertThat(model.pass(3).state.rule()).as("seed %d", seed).isNull();
     }
@@ -135,11 +149,16 @@ final class ServiceDecisionsTest {
 
   private static void disturb(ServiceModel model, RandomGenerator random) {
     switch (random.nextInt(6)) {
-      case 0 -> model.mark(random.nextInt(1, 7), List.of("up", "drained", "unreachable").get(random.nextInt(3)));
-      case 1 -> model.set(random.nextBoolean() ? "serve" : "other", Integer.toString(random.nextInt(1, 9)));
+      case 0 ->
+          model.mark(
+              random.nextInt(1, 7), List.of("up", "drained", "unreachable").get(random.nextInt(3)));
+      case 1 ->
+          model.set(
+              random.nextBoolean() ? "serve" : "other", Integer.toString(random.nextInt(1, 9)));
       case 2 -> model.newest = random.nextBoolean() ? ONE : TWO;
       case 3 -> model.starts = _ -> random.nextInt(3) == 0 ? Phase.FAILED : Phase.RUNNING;
-      case 4 -> model.endpoints().stream().limit(1).forEach(each -> model.answer(each, Phase.FAILED));
+      case 4 ->
+          model.endpoints().stream().limit(1).forEach(each -> model.answer(each, Phase.FAILED));
       default -> model.recover();
     }
   }

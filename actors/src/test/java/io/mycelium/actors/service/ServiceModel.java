@@ -1,8 +1,19 @@
 package io.mycelium.actors.service;
 
+import static io.mycelium.actors.resident.Residents.ONE;
+import static io.mycelium.actors.resident.Residents.member;
+import static io.mycelium.actors.resident.Residents.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.resident.Observation;
 import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.resident.Residents;
+import io.mycelium.actors.resident.Target;
+import io.mycelium.actors.service.Replica.Stage;
 import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.task.FleetView.NodeFacts;
+import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -15,18 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.mycelium.actors.resident.Residents.ONE;
-import static io.mycelium.actors.resident.Residents.TWO;
-import static io.mycelium.actors.resident.Residents.member;
-import static io.mycelium.actors.resident.Residents.node;
-import io.mycelium.actors.resident.Residents;
-import io.mycelium.actors.resident.Observation;
-import io.mycelium.actors.service.Replica.Stage;
-import io.mycelium.actors.service.ServiceReply.Status;
-import io.mycelium.actors.task.TaskReply.Phase;
-import io.mycelium.actors.task.FleetView.NodeFacts;
-import io.mycelium.actors.resident.Target;
 
 /** A service whose tasks and members answer once a second, as the test's fields say. */
 final class ServiceModel {
@@ -52,7 +51,11 @@ final class ServiceModel {
   }
 
   static ServiceRule rule(String operation, String replicas) {
-    return new ServiceRule(Residents.rule("all", operation), Scaling.parse(replicas, 10, Duration.ofMinutes(1)), 8080, Duration.ofSeconds(30));
+    return new ServiceRule(
+        Residents.rule("all", operation),
+        Scaling.parse(replicas, 10, Duration.ofMinutes(1)),
+        8080,
+        Duration.ofSeconds(30));
   }
 
   ServiceModel set(String operation, String replicas) {
@@ -61,7 +64,8 @@ final class ServiceModel {
   }
 
   ServiceModel mark(int number, String condition) {
-    nodes.computeIfPresent(node(number), (_, was) -> member(number, was.kind(), was.zone(), condition));
+    nodes.computeIfPresent(
+        node(number), (_, was) -> member(number, was.kind(), was.zone(), condition));
     return this;
   }
 
@@ -75,11 +79,17 @@ final class ServiceModel {
   ServiceModel pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
       now = now.plusSeconds(1);
-      state.replicas().forEach(each -> answer(each, switch (each.stage()) {
-        case STARTING -> starts.apply(each);
-        case HEALTHY, DRAINING -> Phase.RUNNING;
-        case STOPPING -> Phase.CANCELLED;
-      }));
+      state
+          .replicas()
+          .forEach(
+              each ->
+                  answer(
+                      each,
+                      switch (each.stage()) {
+                        case STARTING -> starts.apply(each);
+                        case HEALTHY, DRAINING -> Phase.RUNNING;
+                        case STOPPING -> Phase.CANCELLED;
+                      }));
       reconcile();
     }
     return this;
@@ -112,9 +122,28 @@ final class ServiceModel {
 
   private ServiceSituation situation() {
     Map<NodeId, MemberReport> reports = new TreeMap<>();
-    nodes.keySet().forEach(id -> reports.put(id, new MemberReport(id, state.counters().serial(), id.equals(node(1)) ? connections : 0, inUse, "", "")));
+    nodes
+        .keySet()
+        .forEach(
+            id ->
+                reports.put(
+                    id,
+                    new MemberReport(
+                        id,
+                        state.counters().serial(),
+                        id.equals(node(1)) ? connections : 0,
+                        inUse,
+                        "",
+                        "")));
     times.advance(state, connections, now);
-    return new ServiceSituation(nodes, targets(Optional.ofNullable(state.rule()).map(ServiceRule::tasks)), targets(state.fallback()), seen, reports, 7, times);
+    return new ServiceSituation(
+        nodes,
+        targets(Optional.ofNullable(state.rule()).map(ServiceRule::tasks)),
+        targets(state.fallback()),
+        seen,
+        reports,
+        7,
+        times);
   }
 
   private Map<NodeId, Target> targets(Optional<ResidentRule> rule) {

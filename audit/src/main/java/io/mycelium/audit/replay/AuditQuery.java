@@ -1,12 +1,12 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.service.ServiceName;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.agent.memory.MemorySettings;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.fleet.api.ResourceKind;
@@ -78,8 +78,8 @@ public sealed interface AuditQuery {
   /** The rule of a resident, and why it started and stopped its tasks, up to a time. */
   record WhyResident(ResidentName resident, Instant time) implements AuditQuery {}
 
-/** The rule of a service, and why it started and stopped its replicas, up to a time. */
-record WhyService(ServiceName service, Instant time) implements AuditQuery {}
+  /** The rule of a service, and why it started and stopped its replicas, up to a time. */
+  record WhyService(ServiceName service, Instant time) implements AuditQuery {}
 
   /** Who started a job, and which items failed, up to a time. */
   record WhyJob(JobName job, Instant time) implements AuditQuery {}

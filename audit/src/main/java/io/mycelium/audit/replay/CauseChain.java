@@ -114,7 +114,7 @@ final class CauseChain {
     }
     addResident(task.order().task());
     jobs().addOrigin(task.order().task());
-services().addOrigin(task.order().task());
+    services().addOrigin(task.order().task());
     ReplayPoint point = history.pointBefore(first.getFirst());
     for (InstanceId instance : instances) {
       InstanceTrail trail = new InstanceTrail(task.order().task());
@@ -144,8 +144,10 @@ services().addOrigin(task.order().task());
     return new JobTrail(history, time, this::add, notes::add);
   }
 
-/** Collects the steps of services. */
-ServiceTrail services() { return new ServiceTrail(history, time, this::add, notes::add); }
+  /** Collects the steps of services. */
+  ServiceTrail services() {
+    return new ServiceTrail(history, time, this::add, notes::add);
+  }
 
   /** Collects the last steps of a resident, and returns its state in a sentence. */
   String ofResident(ResidentName name) {

@@ -1,9 +1,5 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.actors.service.ServiceActor;
-import io.mycelium.actors.service.ServiceCommand;
-import io.mycelium.actors.service.ServiceEvent;
-import io.mycelium.actors.service.ServiceState;
 import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.EventCodec;
@@ -30,6 +26,10 @@ import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.service.ServiceActor;
+import io.mycelium.actors.service.ServiceCommand;
+import io.mycelium.actors.service.ServiceEvent;
+import io.mycelium.actors.service.ServiceState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
@@ -79,7 +79,8 @@ final class History {
     static final Kind<ResidentEvent, ResidentState> RESIDENT =
         new Kind<>(prefixOf(ResidentActor.KEY), ResidentActor.EVENTS, ResidentState.EMPTY);
 
-static final Kind<ServiceEvent, ServiceState> SERVICE = new Kind<>(prefixOf(ServiceCommand.KEY), ServiceActor.EVENTS, ServiceState.EMPTY);
+    static final Kind<ServiceEvent, ServiceState> SERVICE =
+        new Kind<>(prefixOf(ServiceCommand.KEY), ServiceActor.EVENTS, ServiceState.EMPTY);
 
     static final Kind<JobEvent, JobState> JOB =
         new Kind<>(prefixOf(JobActor.KEY), JobActor.EVENTS, JobState.EMPTY);

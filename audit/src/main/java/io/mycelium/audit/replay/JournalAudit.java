@@ -94,10 +94,10 @@ public final class JournalAudit implements FleetAudit {
               yield why(resident.value(), time, chain.ofResident(resident), chain, notes);
             }
             case AuditQuery.WhyService(var service, Instant time) -> {
-CauseChain chain = chain(history, time, notes);
-yield why(service.value(), time, chain.services().of(service), chain, notes);
-}
-case AuditQuery.WhyJob(var job, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              yield why(service.value(), time, chain.services().of(service), chain, notes);
+            }
+            case AuditQuery.WhyJob(var job, Instant time) -> {
               CauseChain chain = chain(history, time, notes);
               yield why(job.value(), time, chain.jobs().ofJob(job), chain, notes);
             }

@@ -31,7 +31,9 @@ final class Sentences {
   /** A principal as the subject of a sentence. */
   static String who(Cause cause) {
     String principal = cause.principal();
-if (principal.startsWith("service:")) { return "Service " + principal.substring("service:".length()); }
+    if (principal.startsWith("service:")) {
+      return "Service " + principal.substring("service:".length());
+    }
     if (principal.startsWith("resident:")) {
       return "Resident " + principal.substring("resident:".length());
     }

@@ -1,10 +1,13 @@
 package io.mycelium.audit.replay;
 
+import io.mycelium.actors.service.Replica;
 import io.mycelium.actors.service.ServiceEvent;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceState;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
+import io.mycelium.audit.replay.History.Kind;
+import io.mycelium.audit.replay.History.Recorded;
 import io.mycelium.fleet.api.AuditException;
 import io.mycelium.fleet.api.Outcome;
 import java.time.Instant;
@@ -15,12 +18,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import io.mycelium.audit.replay.History.Kind;
-import io.mycelium.audit.replay.History.Recorded;
-import io.mycelium.actors.service.Replica;
 
 /** Picks the events that explain a service or one of its replicas, and puts them in words. */
-record ServiceTrail(History history, Instant time, BiConsumer<Recorded<?, ?>, String> steps, Consumer<String> notes) {
+record ServiceTrail(
+    History history,
+    Instant time,
+    BiConsumer<Recorded<?, ?>, String> steps,
+    Consumer<String> notes) {
   /** The most events that are shown besides the rule. */
   private static final int MAX_EVENTS = 300;
 
@@ -28,27 +32,39 @@ record ServiceTrail(History history, Instant time, BiConsumer<Recorded<?, ?>, St
   String of(ServiceName name) {
     ServiceState state = add(name, _ -> true);
     if (state.equals(ServiceState.EMPTY)) {
-      throw new AuditException(Outcome.Reason.NOT_FOUND,
-          "there was no service '%s' up to %s; 'mycelium get services' lists the present ones".formatted(name, time));
+      throw new AuditException(
+          Outcome.Reason.NOT_FOUND,
+          "there was no service '%s' up to %s; 'mycelium get services' lists the present ones"
+              .formatted(name, time));
     }
     return state.rule() == null
         ? "At %s, service %s had been removed.".formatted(time, name)
-        : "At %s, service %s had %d of %d healthy replicas.".formatted(time, name, state.in(Replica.Stage.HEALTHY).size(), state.wanted());
+        : "At %s, service %s had %d of %d healthy replicas."
+            .formatted(time, name, state.in(Replica.Stage.HEALTHY).size(), state.wanted());
   }
 
   /** Collects the steps of the service that a task belongs to, if any. */
   void addOrigin(TaskId task) {
-    ServiceName.ofTask(task).ifPresent(name -> add(name, event -> event instanceof ServiceEvent.OfReplica of && of.task().equals(task)));
+    ServiceName.ofTask(task)
+        .ifPresent(
+            name ->
+                add(
+                    name,
+                    event -> event instanceof ServiceEvent.OfReplica of && of.task().equals(task)));
   }
 
   private ServiceState add(ServiceName name, Predicate<ServiceEvent> shown) {
     Latest latest = new Latest();
-    ServiceState state = history.replay(Kind.SERVICE, name.value(), time, each -> latest.add(each, shown.test(each.event())));
+    ServiceState state =
+        history.replay(
+            Kind.SERVICE, name.value(), time, each -> latest.add(each, shown.test(each.event())));
     if (!latest.events.isEmpty()) {
-      Stream.concat(Stream.ofNullable(latest.rule), latest.events.stream()).forEach(each -> steps.accept(each, sentence(name, each)));
+      Stream.concat(Stream.ofNullable(latest.rule), latest.events.stream())
+          .forEach(each -> steps.accept(each, sentence(name, each)));
     }
     if (latest.omitted > 0) {
-      notes.accept("%d earlier events are left out; --at shows an earlier time.".formatted(latest.omitted));
+      notes.accept(
+          "%d earlier events are left out; --at shows an earlier time.".formatted(latest.omitted));
     }
     return state;
   }
@@ -79,18 +95,42 @@ record ServiceTrail(History history, Instant time, BiConsumer<Recorded<?, ?>, St
   private static String sentence(ServiceName name, Recorded<ServiceEvent, ServiceState> recorded) {
     String who = Sentences.who(recorded.envelope().cause());
     return switch (recorded.event()) {
-      case ServiceEvent.RuleSet(var rule) -> "%s %s service %s: operation '%s' of %s%s, replicas %s on %s, port %d."
-          .formatted(who, recorded.before().rule() == null ? "added" : "replaced", name, rule.tasks().work().operation(), rule.tasks().component(),
-              rule.tasks().range().equals(VersionRange.ANY) ? "" : " " + rule.tasks().range(), rule.scaling().replicas(), rule.tasks().selector(), rule.port());
-      case ServiceEvent.Scaled e -> "%s scaled from %d to %d; open connections: %d.".formatted(who, recorded.before().wanted(), e.wanted(), e.connections());
-      case ServiceEvent.Started e -> "%s started task %s in version %s on %s: %s.".formatted(who, e.task(), e.revision().version(), Sentences.node(e.node()), e.reason());
-      case ServiceEvent.Healthy e -> "Task %s passed its health check, and became an endpoint.".formatted(e.task());
-      case ServiceEvent.Draining e -> "%s took task %s out of the endpoints: %s.".formatted(who, e.task(), e.reason());
-      case ServiceEvent.Stopping e -> "%s decided to stop task %s: %s.".formatted(who, e.task(), e.reason());
-      case ServiceEvent.Failed e -> "Task %s failed, failure %d in a row: %s.".formatted(e.task(), e.failures(), e.reason());
+      case ServiceEvent.RuleSet(var rule) ->
+          "%s %s service %s: operation '%s' of %s%s, replicas %s on %s, port %d."
+              .formatted(
+                  who,
+                  recorded.before().rule() == null ? "added" : "replaced",
+                  name,
+                  rule.tasks().work().operation(),
+                  rule.tasks().component(),
+                  rule.tasks().range().equals(VersionRange.ANY) ? "" : " " + rule.tasks().range(),
+                  rule.scaling().replicas(),
+                  rule.tasks().selector(),
+                  rule.port());
+      case ServiceEvent.Scaled e ->
+          "%s scaled from %d to %d; open connections: %d."
+              .formatted(who, recorded.before().wanted(), e.wanted(), e.connections());
+      case ServiceEvent.Started e ->
+          "%s started task %s in version %s on %s: %s."
+              .formatted(
+                  who, e.task(), e.revision().version(), Sentences.node(e.node()), e.reason());
+      case ServiceEvent.Healthy e ->
+          "Task %s passed its health check, and became an endpoint.".formatted(e.task());
+      case ServiceEvent.Draining e ->
+          "%s took task %s out of the endpoints: %s.".formatted(who, e.task(), e.reason());
+      case ServiceEvent.Stopping e ->
+          "%s decided to stop task %s: %s.".formatted(who, e.task(), e.reason());
+      case ServiceEvent.Failed e ->
+          "Task %s failed, failure %d in a row: %s.".formatted(e.task(), e.failures(), e.reason());
       case ServiceEvent.Ended e -> "Task %s has stopped.".formatted(e.task());
-      case ServiceEvent.RolledBack e -> "%s rolled back from version %s to %s%s: %s."
-          .formatted(who, e.from().version(), e.to().version(), e.from().template() == e.to().template() ? "" : " under its earlier rule", e.reason());
+      case ServiceEvent.RolledBack e ->
+          "%s rolled back from version %s to %s%s: %s."
+              .formatted(
+                  who,
+                  e.from().version(),
+                  e.to().version(),
+                  e.from().template() == e.to().template() ? "" : " under its earlier rule",
+                  e.reason());
       case ServiceEvent.RemovalRequested() -> "%s asked to remove service %s.".formatted(who, name);
       case ServiceEvent.Removed() -> "Service %s was removed.".formatted(name);
     };

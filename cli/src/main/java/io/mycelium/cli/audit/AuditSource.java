@@ -120,8 +120,9 @@ final class AuditSource implements NameSource {
           AuditApi.EXPLAIN_INSTANCE.at(node, component).query("at", time);
       case AuditQuery.WhyResident(var resident, Instant time) ->
           AuditApi.EXPLAIN_RESIDENT.at(resident).query("at", time);
-      case AuditQuery.WhyService(var service, Instant time) -> AuditApi.EXPLAIN_SERVICE.at(service).query("at", time);
-case AuditQuery.WhyJob(var job, Instant time) ->
+      case AuditQuery.WhyService(var service, Instant time) ->
+          AuditApi.EXPLAIN_SERVICE.at(service).query("at", time);
+      case AuditQuery.WhyJob(var job, Instant time) ->
           AuditApi.EXPLAIN_JOB.at(job).query("at", time);
       case AuditQuery.WhySchedule(var schedule, Instant time) ->
           AuditApi.EXPLAIN_SCHEDULE.at(schedule).query("at", time);

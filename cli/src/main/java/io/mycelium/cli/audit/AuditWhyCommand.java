@@ -1,10 +1,10 @@
 package io.mycelium.cli.audit;
 
-import io.mycelium.actors.service.ServiceName;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.audit.replay.AuditQuery;
@@ -123,7 +123,9 @@ final class AuditWhyCommand implements Callable<Integer> {
     if (kind.equals(Optional.of(ResourceKind.RESIDENTS))) {
       return new AuditQuery.WhyResident(new ResidentName(subject.getLast()), time);
     }
-if (kind.equals(Optional.of(ResourceKind.SERVICES))) { return new AuditQuery.WhyService(new ServiceName(subject.getLast()), time); }
+    if (kind.equals(Optional.of(ResourceKind.SERVICES))) {
+      return new AuditQuery.WhyService(new ServiceName(subject.getLast()), time);
+    }
     if (kind.equals(Optional.of(ResourceKind.JOBS))) {
       return new AuditQuery.WhyJob(new JobName(subject.getLast()), time);
     }

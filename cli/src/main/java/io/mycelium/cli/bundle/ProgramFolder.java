@@ -1,8 +1,5 @@
 package io.mycelium.cli.bundle;
 
-import io.mycelium.distribution.extension.HealthCheck;
-import io.mycelium.fleet.operator.Durations;
-import java.util.ArrayList;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.TextFile;
@@ -13,10 +10,13 @@ import io.mycelium.distribution.bundle.Platform;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.Retention;
+import io.mycelium.distribution.extension.HealthCheck;
+import io.mycelium.fleet.operator.Durations;
 import io.mycelium.fleet.operator.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +49,8 @@ public record ProgramFolder(PreparedBundle bundle, boolean hasVersion) {
           "env",
           "operations");
   private static final List<String> OPERATION_FIELDS = List.of("command", "description", "health");
-private static final List<String> HEALTH_FIELDS = List.of("http", "tcp", "command", "interval", "timeout", "start-timeout");
+  private static final List<String> HEALTH_FIELDS =
+      List.of("http", "tcp", "command", "interval", "timeout", "start-timeout");
 
   /** Whether the folder holds a program. */
   static boolean isAt(Path folder) {
@@ -73,7 +74,7 @@ private static final List<String> HEALTH_FIELDS = List.of("http", "tcp", "comman
     ProgramFiles content = ProgramFiles.read(folder);
     Map<String, Program.Operation> operations = new TreeMap<>();
     Map<String, String> descriptions = new TreeMap<>();
-Map<String, String> env = fields.containsKey("env") ? env(root.required("env")) : Map.of();
+    Map<String, String> env = fields.containsKey("env") ? env(root.required("env")) : Map.of();
     YamlField listed = root.required("operations");
     for (Map.Entry<String, YamlField> each : listed.fields().entrySet()) {
       YamlField field = each.getValue();
@@ -88,7 +89,7 @@ Map<String, String> env = fields.containsKey("env") ? env(root.required("env")) 
     Program program =
         new Program(
             operations,
-env,
+            env,
             read(fields, "network", ProgramFolder::flag, false),
             content.executables(),
             content.links());
@@ -111,34 +112,46 @@ env,
         new PreparedBundle(kept, content.files()), fields.containsKey("version"));
   }
 
-  private static Program.Operation operation(YamlField field, Map<String, String> env, Path folder, ProgramFiles content) throws IOException {
-  List<String> command = command(field.required("command"), folder, content);
-  if (field.fields().containsKey("health")) {
-    return new Program.Operation(command, health(field.required("health"), folder, content));
+  private static Program.Operation operation(
+      YamlField field, Map<String, String> env, Path folder, ProgramFiles content)
+      throws IOException {
+    List<String> command = command(field.required("command"), folder, content);
+    if (field.fields().containsKey("health")) {
+      return new Program.Operation(command, health(field.required("health"), folder, content));
+    }
+    boolean listens =
+        !env.containsKey("PORT") && command.stream().anyMatch(Program.PORT.asPredicate());
+    return new Program.Operation(
+        command, listens ? HealthCheck.of(HealthCheck.Kind.TCP, List.of()) : null);
   }
-  boolean listens = !env.containsKey("PORT") && command.stream().anyMatch(Program.PORT.asPredicate());
-  return new Program.Operation(command, listens ? HealthCheck.of(HealthCheck.Kind.TCP, List.of()) : null);
-}
 
-private static HealthCheck health(YamlField health, Path folder, ProgramFiles content) throws IOException {
-  Map<String, YamlField> fields = health.fields(HEALTH_FIELDS);
-  List<HealthCheck> given = new ArrayList<>();
-  if (fields.containsKey("http")) {
-    given.add(health.required("http").as(path -> HealthCheck.of(HealthCheck.Kind.HTTP, List.of(path))));
+  private static HealthCheck health(YamlField health, Path folder, ProgramFiles content)
+      throws IOException {
+    Map<String, YamlField> fields = health.fields(HEALTH_FIELDS);
+    List<HealthCheck> given = new ArrayList<>();
+    if (fields.containsKey("http")) {
+      given.add(
+          health.required("http").as(path -> HealthCheck.of(HealthCheck.Kind.HTTP, List.of(path))));
+    }
+    if (read(fields, "tcp", ProgramFolder::flag, false)) {
+      given.add(HealthCheck.of(HealthCheck.Kind.TCP, List.of()));
+    }
+    if (fields.containsKey("command")) {
+      given.add(
+          HealthCheck.of(
+              HealthCheck.Kind.COMMAND, command(health.required("command"), folder, content)));
+    }
+    if (given.size() != 1) {
+      throw health.refusal("give one of 'http: /PATH', 'tcp: true' and 'command: [sh, check.sh]'");
+    }
+    return health.checked(
+        () ->
+            given
+                .getFirst()
+                .withTimes((name, usual) -> read(fields, name, Durations::parse, usual)));
   }
-  if (read(fields, "tcp", ProgramFolder::flag, false)) {
-    given.add(HealthCheck.of(HealthCheck.Kind.TCP, List.of()));
-  }
-  if (fields.containsKey("command")) {
-    given.add(HealthCheck.of(HealthCheck.Kind.COMMAND, command(health.required("command"), folder, content)));
-  }
-  if (given.size() != 1) {
-    throw health.refusal("give one of 'http: /PATH', 'tcp: true' and 'command: [sh, check.sh]'");
-  }
-  return health.checked(() -> given.getFirst().withTimes((name, usual) -> read(fields, name, Durations::parse, usual)));
-}
 
-private static List<String> command(YamlField command, Path folder, ProgramFiles content)
+  private static List<String> command(YamlField command, Path folder, ProgramFiles content)
       throws IOException {
     Program.Operation operation =
         command.checked(
@@ -147,7 +160,7 @@ private static List<String> command(YamlField command, Path folder, ProgramFiles
     if (problem.isPresent()) {
       throw command.refusal(problem.get());
     }
-return operation.command();
+    return operation.command();
   }
 
   private static Map<String, String> env(YamlField env) {

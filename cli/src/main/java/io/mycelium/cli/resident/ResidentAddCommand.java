@@ -1,26 +1,17 @@
 package io.mycelium.cli.resident;
 
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.task.InputFile;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
-import io.mycelium.fleet.routes.TasksApi.TaskBody;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Adds a resident. */
@@ -36,7 +27,7 @@ final class ResidentAddCommand implements Callable<Integer> {
   @Mixin private final FleetOptions fleet = new FleetOptions();
   @Mixin private final OutputOptions output = new OutputOptions();
 
-@Mixin private final RuleOptions rule = new RuleOptions();
+  @Mixin private final RuleOptions rule = new RuleOptions();
 
   @Option(
       names = "--on",
@@ -45,8 +36,11 @@ final class ResidentAddCommand implements Callable<Integer> {
       description = "all, sclerotia, zone=ZONE or node=NODE,...")
   private String on = "";
 
-@Option(names = "--batch", paramLabel = "NODES", description = "How many nodes an update replaces at once (default: 1).")
-private @Nullable Integer batch;
+  @Option(
+      names = "--batch",
+      paramLabel = "NODES",
+      description = "How many nodes an update replaces at once (default: 1).")
+  private @Nullable Integer batch;
 
   @Option(
       names = "--replace",
@@ -55,7 +49,7 @@ private @Nullable Integer batch;
 
   @Override
   public Integer call() {
-ResidentBody body = rule.body(on, replace, batch);
+    ResidentBody body = rule.body(on, replace, batch);
     JsonNode answer = fleet.client().json(TasksApi.ADD_RESIDENT.at().body(body));
     spec.commandLine().getOut().println(output.one(answer));
     return ExitCodes.DONE;

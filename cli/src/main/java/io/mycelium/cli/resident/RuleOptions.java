@@ -1,6 +1,8 @@
 package io.mycelium.cli.resident;
 
 import io.mycelium.cli.task.InputFile;
+import io.mycelium.fleet.routes.TasksApi.ResidentBody;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,8 +12,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.mycelium.fleet.routes.TasksApi.ResidentBody;
-import io.mycelium.fleet.routes.TasksApi.TaskBody;
 
 /** The options that residents and services share: the name, and the template of the tasks. */
 final class RuleOptions {
@@ -54,14 +54,14 @@ final class RuleOptions {
       description = "An option of its tasks, for example not-on=node-1.")
   private Map<String, String> options = new HashMap<>();
 
-ResidentBody body(String on, boolean replace, @Nullable Integer batch) {
+  ResidentBody body(String on, boolean replace, @Nullable Integer batch) {
     Map<String, String> all = new HashMap<>(options);
     requires.forEach(each -> all.merge("requires", each, (first, next) -> first + "," + next));
     byte[] bytes =
         input.startsWith("@")
             ? InputFile.read(Path.of(input.substring(1)), raw)
             : input.getBytes(StandardCharsets.UTF_8);
-    return
-        new ResidentBody(
-            name, on, replace, component, versions, operation, bytes, null, TaskBody.texts(all), batch);
-}}
+    return new ResidentBody(
+        name, on, replace, component, versions, operation, bytes, null, TaskBody.texts(all), batch);
+  }
+}

@@ -1,31 +1,24 @@
 package io.mycelium.cli.resident;
 
-import io.mycelium.fleet.routes.ServicesApi;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.task.InputFile;
-import io.mycelium.fleet.routes.TasksApi;
+import io.mycelium.fleet.routes.ServicesApi;
+import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
 import io.mycelium.fleet.routes.TasksApi.ResidentBody;
-import io.mycelium.fleet.routes.TasksApi.TaskBody;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
 
 /** Adds a service. */
-@Command(name = "add", description = "Keeps healthy replicas of an operation behind one port of every member.", mixinStandardHelpOptions = true)
+@Command(
+    name = "add",
+    description = "Keeps healthy replicas of an operation behind one port of every member.",
+    mixinStandardHelpOptions = true)
 final class ServiceAddCommand implements Callable<Integer> {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -35,31 +28,71 @@ final class ServiceAddCommand implements Callable<Integer> {
   @Mixin private final OutputOptions output = new OutputOptions();
   @Mixin private final RuleOptions rule = new RuleOptions();
 
-  @Option(names = "--port", required = true, description = "The port on which members accept connections.")
+  @Option(
+      names = "--port",
+      required = true,
+      description = "The port on which members accept connections.")
   private int port;
 
-  @Option(names = "--replicas", paramLabel = "N|MIN..MAX", description = "A number, or a range such as 0..3 that follows the connections (default: 1).")
+  @Option(
+      names = "--replicas",
+      paramLabel = "N|MIN..MAX",
+      description = "A number, or a range such as 0..3 that follows the connections (default: 1).")
   private String replicas = "1";
 
-  @Option(names = "--connections", paramLabel = "N", description = "With a range: the open connections for each replica (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--connections",
+      paramLabel = "N",
+      description =
+          "With a range: the open connections for each replica (default: ${DEFAULT-VALUE}).")
   private int connections = ServicesApi.DEFAULT_CONNECTIONS;
 
-  @Option(names = "--idle", paramLabel = "DURATION", description = "With a range: unneeded replicas stop after this time (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--idle",
+      paramLabel = "DURATION",
+      description =
+          "With a range: unneeded replicas stop after this time (default: ${DEFAULT-VALUE}).")
   private String idle = ServicesApi.DEFAULT_IDLE;
 
-  @Option(names = "--drain-timeout", paramLabel = "DURATION", description = "How long a replica that is to stop may keep its connections (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--drain-timeout",
+      paramLabel = "DURATION",
+      description =
+          "How long a replica that is to stop may keep its connections (default: ${DEFAULT-VALUE}).")
   private String drainTimeout = ServicesApi.DEFAULT_DRAIN_TIMEOUT;
 
-  @Option(names = "--on", paramLabel = "SELECTOR", description = "The nodes that may run replicas: all (default), sclerotia, zone=ZONE or node=NODE,...")
+  @Option(
+      names = "--on",
+      paramLabel = "SELECTOR",
+      description =
+          "The nodes that may run replicas: all (default), sclerotia, zone=ZONE or node=NODE,...")
   private String on = "all";
 
-  @Option(names = "--replace", description = "Replaces another rule of this name, or repeats an update that was rolled back.")
+  @Option(
+      names = "--replace",
+      description =
+          "Replaces another rule of this name, or repeats an update that was rolled back.")
   private boolean replace;
 
   @Override
   public Integer call() {
     ResidentBody tasks = rule.body(on, replace, null);
-    ServiceBody body = new ServiceBody(tasks.name(), replace, tasks.component(), tasks.versions(), tasks.operation(), tasks.input(), null, tasks.options(), on, replicas, port, connections, idle, drainTimeout);
+    ServiceBody body =
+        new ServiceBody(
+            tasks.name(),
+            replace,
+            tasks.component(),
+            tasks.versions(),
+            tasks.operation(),
+            tasks.input(),
+            null,
+            tasks.options(),
+            on,
+            replicas,
+            port,
+            connections,
+            idle,
+            drainTimeout);
     JsonNode answer = fleet.client().json(ServicesApi.ADD_SERVICE.at().body(body));
     spec.commandLine().getOut().println(output.one(answer));
     return ExitCodes.DONE;

@@ -30,7 +30,8 @@ public final class ServiceVerbsCommand implements Runnable {
 
   @Command(
       name = "remove",
-      description = "Closes a service's port, and removes the service when its replicas have ended.",
+      description =
+          "Closes a service's port, and removes the service when its replicas have ended.",
       mixinStandardHelpOptions = true)
   int remove(
       @Mixin FleetOptions fleet,

@@ -1,6 +1,5 @@
 package io.mycelium.cli.bundle;
 
-import io.mycelium.distribution.extension.HealthCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.mycelium.distribution.bundle.Declaration;
 import io.mycelium.distribution.bundle.PreparedBundle;
 import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.VerifiedManifest;
+import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.TrustView;
@@ -95,14 +95,15 @@ final class ProgramFolderTest {
         .hasMessageContaining(message);
   }
 
-@Test
-void port_inACommand_impliesACheck_unlessTheFileSetsIt() throws IOException {
-  String listens = PLAIN.replace("a.sh", "--port=$PORT");
+  @Test
+  void port_inACommand_impliesACheck_unlessTheFileSetsIt() throws IOException {
+    String listens = PLAIN.replace("a.sh", "--port=$PORT");
 
-  assertThat(read(listens).declaration().healthChecks()).isEqualTo(Map.of("main", HealthCheck.of(HealthCheck.Kind.TCP, List.of())));
-  assertThat(read(listens + "env: {PORT: 80}").declaration().healthChecks()).isEmpty();
-  assertThat(read(PLAIN.replace("a.sh", "$PORTAL")).declaration().healthChecks()).isEmpty();
-}
+    assertThat(read(listens).declaration().healthChecks())
+        .isEqualTo(Map.of("main", HealthCheck.of(HealthCheck.Kind.TCP, List.of())));
+    assertThat(read(listens + "env: {PORT: 80}").declaration().healthChecks()).isEmpty();
+    assertThat(read(PLAIN.replace("a.sh", "$PORTAL")).declaration().healthChecks()).isEmpty();
+  }
 
   @Test
   void script_withCrLf_isRefusedAsACommand() throws IOException {
@@ -122,15 +123,16 @@ void port_inACommand_impliesACheck_unlessTheFileSetsIt() throws IOException {
     SigningKey key = SigningKey.generate(new SecureRandom());
     Path bundle = temp.resolve("a.bundle");
     Path slot = Files.createDirectory(temp.resolve("slot"));
-    PreparedBundle prepared = read(PLAIN.replace("sh, a.sh", "./alias") + "    health: {http: /up, timeout: 2s}");
-var _ = prepared.sign(key, bundle);
+    PreparedBundle prepared =
+        read(PLAIN.replace("sh, a.sh", "./alias") + "    health: {http: /up, timeout: 2s}");
+    var _ = prepared.sign(key, bundle);
 
     try (BundleReader reader = BundleReader.open(bundle)) {
       VerifiedManifest signed =
           ComponentSignatureVerifier.verify(
               reader.envelope(), TrustView.of(NamePattern.ALL, key.publicKeys()));
       assertThat(reader.extract(signed, _ -> true, slot)).hasSize(2);
-assertThat(signed.manifest().declaration()).isEqualTo(prepared.declaration());
+      assertThat(signed.manifest().declaration()).isEqualTo(prepared.declaration());
       signed.manifest().program().orElseThrow().restoreIn(slot);
     }
 

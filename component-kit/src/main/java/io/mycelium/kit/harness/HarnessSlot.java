@@ -1,6 +1,5 @@
 package io.mycelium.kit.harness;
 
-import io.mycelium.runtime.health.AttemptPorts;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
@@ -11,6 +10,7 @@ import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
+import io.mycelium.runtime.health.AttemptPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -85,16 +85,19 @@ public final class HarnessSlot {
     stage(files, folders);
     HarnessTask.Reports reports = new HarnessTask.Reports();
     int port = AttemptPorts.take(new TaskId(id));
-RunningTask running = run(
+    RunningTask running =
+        run(
             new TaskInvocation(
-                new TaskId(id),
-                1,
-                operation,
-                json.getBytes(StandardCharsets.UTF_8),
-                reports,
-                folders).on(port));
-var _ = running.outcome().thenRun(() -> AttemptPorts.release(port));
-return new HarnessTask("task %s '%s' of %s".formatted(id, operation, name()), reports, folders, running, port);
+                    new TaskId(id),
+                    1,
+                    operation,
+                    json.getBytes(StandardCharsets.UTF_8),
+                    reports,
+                    folders)
+                .on(port));
+    var _ = running.outcome().thenRun(() -> AttemptPorts.release(port));
+    return new HarnessTask(
+        "task %s '%s' of %s".formatted(id, operation, name()), reports, folders, running, port);
   }
 
   private static void stage(Map<String, byte[]> files, AttemptFolders folders) {

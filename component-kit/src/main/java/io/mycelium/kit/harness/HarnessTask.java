@@ -33,10 +33,10 @@ public final class HarnessTask {
   private final Reports reports;
   private final AttemptFolders folders;
   private final RunningTask running;
-private final int port;
+  private final int port;
 
   HarnessTask(String name, Reports reports, AttemptFolders folders, RunningTask running, int port) {
-this.port = port;
+    this.port = port;
     this.folders = folders;
     this.name = name;
     this.reports = reports;
@@ -94,8 +94,10 @@ this.port = port;
     }
   }
 
-/** The port that the task may listen on. The harness runs no health checks. */
-public int port() { return port; }
+  /** The port that the task may listen on. The harness runs no health checks. */
+  public int port() {
+    return port;
+  }
 
   /** The progress reports so far, throttled as on a node. */
   public List<Report> progress() {

@@ -1,9 +1,9 @@
 package io.mycelium.runtime.exec;
 
-import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.api.NodeId;
-import io.mycelium.distribution.bundle.Program;
 import io.mycelium.api.json.Json;
+import io.mycelium.distribution.bundle.Program;
+import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.TaskInvocation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,16 +41,16 @@ final class AttemptCommand {
     return variables;
   }
 
-/** The command of an operation or of its health check, with the attempt's port. */
-static List<String> of(Program.Operation operation, TaskInvocation attempt) {
-  HealthCheck health = operation.health();
-  if (health == null) {
-    return operation.command();
+  /** The command of an operation or of its health check, with the attempt's port. */
+  static List<String> of(Program.Operation operation, TaskInvocation attempt) {
+    HealthCheck health = operation.health();
+    if (health == null) {
+      return operation.command();
+    }
+    String port = Integer.toString(attempt.port());
+    return (attempt.isCheck() ? health.target() : operation.command())
+        .stream().map(word -> Program.PORT.matcher(word).replaceAll(port)).toList();
   }
-  String port = Integer.toString(attempt.port());
-  return (attempt.isCheck() ? health.target() : operation.command())
-      .stream().map(word -> Program.PORT.matcher(word).replaceAll(port)).toList();
-}
 
   /** The usual variables of a process, which the component's {@code env} may replace. */
   static Map<String, String> defaults(String path, ProgramFolders seen, long memoryBytes) {

@@ -85,9 +85,9 @@ final class AttemptProcess {
         new TreeMap<>(AttemptCommand.defaults(path, seen, slot.memoryBytes()));
     declared.putAll(slot.program().env());
     if (attempt.port() != 0) {
-declared.put("PORT", Integer.toString(attempt.port()));
-}
-List<String> command = AttemptCommand.expand(AttemptCommand.of(operation, attempt), variables);
+      declared.put("PORT", Integer.toString(attempt.port()));
+    }
+    List<String> command = AttemptCommand.expand(AttemptCommand.of(operation, attempt), variables);
     command.set(0, new Executables(slot.files(), path, sandbox).resolve(command.getFirst()));
     ProcessBuilder builder = new ProcessBuilder(command).directory(slot.files().toFile());
     builder.environment().clear();
@@ -96,7 +96,9 @@ List<String> command = AttemptCommand.expand(AttemptCommand.of(operation, attemp
       builder.environment().putAll(declared);
       return builder;
     }
-    return builder.command(sandbox.around(command, declared, folders, slot.program().network() || attempt.port() != 0));
+    return builder.command(
+        sandbox.around(
+            command, declared, folders, slot.program().network() || attempt.port() != 0));
   }
 
   Process process() {

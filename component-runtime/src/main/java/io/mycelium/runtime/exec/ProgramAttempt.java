@@ -42,7 +42,7 @@ final class ProgramAttempt implements RunningTask, Runnable {
   private volatile @Nullable AttemptLimits limits;
   private volatile List<Long> left = List.of();
   private volatile boolean waited;
-private volatile boolean started;
+  private volatile boolean started;
   private boolean hasSecrets;
 
   ProgramAttempt(ProgramSlot.Parts slot, TaskInvocation invocation) {
@@ -53,11 +53,11 @@ private volatile boolean started;
 
   /** Has it run as soon as the node has room. */
   void enqueue() {
-if (invocation.isCheck()) {
-  // A check that waited behind other programs would end a healthy attempt.
-  slot.threads().execute(this);
-  return;
-}
+    if (invocation.isCheck()) {
+      // A check that waited behind other programs would end a healthy attempt.
+      slot.threads().execute(this);
+      return;
+    }
     slot.queue()
         .add(
             this,
@@ -71,7 +71,7 @@ if (invocation.isCheck()) {
 
   @Override
   public void run() {
-started = true;
+    started = true;
     TaskOutcome result = new TaskOutcome.Failed("the node could not run the program");
     try {
       if (waited) {
@@ -86,7 +86,9 @@ started = true;
       result = new TaskOutcome.Failed("the node could not run the program: " + e);
     } finally {
       limits = null;
-      if (!invocation.isCheck()) { slot.queue().release(slot.memoryBytes()); }
+      if (!invocation.isCheck()) {
+        slot.queue().release(slot.memoryBytes());
+      }
       outcome.complete(killAtNanos == null ? result : new TaskOutcome.Cancelled());
     }
   }
@@ -100,7 +102,9 @@ started = true;
         ProgramFolders.create(slot.files(), slot.request().storage().data(), invocation.folders());
     try {
       // Secrets come from the journal, whose outage must not fail a check.
-if (!invocation.isCheck()) { writeSecrets(folders.secrets()); }
+      if (!invocation.isCheck()) {
+        writeSecrets(folders.secrets());
+      }
       return supervise(AttemptProcess.start(slot, invocation, folders), folders);
     } catch (AttemptException e) {
       // What a stopped program has written is incomplete, and may be what fills the disk.
@@ -221,8 +225,10 @@ if (!invocation.isCheck()) { writeSecrets(folders.secrets()); }
     return outcome;
   }
 
-@Override
-public boolean hasStarted() { return started; }
+  @Override
+  public boolean hasStarted() {
+    return started;
+  }
 
   @Override
   public void cancel() {

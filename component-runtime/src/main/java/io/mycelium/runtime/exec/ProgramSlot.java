@@ -71,11 +71,14 @@ final class ProgramSlot implements LoadedSlot {
                 parts.node().confinement().describe()));
   }
 
-private String network() {
-if (parts.program().network()) { return "with network"; }
-return parts.program().operations().values().stream().allMatch(each -> each.health() == null)
-  ? "without network" : "with network for the operations that have a port";
-}
+  private String network() {
+    if (parts.program().network()) {
+      return "with network";
+    }
+    return parts.program().operations().values().stream().allMatch(each -> each.health() == null)
+        ? "without network"
+        : "with network for the operations that have a port";
+  }
 
   @Override
   public long memoryBytes() {

@@ -1,14 +1,14 @@
 package io.mycelium.runtime.health;
 
 import io.mycelium.api.TaskId;
-import java.util.Map;
-import java.util.OptionalInt;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.Set;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+
 /** Chooses the ports of attempts. */
 public final class AttemptPorts {
   static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
@@ -34,10 +34,13 @@ public final class AttemptPorts {
     throw new RejectedExecutionException("the node has no free port");
   }
 
-/** The port of a task's attempt that runs in this process; empty if there is none. */
-public static OptionalInt of(TaskId task) {
- return GIVEN.entrySet().stream().filter(each -> each.getValue().equals(task)).mapToInt(Map.Entry::getKey).findFirst();
-}
+  /** The port of a task's attempt that runs in this process; empty if there is none. */
+  public static OptionalInt of(TaskId task) {
+    return GIVEN.entrySet().stream()
+        .filter(each -> each.getValue().equals(task))
+        .mapToInt(Map.Entry::getKey)
+        .findFirst();
+  }
 
   /** Gives back the port of an attempt that has ended. */
   public static void release(int port) {

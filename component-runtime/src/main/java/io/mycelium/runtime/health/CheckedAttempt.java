@@ -1,5 +1,6 @@
 package io.mycelium.runtime.health;
 
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
@@ -13,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import io.mycelium.distribution.Deadline;
 
 /** An attempt with a port, which fails if it does not become or stay healthy. */
 public final class CheckedAttempt implements RunningTask {
@@ -48,11 +48,16 @@ public final class CheckedAttempt implements RunningTask {
    * @param listener is told each change of the attempt's health
    * @throws RejectedExecutionException if the slot refuses the attempt, or no port is free
    */
-  public static RunningTask start(Function<TaskInvocation, RunningTask> slot, TaskInvocation invocation, HealthCheck check, Consumer<Health> listener) {
+  public static RunningTask start(
+      Function<TaskInvocation, RunningTask> slot,
+      TaskInvocation invocation,
+      HealthCheck check,
+      Consumer<Health> listener) {
     TaskInvocation attempt = invocation.on(AttemptPorts.take(invocation.task()));
     CheckedAttempt checked;
     try {
-      checked = new CheckedAttempt(new HealthProbe(check, attempt, slot), slot.apply(attempt), listener);
+      checked =
+          new CheckedAttempt(new HealthProbe(check, attempt, slot), slot.apply(attempt), listener);
     } catch (RuntimeException e) {
       AttemptPorts.release(attempt.port());
       throw e;
@@ -98,7 +103,9 @@ public final class CheckedAttempt implements RunningTask {
         return true;
       }
       if (end.isOver()) {
-        fail("not healthy within its start-timeout of %s: %s".formatted(probe.check().startTimeout(), problem));
+        fail(
+            "not healthy within its start-timeout of %s: %s"
+                .formatted(probe.check().startTimeout(), problem));
       }
     }
     return false;

@@ -1,5 +1,6 @@
 package io.mycelium.runtime.health;
 
+import io.mycelium.distribution.Deadline;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.FailureText;
@@ -10,6 +11,7 @@ import io.mycelium.runtime.context.SlotDirectory;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -23,11 +25,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.net.Proxy;
-import io.mycelium.distribution.Deadline;
 
 /** Runs one check of an attempt. Blocks. */
-record HealthProbe(HealthCheck check, TaskInvocation attempt, Function<TaskInvocation, RunningTask> slot) {
+record HealthProbe(
+    HealthCheck check, TaskInvocation attempt, Function<TaskInvocation, RunningTask> slot) {
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})");
   private static final int STATUS_BYTES = "HTTP/1.1 200".length();
   private static final Duration SKIP_LIMIT = Duration.ofMillis(200);
@@ -78,11 +79,21 @@ record HealthProbe(HealthCheck check, TaskInvocation attempt, Function<TaskInvoc
 
   private String get(Socket socket, Deadline end) throws IOException {
     String request = "GET " + check.target().getFirst();
-    String head = String.join("\r\n", request + " HTTP/1.1", "Host: 127.0.0.1:" + attempt.port(),
-        "User-Agent: mycelium-health", "Connection: close", "", "");
+    String head =
+        String.join(
+            "\r\n",
+            request + " HTTP/1.1",
+            "Host: 127.0.0.1:" + attempt.port(),
+            "User-Agent: mycelium-health",
+            "Connection: close",
+            "",
+            "");
     socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
     socket.setSoTimeout(millis(end));
-    Matcher status = STATUS.matcher(new String(socket.getInputStream().readNBytes(STATUS_BYTES), StandardCharsets.US_ASCII));
+    Matcher status =
+        STATUS.matcher(
+            new String(
+                socket.getInputStream().readNBytes(STATUS_BYTES), StandardCharsets.US_ASCII));
     if (!status.matches()) {
       return request + " got no HTTP answer";
     }
@@ -107,14 +118,25 @@ record HealthProbe(HealthCheck check, TaskInvocation attempt, Function<TaskInvoc
     return Math.clamp(end.left().toMillis(), 1, Integer.MAX_VALUE);
   }
 
-  private String run(String operation) throws IOException, InterruptedException, ExecutionException, TimeoutException {
+  private String run(String operation)
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
     Path own = attempt.folders().root();
     // Beside the attempt's folder, because a check may end after the attempt.
     Path folder = Files.createTempDirectory(own.resolveSibling(""), "check-");
     CompletableFuture<?> ended = CompletableFuture.completedFuture(null);
     try {
-      RunningTask running = slot.apply(new TaskInvocation(attempt.task(), attempt.attempt(), operation,
-          attempt.input(), SILENT, new AttemptFolders(folder), 0, attempt.port(), true));
+      RunningTask running =
+          slot.apply(
+              new TaskInvocation(
+                  attempt.task(),
+                  attempt.attempt(),
+                  operation,
+                  attempt.input(),
+                  SILENT,
+                  new AttemptFolders(folder),
+                  0,
+                  attempt.port(),
+                  true));
       ended = running.outcome();
       return await(running);
     } finally {
@@ -122,13 +144,15 @@ record HealthProbe(HealthCheck check, TaskInvocation attempt, Function<TaskInvoc
     }
   }
 
-  private String await(RunningTask running) throws InterruptedException, ExecutionException, TimeoutException {
+  private String await(RunningTask running)
+      throws InterruptedException, ExecutionException, TimeoutException {
     try {
       return switch (running.outcome().get(check.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
         case TaskOutcome.Succeeded _ -> "";
         case TaskOutcome.Cancelled _ -> "the check was cancelled";
         case TaskOutcome.Failed(String reason) ->
-            "the check failed: " + FailureText.cut(reason.lines().findFirst().orElse(""), MAX_PROBLEM_LENGTH);
+            "the check failed: "
+                + FailureText.cut(reason.lines().findFirst().orElse(""), MAX_PROBLEM_LENGTH);
       };
     } finally {
       running.cancel();

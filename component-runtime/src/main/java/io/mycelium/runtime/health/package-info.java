@@ -1,7 +1,7 @@
 /**
  * Health checks, for all tiers. An attempt of an operation that declares one gets a port, and is
- * checked on its own node. It becomes healthy at most once: an attempt that then fails its checks is
- * ended, and its owner starts another.
+ * checked on its own node. It becomes healthy at most once: an attempt that then fails its checks
+ * is ended, and its owner starts another.
  */
 @NullMarked
 package io.mycelium.runtime.health;

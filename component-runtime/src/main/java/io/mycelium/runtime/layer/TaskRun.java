@@ -138,13 +138,15 @@ final class TaskRun implements TaskContext, RunningTask {
     return folders().outputs();
   }
 
-@Override
-public int port() {
-  if (invocation.port() == 0) {
-    throw new IllegalStateException("operation '%s' has no port: declare a health check for it in extension.json".formatted(operation()));
+  @Override
+  public int port() {
+    if (invocation.port() == 0) {
+      throw new IllegalStateException(
+          "operation '%s' has no port: declare a health check for it in extension.json"
+              .formatted(operation()));
+    }
+    return invocation.port();
   }
-  return invocation.port();
-}
 
   /** A folder that was created after the end would never be deleted. */
   private AttemptFolders folders() {

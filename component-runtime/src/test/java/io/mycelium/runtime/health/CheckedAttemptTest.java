@@ -1,5 +1,9 @@
 package io.mycelium.runtime.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.runtime.AttemptFolders;
@@ -18,9 +22,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import com.sun.net.httpserver.HttpServer;
 
 final class CheckedAttemptTest {
   private static final Duration SOON = Duration.ofSeconds(30);
@@ -38,28 +39,57 @@ final class CheckedAttemptTest {
     }
   }
 
-  private RunningTask start(HealthCheck.Kind kind, List<String> target, Duration startTimeout, Supplier<TaskOutcome> checks) {
+  private RunningTask start(
+      HealthCheck.Kind kind,
+      List<String> target,
+      Duration startTimeout,
+      Supplier<TaskOutcome> checks) {
     return CheckedAttempt.start(
-        call -> new Run(call.isCheck() ? CompletableFuture.completedFuture(checks.get()) : new CompletableFuture<>()),
-        new TaskInvocation(TASK, 1, "serve", new byte[0], HealthProbe.SILENT, new AttemptFolders(temp.resolve("attempt"))),
-        new HealthCheck(kind, target, SHORT, SOON, startTimeout), heard::add);
+        call ->
+            new Run(
+                call.isCheck()
+                    ? CompletableFuture.completedFuture(checks.get())
+                    : new CompletableFuture<>()),
+        new TaskInvocation(
+            TASK,
+            1,
+            "serve",
+            new byte[0],
+            HealthProbe.SILENT,
+            new AttemptFolders(temp.resolve("attempt"))),
+        new HealthCheck(kind, target, SHORT, SOON, startTimeout),
+        heard::add);
   }
 
   @Test
   void attempt_thatNeverListens_fails_andFreesItsPort() {
     RunningTask attempt = start(HealthCheck.Kind.TCP, List.of(), SHORT, TaskOutcome.Cancelled::new);
 
-    assertThat(attempt.outcome()).succeedsWithin(SOON).asString().contains("[unhealthy]", "start-timeout", "nothing listens");
+    assertThat(attempt.outcome())
+        .succeedsWithin(SOON)
+        .asString()
+        .contains("[unhealthy]", "start-timeout", "nothing listens");
     assertThat(AttemptPorts.of(TASK)).isEmpty();
   }
 
   @Test
   void onlyThreeFailuresInARow_endAHealthyAttempt() {
-    Iterator<Boolean> passes = List.of(false, true, false, false, true, false, false, false).iterator();
-    RunningTask attempt = start(HealthCheck.Kind.OPERATION, List.of("check"), SOON,
-        () -> passes.next() ? new TaskOutcome.Succeeded(new byte[0]) : new TaskOutcome.Failed("stuck"));
+    Iterator<Boolean> passes =
+        List.of(false, true, false, false, true, false, false, false).iterator();
+    RunningTask attempt =
+        start(
+            HealthCheck.Kind.OPERATION,
+            List.of("check"),
+            SOON,
+            () ->
+                passes.next()
+                    ? new TaskOutcome.Succeeded(new byte[0])
+                    : new TaskOutcome.Failed("stuck"));
 
-    assertThat(attempt.outcome()).succeedsWithin(SOON).asString().contains("3 health checks in a row", "stuck");
+    assertThat(attempt.outcome())
+        .succeedsWithin(SOON)
+        .asString()
+        .contains("3 health checks in a row", "stuck");
     assertThat(passes).isExhausted();
     assertThat(heard).extracting(Health::healthy).endsWith(false, true, false);
     assertThat(temp.toFile().list()).containsExactly("attempt");
@@ -67,10 +97,14 @@ final class CheckedAttemptTest {
 
   @Test
   void http_needsAGoodStatus_andACancellationIsNoFailure() throws IOException {
-    RunningTask attempt = start(HealthCheck.Kind.HTTP, List.of("/up"), SOON, TaskOutcome.Cancelled::new);
+    RunningTask attempt =
+        start(HealthCheck.Kind.HTTP, List.of("/up"), SOON, TaskOutcome.Cancelled::new);
     AtomicInteger status = new AtomicInteger(503);
-    HttpServer server = HttpServer.create(new InetSocketAddress(AttemptPorts.LOOPBACK, AttemptPorts.of(TASK).orElseThrow()), 0);
-    server.createContext("/up", exchange -> exchange.sendResponseHeaders(status.getAndSet(204), -1));
+    HttpServer server =
+        HttpServer.create(
+            new InetSocketAddress(AttemptPorts.LOOPBACK, AttemptPorts.of(TASK).orElseThrow()), 0);
+    server.createContext(
+        "/up", exchange -> exchange.sendResponseHeaders(status.getAndSet(204), -1));
     server.start();
     try {
       await().atMost(SOON).until(() -> heard.getLast().healthy());

@@ -1,10 +1,10 @@
 package io.mycelium.distribution.bundle;
 
-import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.extension.Extension;
+import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.distribution.trust.VerificationException.Reason;
 import java.time.Duration;
@@ -236,20 +236,24 @@ public record Declaration(
         other);
   }
 
-/** The health checks by operation. An extension that can't be read here has none. */
-public Map<String, HealthCheck> healthChecks() {
-  Program program = extras.program();
-  if (program != null) {
-    Map<String, HealthCheck> checks = new TreeMap<>();
-    program.operations().forEach((name, operation) -> checks.compute(name, (_, _) -> operation.health()));
-    return checks;
+  /** The health checks by operation. An extension that can't be read here has none. */
+  public Map<String, HealthCheck> healthChecks() {
+    Program program = extras.program();
+    if (program != null) {
+      Map<String, HealthCheck> checks = new TreeMap<>();
+      program
+          .operations()
+          .forEach((name, operation) -> checks.compute(name, (_, _) -> operation.health()));
+      return checks;
+    }
+    try {
+      return extras.extension().isEmpty()
+          ? Map.of()
+          : Extension.parse(component, extras.extension()).health();
+    } catch (IllegalArgumentException unreadable) {
+      return Map.of();
+    }
   }
-  try {
-    return extras.extension().isEmpty() ? Map.of() : Extension.parse(component, extras.extension()).health();
-  } catch (IllegalArgumentException unreadable) {
-    return Map.of();
-  }
-}
 
   /**
    * The same with an extension, which is checked against the operations.

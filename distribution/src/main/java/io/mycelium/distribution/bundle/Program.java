@@ -1,7 +1,6 @@
 package io.mycelium.distribution.bundle;
 
 import io.mycelium.distribution.extension.HealthCheck;
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How the files of a component are run as a child process. The memory of each attempt is the
@@ -37,8 +37,8 @@ public record Program(
   /** The longest word of a command, and the longest value of a variable. */
   public static final int MAX_WORD_LENGTH = 8_192;
 
-/** Stands for the attempt's port in a command. */
-public static final Pattern PORT = Pattern.compile("\\$PORT\\b|\\$\\{PORT}");
+  /** Stands for the attempt's port in a command. */
+  public static final Pattern PORT = Pattern.compile("\\$PORT\\b|\\$\\{PORT}");
 
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,199}");
 
@@ -59,8 +59,10 @@ public static final Pattern PORT = Pattern.compile("\\$PORT\\b|\\$\\{PORT}");
       command = List.copyOf(command);
     }
 
-/** An operation without a health check. */
-public Operation(List<String> command) { this(command, null); }
+    /** An operation without a health check. */
+    public Operation(List<String> command) {
+      this(command, null);
+    }
   }
 
   /** Refuses variables that can't be set, and links that could leave the bundle. */

@@ -1,9 +1,9 @@
 package io.mycelium.distribution.bundle;
 
-import io.mycelium.distribution.extension.HealthCheck;
-import java.time.Duration;
 import io.mycelium.distribution.cbor.CborReader;
 import io.mycelium.distribution.cbor.CborWriter;
+import io.mycelium.distribution.extension.HealthCheck;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,18 +17,15 @@ import java.util.function.Supplier;
 final class ProgramCodec {
   private static final int PARTS = 5;
   private static final int COMMAND_KEY = 0;
-private static final int HEALTH_KEY = 1;
-private static final int HEALTH_PARTS = 5;
+  private static final int HEALTH_KEY = 1;
+  private static final int HEALTH_PARTS = 5;
   private static final int MAX_TEXT_BYTES = 4 * Program.MAX_WORD_LENGTH;
 
   private ProgramCodec() {}
 
   static void write(CborWriter out, Program program) {
     out.array(PARTS);
-    writeMap(
-        out,
-        program.operations(),
-        operation -> writeOperation(out, operation));
+    writeMap(out, program.operations(), operation -> writeOperation(out, operation));
     writeMap(out, program.env(), out::text);
     out.integer(program.network() ? 1 : 0);
     writeList(out, program.executables());
@@ -51,32 +48,35 @@ private static final int HEALTH_PARTS = 5;
 
   private static Program.Operation readOperation(CborReader in) {
     int fields = in.map(2);
-if (fields == 0) { throw Extras.malformed("an operation has no command"); }
+    if (fields == 0) {
+      throw Extras.malformed("an operation has no command");
+    }
     in.literal(COMMAND_KEY);
     return new Program.Operation(readList(in), fields == 1 ? null : readHealth(in));
-}
-
-private static HealthCheck readHealth(CborReader in) {
-  in.literal(HEALTH_KEY);
-  ManifestCodec.exactly(in.array(HEALTH_PARTS), HEALTH_PARTS, "parts of a health check");
-  try {
-    return HealthCheck.of(HealthCheck.Kind.valueOf(in.text(MAX_TEXT_BYTES)), readList(in))
-        .withTimes((_, _) -> Duration.ofMillis(in.integer(0, Integer.MAX_VALUE)));
-  } catch (IllegalArgumentException e) {
-    throw Extras.malformed("a health check is malformed: " + e.getMessage());
   }
-}
 
-private static void writeOperation(CborWriter out, Program.Operation operation) {
-  HealthCheck health = operation.health();
-  writeList(out.map(health == null ? 1 : 2).integer(COMMAND_KEY), operation.command());
-  if (health != null) {
-    writeList(out.integer(HEALTH_KEY).array(HEALTH_PARTS).text(health.kind().name()), health.target());
-    out.integer(health.interval().toMillis());
-    out.integer(health.timeout().toMillis());
-    out.integer(health.startTimeout().toMillis());
+  private static HealthCheck readHealth(CborReader in) {
+    in.literal(HEALTH_KEY);
+    ManifestCodec.exactly(in.array(HEALTH_PARTS), HEALTH_PARTS, "parts of a health check");
+    try {
+      return HealthCheck.of(HealthCheck.Kind.valueOf(in.text(MAX_TEXT_BYTES)), readList(in))
+          .withTimes((_, _) -> Duration.ofMillis(in.integer(0, Integer.MAX_VALUE)));
+    } catch (IllegalArgumentException e) {
+      throw Extras.malformed("a health check is malformed: " + e.getMessage());
+    }
   }
-}
+
+  private static void writeOperation(CborWriter out, Program.Operation operation) {
+    HealthCheck health = operation.health();
+    writeList(out.map(health == null ? 1 : 2).integer(COMMAND_KEY), operation.command());
+    if (health != null) {
+      writeList(
+          out.integer(HEALTH_KEY).array(HEALTH_PARTS).text(health.kind().name()), health.target());
+      out.integer(health.interval().toMillis());
+      out.integer(health.timeout().toMillis());
+      out.integer(health.startTimeout().toMillis());
+    }
+  }
 
   private static void writeList(CborWriter out, Collection<String> texts) {
     out.array(texts.size());

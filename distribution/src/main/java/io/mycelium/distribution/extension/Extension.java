@@ -1,12 +1,12 @@
 package io.mycelium.distribution.extension;
 
-import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.json.Json;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,7 +35,8 @@ public record Extension(
     List<Command> commands,
     List<Table> tables,
     List<Resident> residents,
-    boolean preload, Map<String, HealthCheck> health) {
+    boolean preload,
+    Map<String, HealthCheck> health) {
   /** The largest extension, without white space. */
   public static final int MAX_BYTES = 32 << 10;
 
@@ -68,7 +69,8 @@ public record Extension(
                         in.objectsIfAny("commands", Command::read),
                         in.objectsIfAny("tables", Table::read),
                         in.objectsIfAny("residents", Resident::read),
-                        in.flag("preload"), HealthCheck.readAll(in)));
+                        in.flag("preload"),
+                        HealthCheck.readAll(in)));
     read.check();
     BundledExtensions.checkPrivileges(read);
     return read;
@@ -98,8 +100,10 @@ public record Extension(
       operations.add(resident.operation());
       operations.addAll(resident.neededBy());
     }
-operations.addAll(health.keySet());
-health.values().stream().filter(check -> check.kind() == HealthCheck.Kind.OPERATION).forEach(check -> operations.addAll(check.target()));
+    operations.addAll(health.keySet());
+    health.values().stream()
+        .filter(check -> check.kind() == HealthCheck.Kind.OPERATION)
+        .forEach(check -> operations.addAll(check.target()));
     return operations;
   }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+
 /**
  * How a node checks the attempts of an operation that runs until it is cancelled.
  *
@@ -57,8 +58,12 @@ public record HealthCheck(
 
   /** The same with the times that a reader returns for a field's name and its present value. */
   public HealthCheck withTimes(BiFunction<String, Duration, Duration> field) {
-    return new HealthCheck(kind, target, field.apply("interval", interval),
-        field.apply("timeout", timeout), field.apply("start-timeout", startTimeout));
+    return new HealthCheck(
+        kind,
+        target,
+        field.apply("interval", interval),
+        field.apply("timeout", timeout),
+        field.apply("start-timeout", startTimeout));
   }
 
   /** Reads the field {@code health} of an extension, by operation. */
@@ -66,7 +71,8 @@ public record HealthCheck(
     List<Map.Entry<String, HealthCheck>> checks =
         extension.objectsIfAny("health", in -> Map.entry(in.text("for"), read(in)));
     Extension.requireDistinct("health check for", checks, Map.Entry::getKey);
-    return checks.stream().collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    return checks.stream()
+        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   private static HealthCheck read(JsonFields in) {
@@ -80,8 +86,10 @@ public record HealthCheck(
     if (in.has("run")) {
       given.add(of(Kind.OPERATION, List.of(in.text("run"))));
     }
-    Extension.require(given.size() == 1, "give one of \"http\": PATH, \"tcp\": true and \"run\": OPERATION");
-    return given.getFirst()
+    Extension.require(
+        given.size() == 1, "give one of \"http\": PATH, \"tcp\": true and \"run\": OPERATION");
+    return given
+        .getFirst()
         .withTimes((name, usual) -> in.has(name) ? Duration.ofSeconds(in.number(name)) : usual);
   }
 

@@ -34,8 +34,8 @@ public enum ResourceKind {
   JOBS("job component state items succeeded failed running reason"),
   /** The rules that start a task or a job at the times of a cron line. */
   SCHEDULES("schedule component cron time-zone state next last reason"),
-/** The rules that keep healthy replicas behind one port. */
-SERVICES("service component port replicas state healthy version reason");
+  /** The rules that keep healthy replicas behind one port. */
+  SERVICES("service component port replicas state healthy version reason");
 
   private final String columns;
 

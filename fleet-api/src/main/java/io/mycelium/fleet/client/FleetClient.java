@@ -99,8 +99,10 @@ public final class FleetClient {
     return new ScheduleClient(api);
   }
 
-/** Keeps healthy replicas behind one port. */
-public ServiceClient services() { return new ServiceClient(api); }
+  /** Keeps healthy replicas behind one port. */
+  public ServiceClient services() {
+    return new ServiceClient(api);
+  }
 
   /** Submits a task, and returns its present state. */
   public Task submit(TaskSubmission task) {

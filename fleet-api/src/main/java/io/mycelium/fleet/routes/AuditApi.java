@@ -106,7 +106,14 @@ public final class AuditApi {
           .with(time("at"), PROGRESS)
           .fails(INVALID);
 
-public static final Operation<Void, Explanation> EXPLAIN_SERVICE = API.get("/v1/audit/why/services/{service}", "explainService", json(Explanation.class), "Why a service started and stopped its replicas").with(time("at"), PROGRESS).fails(INVALID);
+  public static final Operation<Void, Explanation> EXPLAIN_SERVICE =
+      API.get(
+              "/v1/audit/why/services/{service}",
+              "explainService",
+              json(Explanation.class),
+              "Why a service started and stopped its replicas")
+          .with(time("at"), PROGRESS)
+          .fails(INVALID);
 
   public static final Operation<Void, Explanation> EXPLAIN_JOB =
       API.get(

@@ -162,7 +162,7 @@ public final class ResourcesApi {
       case RESIDENTS -> ResidentStatusFacts.class;
       case JOBS -> JobsApi.JobFacts.class;
       case SCHEDULES -> SchedulesApi.ScheduleFacts.class;
-case SERVICES -> ServicesApi.ServiceFacts.class;
+      case SERVICES -> ServicesApi.ServiceFacts.class;
       case SWARMS -> SwarmFacts.class;
       case COMPONENTS -> ComponentFacts.class;
       case RELEASES -> ReleaseFacts.class;

@@ -13,6 +13,8 @@ import io.mycelium.fleet.api.TaskSubmission;
  */
 public record ResidentOrder(
     ResidentName name, Selector selector, TaskSubmission task, boolean replace, int batch) {
-/** A resident that updates one node at a time. */
-public ResidentOrder(ResidentName name, Selector selector, TaskSubmission task, boolean replace) { this(name, selector, task, replace, 1); }
+  /** A resident that updates one node at a time. */
+  public ResidentOrder(ResidentName name, Selector selector, TaskSubmission task, boolean replace) {
+    this(name, selector, task, replace, 1);
+  }
 }

@@ -1,12 +1,12 @@
 package io.mycelium.node.attempt;
 
-import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.agent.runner.AttemptLogs;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.health.Health;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,8 +143,10 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
     runner.status(json);
   }
 
-@Override
-public void health(Health health) { runner.health(health); }
+  @Override
+  public void health(Health health) {
+    runner.health(health);
+  }
 
   @Override
   public void log(String line) {

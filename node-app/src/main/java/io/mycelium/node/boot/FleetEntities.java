@@ -1,8 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.service.ServiceActor;
-import io.mycelium.actors.service.ServiceCommand;
-import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.ClusterMembership;
@@ -46,6 +43,9 @@ import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleCommand;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.schedule.SchedulePorts;
+import io.mycelium.actors.service.ServiceActor;
+import io.mycelium.actors.service.ServiceCommand;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -278,7 +278,12 @@ final class FleetEntities {
             ResidentActor.create(
                 new ResidentName(context.getEntityId()), resident, context.getShard()),
         new ResidentCommand.Stop());
-spread(ServiceCommand.KEY, context -> ServiceActor.create(new ServiceName(context.getEntityId()), resident, context.getShard()), new ServiceCommand.Stop());
+    spread(
+        ServiceCommand.KEY,
+        context ->
+            ServiceActor.create(
+                new ServiceName(context.getEntityId()), resident, context.getShard()),
+        new ServiceCommand.Stop());
   }
 
   private <M> void home(

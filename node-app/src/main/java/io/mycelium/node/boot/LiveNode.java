@@ -1,7 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.api.actors.RuleChecks;
-import io.mycelium.node.api.actors.ServiceOrders;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetReply;
@@ -28,6 +26,8 @@ import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.LiveJobs;
+import io.mycelium.node.api.actors.RuleChecks;
+import io.mycelium.node.api.actors.ServiceOrders;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.PolicyRoutes;
@@ -102,8 +102,11 @@ final class LiveNode implements AutoCloseable {
             dashboard.start(journal, proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files().routes());
-ServiceOrders services = new ServiceOrders(parts, new RuleChecks(parts, api), _ -> Optional.empty());
-routes.addAll(NamedNodeRoutes.over(ServiceWiring.start(context, services), setup.names(), (_, _) -> Map.of()));
+    ServiceOrders services =
+        new ServiceOrders(parts, new RuleChecks(parts, api), _ -> Optional.empty());
+    routes.addAll(
+        NamedNodeRoutes.over(
+            ServiceWiring.start(context, services), setup.names(), (_, _) -> Map.of()));
     LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
     routes.addAll(
         NamedNodeRoutes.over(

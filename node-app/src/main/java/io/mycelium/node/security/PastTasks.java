@@ -55,7 +55,8 @@ public record PastTasks(
       if (event instanceof TaskEvent.Submitted submitted) {
         principal = submitted.cause().principal();
         // The policy is asked about a resident or service when it is added, not about its tasks.
-        if (!principal.startsWith("service:") && (!principal.startsWith("core:") || ResidentName.ofTask(new TaskId(id)).isEmpty())) {
+        if (!principal.startsWith("service:")
+            && (!principal.startsWith("core:") || ResidentName.ofTask(new TaskId(id)).isEmpty())) {
           checks.addAll(facts.ofTask(id, submitted.body(), principal, role(principal, known)));
         }
       } else if (event instanceof TaskEvent.Running running) {

@@ -1,9 +1,9 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ final class RunnerAttempt {
   private boolean progressChanged;
   private boolean cancelled;
   private boolean queued;
-private @Nullable Health health;
+  private @Nullable Health health;
   private Duration stopping = Duration.ZERO;
   private @Nullable RunnerReport outcome;
 
@@ -100,8 +100,12 @@ private @Nullable Health health;
     progressChanged = true;
   }
 
-/** Reports at once, because connections may be waiting. */
-void health(Health now) { health = now; progressChanged = true; report(); }
+  /** Reports at once, because connections may be waiting. */
+  void health(Health now) {
+    health = now;
+    progressChanged = true;
+    report();
+  }
 
   void logged(String line) {
     lines.add(line);

@@ -1,10 +1,10 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.health.Health;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +56,8 @@ public interface SlotTasks {
     /** Its structured status as JSON text, or empty. */
     default void status(String json) {}
 
-/** Its health has changed; only for an operation with a health check. */
-default void health(Health health) {}
+    /** Its health has changed; only for an operation with a health check. */
+    default void health(Health health) {}
 
     /** A line of its log. */
     void log(String line);

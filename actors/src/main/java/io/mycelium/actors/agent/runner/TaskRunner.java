@@ -1,6 +1,5 @@
 package io.mycelium.actors.agent.runner;
 
-import io.mycelium.runtime.health.Health;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
@@ -8,6 +7,7 @@ import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -95,7 +95,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
 
     record Status(String json) implements Say {}
 
-record Checked(Health health) implements Say {}
+    record Checked(Health health) implements Say {}
 
     record Line(String text) implements Say {}
 
@@ -314,7 +314,7 @@ record Checked(Health health) implements Say {}
     switch (say) {
       case Say.Progress(double fraction, String message) -> attempt.progressed(fraction, message);
       case Say.Status(String json) -> attempt.status(json);
-case Say.Checked(Health health) -> attempt.health(health);
+      case Say.Checked(Health health) -> attempt.health(health);
       case Say.Line(String text) -> attempt.logged(text);
       case Say.End(RunnerReport report) -> {
         if (report instanceof RunnerReport.Failed failed && !attempt.isCancelled()) {
@@ -369,8 +369,10 @@ case Say.Checked(Health health) -> attempt.health(health);
       say(new Say.Status(json));
     }
 
-@Override
-public void health(Health health) { say(new Say.Checked(health)); }
+    @Override
+    public void health(Health health) {
+      say(new Say.Checked(health));
+    }
 
     @Override
     public void log(String line) {

@@ -1,8 +1,5 @@
 package io.mycelium.actors.agent.slot;
 
-import io.mycelium.distribution.extension.HealthCheck;
-import io.mycelium.runtime.health.CheckedAttempt;
-import java.util.Map;
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.api.Component;
@@ -19,6 +16,7 @@ import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheException;
 import io.mycelium.distribution.cache.CachedBundle;
 import io.mycelium.distribution.cache.ComponentDiskCache;
+import io.mycelium.distribution.extension.HealthCheck;
 import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.runtime.AttemptFolders;
@@ -32,6 +30,7 @@ import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.Tier;
 import io.mycelium.runtime.UnloadOutcome;
+import io.mycelium.runtime.health.CheckedAttempt;
 import io.mycelium.runtime.layer.LoadedComponent;
 import io.mycelium.runtime.memory.MemoryFigure;
 import io.mycelium.runtime.services.Contract;
@@ -40,6 +39,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -148,7 +148,8 @@ public final class RuntimeSlots implements Slots {
           loaded,
           unpacked,
           new IsolationPolicy.Choice(choice.isolation(), loaded.confinement().orElse(choice.why())),
-          mostCounted(wanted, manifest.manifest()), manifest.manifest().declaration().healthChecks());
+          mostCounted(wanted, manifest.manifest()),
+          manifest.manifest().declaration().healthChecks());
     } catch (LoadException e) {
       if (choice.isolation() == Isolation.PROGRAM) {
         deleteTree(unpacked);
@@ -283,7 +284,11 @@ public final class RuntimeSlots implements Slots {
   }
 
   private record Working(
-      LoadedSlot component, Path unpacked, IsolationPolicy.Choice isolation, long mostCountedBytes, Map<String, HealthCheck> checks)
+      LoadedSlot component,
+      Path unpacked,
+      IsolationPolicy.Choice isolation,
+      long mostCountedBytes,
+      Map<String, HealthCheck> checks)
       implements Loaded {
     @Override
     public long ownBytes() {
@@ -326,16 +331,19 @@ public final class RuntimeSlots implements Slots {
           };
       try {
         TaskInvocation attempt =
-                new TaskInvocation(
-                    call.holder().task(),
-                    call.holder().attempt(),
-                    call.operation(),
-                    call.input(),
-                    relay,
-                    AttemptFolders.in(call.folder()),
-                    call.priority());
-HealthCheck check = checks.get(call.operation());
-RunningTask running = check == null ? component.run(attempt) : CheckedAttempt.start(component::run, attempt, check, listener::health);
+            new TaskInvocation(
+                call.holder().task(),
+                call.holder().attempt(),
+                call.operation(),
+                call.input(),
+                relay,
+                AttemptFolders.in(call.folder()),
+                call.priority());
+        HealthCheck check = checks.get(call.operation());
+        RunningTask running =
+            check == null
+                ? component.run(attempt)
+                : CheckedAttempt.start(component::run, attempt, check, listener::health);
         var _ = running.outcome().thenAccept(outcome -> end(outcome, listener));
         return running::cancel;
       } catch (RejectedExecutionException | IllegalArgumentException e) {

@@ -171,12 +171,13 @@ final class ChildSlot {
       RunningTask running =
           loaded.run(
               new TaskInvocation(
-                  run.task(),
-                  run.attempt(),
-                  run.operation(),
-                  run.input(),
-                  new ToTheNode(run.run()),
-                  AttemptFolders.in(run.folder())).on(run.port()));
+                      run.task(),
+                      run.attempt(),
+                      run.operation(),
+                      run.input(),
+                      new ToTheNode(run.run()),
+                      AttemptFolders.in(run.folder()))
+                  .on(run.port()));
       runs.put(run.run(), running);
       continuation.started(run.task(), run.attempt(), running);
       var _ =

@@ -364,7 +364,8 @@ final class ProcessSlot implements LoadedSlot {
             invocation.attempt(),
             invocation.operation(),
             invocation.input(),
-            invocation.folders().location().orElse(null), invocation.port()));
+            invocation.folders().location().orElse(null),
+            invocation.port()));
     return run;
   }
 

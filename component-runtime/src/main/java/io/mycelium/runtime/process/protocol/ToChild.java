@@ -42,7 +42,13 @@ public sealed interface ToChild {
 
   /** Run an attempt under this number. */
   record Run(
-      long run, TaskId task, long attempt, String operation, byte[] input, @Nullable Path folder, int port)
+      long run,
+      TaskId task,
+      long attempt,
+      String operation,
+      byte[] input,
+      @Nullable Path folder,
+      int port)
       implements ToChild {}
 
   /** Tell an attempt to stop. */

@@ -48,14 +48,16 @@ public final class ToChildCodec {
               long attempt,
               String operation,
               byte[] input,
-              Path folder, int port) ->
+              Path folder,
+              int port) ->
           new FrameWriter(RUN)
               .number(run)
               .text(task.value())
               .number(attempt)
               .text(operation)
               .bytes(input)
-              .text(folder == null ? "" : folder.toString()).number(port)
+              .text(folder == null ? "" : folder.toString())
+              .number(port)
               .done();
       case ToChild.Cancel(long run) -> new FrameWriter(CANCEL).number(run).done();
       case ToChild.Defer(long question, Version next) ->
@@ -98,7 +100,8 @@ public final class ToChildCodec {
                   in.number(),
                   in.text(MAX_NAME_BYTES),
                   in.bytes(TaskContext.MAX_INPUT_BYTES),
-                  pathOrNull(in), (int) in.number());
+                  pathOrNull(in),
+                  (int) in.number());
           case CANCEL -> new ToChild.Cancel(in.number());
           case DEFER -> new ToChild.Defer(in.number(), Version.parse(in.text(Version.MAX_LENGTH)));
           case STOP -> new ToChild.Stop();

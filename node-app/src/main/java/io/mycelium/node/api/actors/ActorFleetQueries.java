@@ -1,6 +1,5 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.fleet.FleetCommand;
@@ -19,6 +18,7 @@ import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.task.TaskActor;
@@ -102,7 +102,8 @@ final class ActorFleetQueries implements FleetQueries {
       TaskBoard tasks,
       ResidentOrders residents,
       JobQueries jobs,
-      ScheduleQueries schedules, ServiceQueries services,
+      ScheduleQueries schedules,
+      ServiceQueries services,
       StatementTimes times,
       Supplier<Readiness> readiness,
       Supplier<MetricSnapshots> metrics,
@@ -130,7 +131,7 @@ final class ActorFleetQueries implements FleetQueries {
       case RESIDENTS -> sources.residents().list();
       case JOBS -> sources.jobs().page(ListQuery.ALL).items();
       case SCHEDULES -> sources.schedules().list();
-case SERVICES -> sources.services().list();
+      case SERVICES -> sources.services().list();
       case KEYS -> KeyView.keys(sources.registry().verified());
       case SWARMS -> sources.swarms().all().stream().map(SwarmView::of).toList();
       case UPDATES -> updates();
@@ -188,7 +189,7 @@ case SERVICES -> sources.services().list();
       case RESIDENTS -> sources.residents().describe(new ResidentName(name));
       case JOBS -> sources.jobs().describe(new JobName(name));
       case SCHEDULES -> sources.schedules().describe(new ScheduleName(name));
-case SERVICES -> sources.services().describe(new ServiceName(name));
+      case SERVICES -> sources.services().describe(new ServiceName(name));
       case NODES ->
           named(kind, name).map(node -> CapabilityView.with(node, sources.spores().capabilities()));
       case RELEASES, STATEMENTS, KEYS, SWARMS, UPDATES -> named(kind, name);

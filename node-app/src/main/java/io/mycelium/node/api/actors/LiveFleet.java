@@ -120,7 +120,7 @@ public final class LiveFleet {
                 residents,
                 new JobQueries(asking, parts.journal()),
                 new ScheduleQueries(asking, parts.journal(), InstantSource.system()),
-new ServiceQueries(asking, parts.journal()),
+                new ServiceQueries(asking, parts.journal()),
                 new StatementTimes(parts.journal()),
                 parts.readiness(),
                 parts.metrics(),

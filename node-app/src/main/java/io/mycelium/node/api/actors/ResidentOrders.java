@@ -1,9 +1,5 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.actors.resident.Selector;
-import io.mycelium.actors.task.FleetView;
-import io.mycelium.api.Version;
-import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentActor;
@@ -11,12 +7,16 @@ import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentReply;
 import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.resident.Selector;
+import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Work;
 import io.mycelium.actors.version.ComponentVersionRegistry;
+import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.node.api.ResidentOrder;
 import io.mycelium.persistence.JournalReader;
 import java.util.ArrayList;
@@ -77,33 +77,41 @@ public final class ResidentOrders {
         : Optional.empty();
   }
 
-/** The rule of a request; throws {@link IllegalArgumentException} if it is not valid. */
-public static ResidentRule rule(ResidentOrder order) { return rule("resident", order.task(), order.selector(), order.batch()); }
+  /** The rule of a request; throws {@link IllegalArgumentException} if it is not valid. */
+  public static ResidentRule rule(ResidentOrder order) {
+    return rule("resident", order.task(), order.selector(), order.batch());
+  }
 
-static ResidentRule rule(String kind, TaskSubmission task, Selector selector, int batch) {
-      NetworkTask body = TaskBodies.of(task);
-      if (body.work().onCutOff() instanceof Work.OnCutOff.Continue) {
-        throw new IllegalArgumentException(
-            "a " + kind + " can't continue when it is cut off, because its next task would run beside the old one; remove the option 'on-cut-off'");
-      }
-      if (body.work().scheduling() != null) {
-        throw new IllegalArgumentException(
-            "a " + kind + " starts and restarts its tasks by itself, on the nodes of its selector; remove the option "
-                + String.join(" and ", body.work().options().options().keySet()));
-      }
-      NetworkTask.Need need = body.loads().getFirst();
-      return new ResidentRule(need.component(), need.range(), body.work(), selector, batch);
-}
+  static ResidentRule rule(String kind, TaskSubmission task, Selector selector, int batch) {
+    NetworkTask body = TaskBodies.of(task);
+    if (body.work().onCutOff() instanceof Work.OnCutOff.Continue) {
+      throw new IllegalArgumentException(
+          "a "
+              + kind
+              + " can't continue when it is cut off, because its next task would run beside the old one; remove the option 'on-cut-off'");
+    }
+    if (body.work().scheduling() != null) {
+      throw new IllegalArgumentException(
+          "a "
+              + kind
+              + " starts and restarts its tasks by itself, on the nodes of its selector; remove the option "
+              + String.join(" and ", body.work().options().options().keySet()));
+    }
+    NetworkTask.Need need = body.loads().getFirst();
+    return new ResidentRule(need.component(), need.range(), body.work(), selector, batch);
+  }
 
   Outcome add(ResidentOrder order, Cause cause) {
     ResidentRule rule;
     try {
-rule = rule(order);
+      rule = rule(order);
     } catch (IllegalArgumentException e) {
       return new Outcome.Refused(Outcome.Reason.INVALID, String.valueOf(e.getMessage()));
     }
-Optional<Outcome> unreleased = unreleased(rule);
-if (unreleased.isPresent()) { return unreleased.get(); }
+    Optional<Outcome> unreleased = unreleased(rule);
+    if (unreleased.isPresent()) {
+      return unreleased.get();
+    }
     List<String> names = EntityClient.reading(() -> names(journal));
     if (names.size() >= ResidentActor.MAX_RESIDENTS && !names.contains(order.name().value())) {
       return new Outcome.Refused(
@@ -116,23 +124,24 @@ if (unreleased.isPresent()) { return unreleased.get(); }
   }
 
   /** The refusal of a rule that has no release. */
-Optional<Outcome> unreleased(ResidentRule rule) {
+  Optional<Outcome> unreleased(ResidentRule rule) {
     // It may have been published a moment ago, through another node.
     if (newest(rule).isEmpty() && !(KnownLog.await(registry, asking) && newest(rule).isPresent())) {
-      return Optional.of(new Outcome.Refused(
-          Outcome.Reason.NOT_FOUND,
-          "component %s has no release in %s; %s"
-              .formatted(
-                  rule.component(),
-                  rule.range(),
-                  registry
-                      .whyNone(rule.component(), rule.range())
-                      .orElse("'mycelium get releases' lists them"))));
+      return Optional.of(
+          new Outcome.Refused(
+              Outcome.Reason.NOT_FOUND,
+              "component %s has no release in %s; %s"
+                  .formatted(
+                      rule.component(),
+                      rule.range(),
+                      registry
+                          .whyNone(rule.component(), rule.range())
+                          .orElse("'mycelium get releases' lists them"))));
     }
-return Optional.empty();
-}
+    return Optional.empty();
+  }
 
-Optional<Version> newest(ResidentRule rule) {
+  Optional<Version> newest(ResidentRule rule) {
     VersionRange range =
         ComponentVersionRegistry.of(registry.log()).rangeForTask(rule.component(), rule.range());
     return registry.resolve(rule.component(), range).map(FleetView.ReleaseFacts::version);

@@ -15,6 +15,7 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.node.api.FleetApi;
 import java.util.Optional;
+
 /**
  * Checks the rule of a resident or a service against the releases, the security policy and the
  * nodes' versions. Calls block, change nothing, and throw their refusals.
@@ -47,8 +48,11 @@ public final class RuleChecks {
     gate.refusal("a service", SINCE).ifPresent(Outcome::orThrow);
     ResidentRule tasks = rule.tasks();
     checkTasks("service." + name, tasks, who);
-    residents.newest(tasks).flatMap(version -> registry.manifest(tasks.component(), version))
-        .ifPresent(release -> checkOperation(release.manifest().declaration(), tasks.work().operation()));
+    residents
+        .newest(tasks)
+        .flatMap(version -> registry.manifest(tasks.component(), version))
+        .ifPresent(
+            release -> checkOperation(release.manifest().declaration(), tasks.work().operation()));
   }
 
   static Optional<Outcome.Refused> ofBatch(int batch, VersionGate gate) {
@@ -57,20 +61,31 @@ public final class RuleChecks {
 
   private void checkTasks(String id, ResidentRule rule, Principal who) {
     NetworkTask body = new NetworkTask.RunComponent(rule.component(), rule.range(), rule.work());
-    residents.unreleased(rule).or(() -> policy.refusal(new TaskId(id), body, who)).ifPresent(Outcome::orThrow);
+    residents
+        .unreleased(rule)
+        .or(() -> policy.refusal(new TaskId(id), body, who))
+        .ifPresent(Outcome::orThrow);
   }
 
   private static void checkOperation(Declaration release, String operation) {
     if (!release.operations().containsKey(operation)) {
-      throw new IllegalArgumentException("%s %s has no operation '%s'; it has: %s"
-          .formatted(release.component(), release.version(), operation, String.join(", ", release.operations().keySet())));
+      throw new IllegalArgumentException(
+          "%s %s has no operation '%s'; it has: %s"
+              .formatted(
+                  release.component(),
+                  release.version(),
+                  operation,
+                  String.join(", ", release.operations().keySet())));
     }
     if (!release.healthChecks().containsKey(operation)) {
-      String remedy = release.extras().program() == null
-          ? "add \"health\": [{\"for\": \"%s\", \"tcp\": true}] to extension.json, listen on task.port()".formatted(operation)
-          : "add 'health: {tcp: true}' to it in component.yaml, listen on $PORT";
-      throw new IllegalArgumentException("operation '%s' of %s %s has no port; %s, and publish again"
-          .formatted(operation, release.component(), release.version(), remedy));
+      String remedy =
+          release.extras().program() == null
+              ? "add \"health\": [{\"for\": \"%s\", \"tcp\": true}] to extension.json, listen on task.port()"
+                  .formatted(operation)
+              : "add 'health: {tcp: true}' to it in component.yaml, listen on $PORT";
+      throw new IllegalArgumentException(
+          "operation '%s' of %s %s has no port; %s, and publish again"
+              .formatted(operation, release.component(), release.version(), remedy));
     }
   }
 }

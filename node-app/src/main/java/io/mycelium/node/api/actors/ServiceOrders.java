@@ -2,6 +2,7 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.resident.Selector;
 import io.mycelium.actors.service.Scaling;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
@@ -14,6 +15,7 @@ import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.operator.Durations;
+import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,8 +23,6 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.apache.pekko.actor.typed.ActorRef;
-import io.mycelium.fleet.routes.ServicesApi.ServiceBody;
-import io.mycelium.actors.resident.Selector;
 
 /** Adds and removes services. Calls block, and throw their refusals. */
 public final class ServiceOrders {
@@ -35,7 +35,8 @@ public final class ServiceOrders {
   private final IntFunction<Optional<String>> whyTaken;
 
   /** {@code whyTaken} tells why this member can't listen on a port. */
-  public ServiceOrders(LiveFleet.Parts parts, RuleChecks checks, IntFunction<Optional<String>> whyTaken) {
+  public ServiceOrders(
+      LiveFleet.Parts parts, RuleChecks checks, IntFunction<Optional<String>> whyTaken) {
     this.entities = parts.entities();
     this.asking = new EntityClient(entities, parts.journal());
     this.services = new ServiceQueries(asking, parts.journal());
@@ -50,12 +51,16 @@ public final class ServiceOrders {
 
   /** The rule of a request; throws {@link IllegalArgumentException} if it is not valid. */
   public static ServiceRule rule(ServiceBody body, TaskSubmission task, Selector selector) {
-    return new ServiceRule(ResidentOrders.rule("service", task, selector, 1),
-        Scaling.parse(body.replicas(), body.connections(), Durations.parse(body.idle())), body.port(), Durations.parse(body.drainTimeout()));
+    return new ServiceRule(
+        ResidentOrders.rule("service", task, selector, 1),
+        Scaling.parse(body.replicas(), body.connections(), Durations.parse(body.idle())),
+        body.port(),
+        Durations.parse(body.drainTimeout()));
   }
 
   /** Checks and sets a rule. Synchronized, so that two requests to a node can't get one port. */
-  public synchronized Resource add(ServiceName name, ServiceRule rule, boolean replace, Principal who) {
+  public synchronized Resource add(
+      ServiceName name, ServiceRule rule, boolean replace, Principal who) {
     checks.check(name, rule, who);
     checkPort(rule.port(), Set.of(name.value()));
     return set(name, rule, replace, who);
@@ -63,12 +68,24 @@ public final class ServiceOrders {
 
   /** Refuses a port of another program, or of a service other than those that are rearranged. */
   public void checkPort(int port, Set<String> rearranged) {
-    List<ServiceReply.Description> owners = services.names().stream().flatMap(name -> ServiceQueries.find(asking, name).stream())
-        .filter(each -> each.rule().port() == port).toList();
-    Optional<String> problem = owners.isEmpty()
-        ? whyTaken.apply(port)
-        : owners.stream().filter(each -> each.status() != ServiceReply.Status.REMOVING && !rearranged.contains(each.name())).findFirst()
-            .map(owner -> "port %d belongs to service '%s'; choose another port, or remove that service".formatted(port, owner.name()));
+    List<ServiceReply.Description> owners =
+        services.names().stream()
+            .flatMap(name -> ServiceQueries.find(asking, name).stream())
+            .filter(each -> each.rule().port() == port)
+            .toList();
+    Optional<String> problem =
+        owners.isEmpty()
+            ? whyTaken.apply(port)
+            : owners.stream()
+                .filter(
+                    each ->
+                        each.status() != ServiceReply.Status.REMOVING
+                            && !rearranged.contains(each.name()))
+                .findFirst()
+                .map(
+                    owner ->
+                        "port %d belongs to service '%s'; choose another port, or remove that service"
+                            .formatted(port, owner.name()));
     if (problem.isPresent()) {
       throw new ApiException(ApiError.CONFLICT, problem.get());
     }
@@ -78,7 +95,9 @@ public final class ServiceOrders {
   public Resource set(ServiceName name, ServiceRule rule, boolean replace, Principal who) {
     List<String> names = services.names();
     if (names.size() >= MAX_SERVICES && !names.contains(name.value())) {
-      throw new ApiException(ApiError.CONFLICT, "the fleet has %d services, which is the limit; remove one".formatted(MAX_SERVICES));
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the fleet has %d services, which is the limit; remove one".formatted(MAX_SERVICES));
     }
     Cause cause = cause(who, "add-service");
     return order(name, replyTo -> new ServiceCommand.Add(rule, replace, cause, replyTo));
@@ -92,18 +111,28 @@ public final class ServiceOrders {
 
   /** Starts the entities that a failover has stopped. */
   public void wake() {
-    services.names().forEach(name -> entities.tell(ServiceCommand.KEY, name, new ServiceCommand.Wake()));
+    services
+        .names()
+        .forEach(name -> entities.tell(ServiceCommand.KEY, name, new ServiceCommand.Wake()));
   }
 
   private static Cause cause(Principal who, String command) {
     return new Cause(who.name(), command, null, UUID.randomUUID().toString());
   }
 
-  private Resource order(ServiceName name, Function<ActorRef<ServiceReply>, ServiceCommand> command) {
+  private Resource order(
+      ServiceName name, Function<ActorRef<ServiceReply>, ServiceCommand> command) {
     return switch (asking.order(ServiceCommand.KEY, name.value(), command)) {
       case ServiceReply.Description service -> ServiceQueries.shown(service);
-      case ServiceReply.Unknown() -> throw new ApiException(ApiError.NOT_FOUND, "there is no service '%s'; 'mycelium get services' lists them".formatted(name));
-      case ServiceReply.OtherRule() -> throw new ApiException(ApiError.CONFLICT, "service '%s' exists with another rule; give --replace, or choose another name".formatted(name));
+      case ServiceReply.Unknown() ->
+          throw new ApiException(
+              ApiError.NOT_FOUND,
+              "there is no service '%s'; 'mycelium get services' lists them".formatted(name));
+      case ServiceReply.OtherRule() ->
+          throw new ApiException(
+              ApiError.CONFLICT,
+              "service '%s' exists with another rule; give --replace, or choose another name"
+                  .formatted(name));
     };
   }
 }

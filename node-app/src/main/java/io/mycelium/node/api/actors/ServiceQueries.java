@@ -1,12 +1,15 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.resident.ResidentRule;
+import io.mycelium.actors.service.Replica;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceReply;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.extension.JsonFields;
 import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.ServicesApi.ReplicaFacts;
+import io.mycelium.fleet.routes.ServicesApi.ServiceFacts;
 import io.mycelium.persistence.JournalReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,9 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import io.mycelium.fleet.routes.ServicesApi.ReplicaFacts;
-import io.mycelium.fleet.routes.ServicesApi.ServiceFacts;
-import io.mycelium.actors.service.Replica;
 
 /** Lists and describes services. Calls block, and may throw {@link UnavailableException}. */
 record ServiceQueries(EntityClient asking, JournalReader journal) {
@@ -27,16 +27,21 @@ record ServiceQueries(EntityClient asking, JournalReader journal) {
 
   List<Resource> list() {
     Map<String, CompletableFuture<ServiceReply>> questions = new LinkedHashMap<>();
-    names().forEach(name -> questions.put(name, asking.once(ServiceCommand.KEY, name, ServiceCommand.Describe::new)));
+    names()
+        .forEach(
+            name ->
+                questions.put(
+                    name, asking.once(ServiceCommand.KEY, name, ServiceCommand.Describe::new)));
     List<Resource> services = new ArrayList<>();
-    questions.forEach((name, question) -> {
-      ServiceReply reply = EntityClient.answer(question).orElse(null);
-      if (reply == null) {
-        services.add(silent(name));
-      } else if (reply instanceof ServiceReply.Description service) {
-        services.add(shown(service));
-      }
-    });
+    questions.forEach(
+        (name, question) -> {
+          ServiceReply reply = EntityClient.answer(question).orElse(null);
+          if (reply == null) {
+            services.add(silent(name));
+          } else if (reply instanceof ServiceReply.Description service) {
+            services.add(shown(service));
+          }
+        });
     return services;
   }
 
@@ -50,29 +55,61 @@ record ServiceQueries(EntityClient asking, JournalReader journal) {
   }
 
   static Optional<ServiceReply.Description> find(EntityClient asking, String name) {
-    return asking.untilAnswered(ServiceCommand.KEY, name, ServiceCommand.Describe::new) instanceof ServiceReply.Description service
-        ? Optional.of(service) : Optional.empty();
+    return asking.untilAnswered(ServiceCommand.KEY, name, ServiceCommand.Describe::new)
+            instanceof ServiceReply.Description service
+        ? Optional.of(service)
+        : Optional.empty();
   }
 
   static Resource shown(ServiceReply.Description service) {
     ResidentRule tasks = service.rule().tasks();
     List<ReplicaFacts> endpoints = replicas(service, true);
-    return Resource.of(service.name(),
-        new ServiceFacts(service.name(), tasks.component().value(), service.rule().port(), service.rule().scaling().replicas(),
-            JsonFields.spelled(service.status()), endpoints.size(), service.wanted(),
-            endpoints.stream().map(ReplicaFacts::version).distinct().collect(Collectors.joining(",")),
-            service.reason(), tasks.range().toString(), tasks.work().operation(), tasks.selector().toString(),
-            service.connections(), service.addresses(), endpoints, replicas(service, false)));
+    return Resource.of(
+        service.name(),
+        new ServiceFacts(
+            service.name(),
+            tasks.component().value(),
+            service.rule().port(),
+            service.rule().scaling().replicas(),
+            JsonFields.spelled(service.status()),
+            endpoints.size(),
+            service.wanted(),
+            endpoints.stream()
+                .map(ReplicaFacts::version)
+                .distinct()
+                .collect(Collectors.joining(",")),
+            service.reason(),
+            tasks.range().toString(),
+            tasks.work().operation(),
+            tasks.selector().toString(),
+            service.connections(),
+            service.addresses(),
+            endpoints,
+            replicas(service, false)));
   }
 
   private static List<ReplicaFacts> replicas(ServiceReply.Description service, boolean healthy) {
-    return service.replicas().stream().filter(each -> (each.stage() == Replica.Stage.HEALTHY) == healthy)
-        .map(each -> new ReplicaFacts(each.task().value(), each.node().value(), each.zone(), each.port(),
-            each.revision().version().toString(), JsonFields.spelled(each.stage()), each.reason())).toList();
+    return service.replicas().stream()
+        .filter(each -> (each.stage() == Replica.Stage.HEALTHY) == healthy)
+        .map(
+            each ->
+                new ReplicaFacts(
+                    each.task().value(),
+                    each.node().value(),
+                    each.zone(),
+                    each.port(),
+                    each.revision().version().toString(),
+                    JsonFields.spelled(each.stage()),
+                    each.reason()))
+        .toList();
   }
 
   private static Resource silent(String name) {
     String reason = "its entity did not answer; ask again";
-    return Resource.of(name, new ServiceFacts(name, "", 0, "", "unknown", 0, 0, "", reason, "", "", "", 0, List.of(), List.of(), List.of()));
+    return Resource.of(
+        name,
+        new ServiceFacts(
+            name, "", 0, "", "unknown", 0, 0, "", reason, "", "", "", 0, List.of(), List.of(),
+            List.of()));
   }
 }

@@ -1,9 +1,9 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.audit.replay.AuditQuery;
 import io.mycelium.audit.replay.FleetAudit;
 import io.mycelium.fleet.api.ApiError;
@@ -41,7 +41,7 @@ final class AuditRoutes {
         query(AuditApi.EXPLAIN_INSTANCE, audit, AuditRoutes::whyInstance),
         query(AuditApi.EXPLAIN_RESIDENT, audit, AuditRoutes::whyResident),
         query(AuditApi.EXPLAIN_SERVICE, audit, AuditRoutes::whyService),
-query(AuditApi.EXPLAIN_JOB, audit, AuditRoutes::whyJob),
+        query(AuditApi.EXPLAIN_JOB, audit, AuditRoutes::whyJob),
         query(AuditApi.EXPLAIN_SCHEDULE, audit, AuditRoutes::whySchedule),
         query(AuditApi.EXPLAIN_FILE, audit, AuditRoutes::whyFile),
         query(AuditApi.REPLAY_WHAT_IF, audit, AuditRoutes::whatIf));
@@ -76,10 +76,10 @@ query(AuditApi.EXPLAIN_JOB, audit, AuditRoutes::whyJob),
     return new AuditQuery.WhyResident(new ResidentName(request.path("resident")), time);
   }
 
-private static AuditQuery whyService(ApiRequest request) {
-Instant time = time(request, "at");
-return new AuditQuery.WhyService(new ServiceName(request.path("service")), time);
-}
+  private static AuditQuery whyService(ApiRequest request) {
+    Instant time = time(request, "at");
+    return new AuditQuery.WhyService(new ServiceName(request.path("service")), time);
+  }
 
   private static AuditQuery whyJob(ApiRequest request) {
     Instant time = time(request, "at");

@@ -1,6 +1,5 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.fleet.routes.ServicesApi;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,6 +15,7 @@ import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.fleet.routes.SchedulesApi;
+import io.mycelium.fleet.routes.ServicesApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.time.Instant;
@@ -64,7 +64,7 @@ public final class NamedNodeRoutes {
             || JobsApi.SUBMIT_JOB.equals(route.operation())
             || SchedulesApi.ADD_SCHEDULE.equals(route.operation())
             || ServicesApi.ADD_SERVICE.equals(route.operation())
-|| TasksApi.ADD_RESIDENT.equals(route.operation())
+            || TasksApi.ADD_RESIDENT.equals(route.operation())
             || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();
     ApiResponse response =

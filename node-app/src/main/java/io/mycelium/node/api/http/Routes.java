@@ -1,6 +1,5 @@
 package io.mycelium.node.api.http;
 
-import java.util.Objects;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.Selector;
 import io.mycelium.api.NodeId;
@@ -36,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -125,7 +125,8 @@ public final class Routes {
         new ResidentName(body.name()),
         Selector.parse(body.on(), NodeId::new),
         body.task(),
-        body.replace(), Objects.requireNonNullElse(body.batch(), 1));
+        body.replace(),
+        Objects.requireNonNullElse(body.batch(), 1));
   }
 
   private static List<Route> others(FleetApi fleet) {
