@@ -106,7 +106,7 @@ final class PackingTransport implements Transport {
     private final @Nullable ZstdNativeCompressor compressor =
         ZstdNativeCompressor.isEnabled() ? new ZstdNativeCompressor(LEVEL) : null;
 
-    private final byte[] block = new byte[BLOCK_BYTES];
+    private byte[] block = new byte[0];
     private byte[] packed = new byte[0];
     private int notTried;
 
@@ -118,6 +118,7 @@ final class PackingTransport implements Transport {
     public void write(ByteBuffer bytes) throws IOException {
       while (bytes.hasRemaining()) {
         int length = Math.min(BLOCK_BYTES, bytes.remaining());
+        reserve(length);
         bytes.get(block, 0, length);
         send(block, length, length);
       }
@@ -125,6 +126,7 @@ final class PackingTransport implements Transport {
 
     @Override
     public void write(FileChannel file, long position, long count) throws IOException {
+      reserve(BLOCK_BYTES);
       long end = position + count;
       long next = position;
       while (next < end) {
@@ -137,6 +139,13 @@ final class PackingTransport implements Transport {
           next += read;
         }
         sendPacked(target.limit());
+      }
+    }
+
+    /** The buffer grows on demand: channels send small blocks, and a node may have thousands. */
+    private void reserve(int length) {
+      if (block.length < length) {
+        block = new byte[length];
       }
     }
 
@@ -167,7 +176,7 @@ final class PackingTransport implements Transport {
   static final class Unpacking extends Wrapped {
     private final ZstdNativeDecompressor decompressor = new ZstdNativeDecompressor();
     private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
-    private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).limit(0);
+    private ByteBuffer block = ByteBuffer.allocate(0);
     private byte[] packed = new byte[0];
 
     Unpacking(Wire wire) {
@@ -196,6 +205,9 @@ final class PackingTransport implements Transport {
       if (length < 1 || length > BLOCK_BYTES || count < 1 || count > length) {
         throw new ProtocolException(
             "a block of %d bytes as %d; %d is the limit".formatted(length, count, BLOCK_BYTES));
+      }
+      if (block.capacity() < length) {
+        block = ByteBuffer.allocate(length).limit(0);
       }
       if (count == length) {
         Frame.readFully(wire, block.clear().limit(length));

@@ -72,8 +72,10 @@ final class TlsTransport implements Transport {
     private final InputStream in;
     private final OutputStream out;
     private final NodeId peer;
-    private final byte[] received = new byte[BLOCK_BYTES];
-    private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+
+    // Allocated on first use: channels need neither, and a node may have thousands.
+    private byte[] received = new byte[0];
+    private ByteBuffer block = ByteBuffer.allocate(0);
 
     TlsWire(SocketChannel channel, SSLSocket socket, NodeId peer) throws IOException {
       this.channel = channel;
@@ -90,6 +92,9 @@ final class TlsTransport implements Transport {
         int read = in.read(target.array(), target.arrayOffset() + at, target.remaining());
         target.position(at + Math.max(0, read));
         return read;
+      }
+      if (received.length == 0) {
+        received = new byte[BLOCK_BYTES];
       }
       int count = in.read(received, 0, Math.min(received.length, target.remaining()));
       if (count > 0) {
@@ -112,6 +117,9 @@ final class TlsTransport implements Transport {
 
     @Override
     public void write(FileChannel file, long position, long count) throws IOException {
+      if (block.capacity() == 0) {
+        block = ByteBuffer.allocate(BLOCK_BYTES);
+      }
       long end = position + count;
       for (long next = position; next < end; next += block.position()) {
         block.clear().limit((int) Math.min(block.capacity(), end - next));
