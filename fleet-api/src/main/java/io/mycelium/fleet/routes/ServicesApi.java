@@ -9,6 +9,7 @@ import io.mycelium.fleet.api.TaskSubmission;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+
 /** The routes that change services. */
 public final class ServicesApi {
   /** The open connections for each replica, unless the service names a number. */
@@ -23,13 +24,19 @@ public final class ServicesApi {
   private static final Group API = new Group("services");
 
   public static final Operation<ServiceBody, Resource> ADD_SERVICE =
-      API.order("/v1/services", "addService", ServiceFacts.class,
+      API.order(
+              "/v1/services",
+              "addService",
+              ServiceFacts.class,
               "Adds a service; repeating the same rule is idempotent")
           .takes(Body.json(ServiceBody.class), TasksApi.MAX_TASK_BYTES)
           .with(Detail.IDEMPOTENT);
 
   public static final Operation<Void, Resource> REMOVE_SERVICE =
-      API.order("/v1/services/{service}/remove", "removeService", ServiceFacts.class,
+      API.order(
+          "/v1/services/{service}/remove",
+          "removeService",
+          ServiceFacts.class,
           "Closes a service's port, and removes the service when its replicas have ended");
 
   private ServicesApi() {}
@@ -47,21 +54,48 @@ public final class ServicesApi {
           @Nullable JsonNode inputJson,
       @Field(max = TaskSubmission.MAX_OPTIONS, value = "Each value is a text or a list of texts")
           Map<String, JsonNode> options,
-      @Field(orElse = "\"all\"", value = "The nodes that may run replicas, as for a resident") String on,
+      @Field(orElse = "\"all\"", value = "The nodes that may run replicas, as for a resident")
+          String on,
       @Field(orElse = "\"1\"", value = "A number, or a range such as 0..3") String replicas,
       @Field(required = true, min = 1, max = 65_535, value = "Every member listens on it") int port,
-      @Field(orElse = "" + DEFAULT_CONNECTIONS, value = "With a range: the open connections for each replica") int connections,
-      @Field(orElse = "\"" + DEFAULT_IDLE + "\"", value = "With a range: unneeded replicas stop after this time") String idle,
-      @Field(orElse = "\"" + DEFAULT_DRAIN_TIMEOUT + "\"", value = "How long a replica that is to stop may keep its connections") String drainTimeout)
+      @Field(
+              orElse = "" + DEFAULT_CONNECTIONS,
+              value = "With a range: the open connections for each replica")
+          int connections,
+      @Field(
+              orElse = "\"" + DEFAULT_IDLE + "\"",
+              value = "With a range: unneeded replicas stop after this time")
+          String idle,
+      @Field(
+              orElse = "\"" + DEFAULT_DRAIN_TIMEOUT + "\"",
+              value = "How long a replica that is to stop may keep its connections")
+          String drainTimeout)
       implements ApiRecord {
     /** A service on any nodes, with the defaults. */
-    public static ServiceBody of(String name, String component, String operation, String replicas, int port) {
-      return new ServiceBody(name, false, component, "*", operation, null, null, Map.of(), "all", replicas, port, DEFAULT_CONNECTIONS, DEFAULT_IDLE, DEFAULT_DRAIN_TIMEOUT);
+    public static ServiceBody of(
+        String name, String component, String operation, String replicas, int port) {
+      return new ServiceBody(
+          name,
+          false,
+          component,
+          "*",
+          operation,
+          null,
+          null,
+          Map.of(),
+          "all",
+          replicas,
+          port,
+          DEFAULT_CONNECTIONS,
+          DEFAULT_IDLE,
+          DEFAULT_DRAIN_TIMEOUT);
     }
 
     /** The template of its replicas. */
     public TaskSubmission task() {
-      return new TasksApi.ResidentBody(name, on, replace, component, versions, operation, input, inputJson, options).task();
+      return new TasksApi.ResidentBody(
+              name, on, replace, component, versions, operation, input, inputJson, options)
+          .task();
     }
   }
 
@@ -71,7 +105,8 @@ public final class ServicesApi {
       String component,
       int port,
       String replicas,
-      @Field(oneOf = "removing failing updating starting rolled-back running idle unknown") String state,
+      @Field(oneOf = "removing failing updating starting rolled-back running idle unknown")
+          String state,
       @Field("The number of endpoints") int healthy,
       int wanted,
       @Field("The versions of the endpoints, separated by commas") String version,

@@ -54,6 +54,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +66,7 @@ final class ContextWiring implements AutoCloseable {
   // What a channel on the data plane is for.
   private static final int STREAMS = 1;
   private static final int SECRET_KEY = 2;
+  static final int REPLICAS = 3;
 
   private static final Duration KEY_LIMIT = Duration.ofSeconds(3);
   private static final Duration KEYS_EVERY = Duration.ofSeconds(5);
@@ -83,6 +85,7 @@ final class ContextWiring implements AutoCloseable {
   private final CompletableFuture<FleetCommands> commands = new CompletableFuture<>();
   private final CompletableFuture<FleetQueries> queries = new CompletableFuture<>();
   private final CompletableFuture<PastTasks> pastTasks = new CompletableFuture<>();
+  private volatile BiConsumer<NodeId, Link> replicas = (_, link) -> link.close();
 
   ContextWiring(
       NodeContext context,
@@ -204,7 +207,12 @@ final class ContextWiring implements AutoCloseable {
     return Optional.ofNullable(context.spores().current().cards().get(node)).map(NodeCard::facts);
   }
 
-  private Link connect(NodeId node, int purpose) throws IOException {
+  /** Names the receiver of the links on which peers ask for replicas of services. */
+  void serveReplicas(BiConsumer<NodeId, Link> receiver) {
+    replicas = receiver;
+  }
+
+  Link connect(NodeId node, int purpose) throws IOException {
     CardFacts facts = facts(node).orElseThrow(() -> new IOException("the node is unknown"));
     return link(
         node,
@@ -218,6 +226,7 @@ final class ContextWiring implements AutoCloseable {
   private void opened(int purpose, NodeId from, Wire wire) throws IOException {
     switch (purpose) {
       case STREAMS -> streams.accept(from, link(from, wire));
+      case REPLICAS -> replicas.accept(from, link(from, wire));
       case SECRET_KEY -> {
         try (Link link = link(from, wire)) {
           Optional<Digest> asked =

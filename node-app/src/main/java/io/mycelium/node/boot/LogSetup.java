@@ -42,6 +42,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     appender.start();
 
     TALKATIVE.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
+    // These would quote malformed requests, which any client of a service can send.
+    context.getLogger("org.eclipse.jetty.http.HttpParser").setLevel(Level.ERROR);
+    context.getLogger("org.eclipse.jetty.util.HostPort").setLevel(Level.ERROR);
     // The journal reports each failure of the Cassandra driver once, in its own words.
     context.getLogger("com.datastax.oss.driver").setLevel(Level.ERROR);
     var root = context.getLogger(Logger.ROOT_LOGGER_NAME);

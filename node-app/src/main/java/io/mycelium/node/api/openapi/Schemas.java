@@ -64,6 +64,9 @@ final class Schemas {
       return generic.getRawType() == List.class ? array(item) : map(item);
     }
     Class<?> raw = (Class<?>) type;
+    if (raw.isArray() && raw != byte[].class) {
+      return array(of(raw.getComponentType(), of));
+    }
     String resource = of.isEmpty() ? "Resource" : of.getLast().getSimpleName().replace(FACTS, "");
     return switch (raw.getSimpleName()) {
       case "String" -> object("type", "string");

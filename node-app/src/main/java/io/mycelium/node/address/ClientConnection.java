@@ -1,0 +1,185 @@
+package io.mycelium.node.address;
+
+import io.mycelium.node.address.Balancer.Upstream;
+import io.mycelium.runtime.stream.Link;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the bytes of one client to a replica and back, with a thread and one chunk for each
+ * direction. Between two HTTP requests it detaches from a replica that has left the table, and the
+ * next request goes to another.
+ */
+final class ClientConnection {
+  /** A client that no replica sends to any more is closed after so many ticks without a byte. */
+  static final int MAX_QUIET_TICKS = 30;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+
+  private final Link client;
+  private final Balancer balancer;
+  private final HttpExchanges http = new HttpExchanges();
+
+  /** Ends with the replica's direction; true if that has ended in order. */
+  private volatile CompletableFuture<Boolean> responses = CompletableFuture.completedFuture(true);
+
+  private @Nullable Upstream upstream;
+
+  /** Whether the client's thread connects or writes to the replica, or has finished. */
+  private boolean sending = true;
+
+  private boolean sendFailed;
+  private int quietTicks;
+
+  ClientConnection(Link client, Balancer balancer) {
+    this.client = client;
+    this.balancer = balancer;
+  }
+
+  /** Returns when the connection has ended. */
+  void run() {
+    boolean finished = false;
+    try (client) {
+      var _ = attach();
+      sent(true);
+      boolean sent = passRequests();
+      finished = responses.join() && sent;
+      if (finished) {
+        client.finish();
+      }
+    } catch (IOException e) {
+      LOG.debug("a client's connection was aborted: {}", e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      release(finished);
+    }
+  }
+
+  /** Returns whether the client's direction has ended in order. */
+  private boolean passRequests() throws IOException, InterruptedException {
+    while (true) {
+      Optional<byte[]> chunk = client.read();
+      Upstream to = beginSending(chunk);
+      if (chunk.isEmpty()) {
+        return to == null || Links.pass(chunk, to.link());
+      }
+      boolean passed = Links.pass(chunk, (to == null ? attach() : to).link());
+      sent(passed);
+      if (!passed) {
+        return false;
+      }
+    }
+  }
+
+  private Upstream attach() throws IOException, InterruptedException {
+    // The last response of the previous replica comes first.
+    var _ = responses.join();
+    Upstream next = balancer.connect();
+    synchronized (this) {
+      upstream = next;
+    }
+    responses =
+        CompletableFuture.supplyAsync(() -> passResponses(next), Thread::startVirtualThread);
+    return next;
+  }
+
+  private boolean passResponses(Upstream from) {
+    try {
+      for (Optional<byte[]> chunk = read(from); received(from, chunk); chunk = read(from)) {
+        if (chunk.isEmpty()) {
+          client.finish();
+          break;
+        }
+        client.write(chunk.get());
+      }
+      return true;
+    } catch (IOException e) {
+      LOG.debug("a connection to {} was aborted: {}", from.endpoint().task(), e.toString());
+      abort();
+      return false;
+    }
+  }
+
+  /** Detaching closes the link, which is no failure. */
+  private Optional<byte[]> read(Upstream from) throws IOException {
+    try {
+      return from.link().read();
+    } catch (IOException e) {
+      if (isAttachedTo(from)) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private synchronized boolean isAttachedTo(Upstream replica) {
+    return replica.equals(upstream);
+  }
+
+  private synchronized @Nullable Upstream beginSending(Optional<byte[]> chunk) {
+    sending = true;
+    quietTicks = 0;
+    chunk.ifPresent(http::fromClient);
+    return upstream;
+  }
+
+  private synchronized void sent(boolean passed) {
+    sending = false;
+    sendFailed = !passed;
+    detachIfUnlisted();
+  }
+
+  /** Returns whether the chunk is for the client. */
+  private synchronized boolean received(Upstream from, Optional<byte[]> chunk) {
+    if (!isAttachedTo(from)) {
+      return false;
+    }
+    quietTicks = 0;
+    chunk.ifPresentOrElse(http::fromReplica, http::stopFollowing);
+    detachIfUnlisted();
+    return true;
+  }
+
+  /** Leaves a replica that is no longer in the table, if no request can be harmed by that. */
+  synchronized void detachIfUnlisted() {
+    Upstream old = upstream;
+    if (old != null && !sending && http.isBetweenRequests() && !balancer.isListed(old)) {
+      upstream = null;
+      Thread.startVirtualThread(
+          () -> {
+            var _ = Links.pass(Optional.empty(), old.link());
+            balancer.release(old, false);
+          });
+    }
+  }
+
+  /** Ends the connection if nothing else would; to be called once a second. */
+  synchronized void tick() {
+    if (upstream != null && balancer.isLost(upstream)) {
+      abort();
+    } else if (!sending && (sendFailed || responses.isDone()) && ++quietTicks >= MAX_QUIET_TICKS) {
+      if (!sendFailed) {
+        var _ = Links.pass(Optional.empty(), client);
+      }
+      abort();
+    }
+  }
+
+  /** Ends both directions, from any thread. */
+  synchronized void abort() {
+    client.close();
+    release(false);
+  }
+
+  private synchronized void release(boolean finished) {
+    if (upstream != null) {
+      balancer.release(upstream, finished);
+      upstream = null;
+    }
+  }
+}
