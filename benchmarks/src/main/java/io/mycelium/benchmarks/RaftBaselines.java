@@ -75,8 +75,12 @@ final class RaftBaselines implements AutoCloseable {
   }
 
   static boolean hasEtcd() {
+    return isInstalled("etcd");
+  }
+
+  static boolean isInstalled(String program) {
     return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "etcd")));
+        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 
   /** Etcd without TLS, through its JSON gateway. */
