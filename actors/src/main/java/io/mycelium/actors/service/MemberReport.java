@@ -3,6 +3,7 @@ package io.mycelium.actors.service;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.util.List;
+
 /**
  * The connections that one member has accepted for a service.
  *

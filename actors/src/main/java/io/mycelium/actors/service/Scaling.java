@@ -3,6 +3,7 @@ package io.mycelium.actors.service;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 /**
  * The number of replicas of a service.
  *
@@ -26,7 +27,8 @@ public record Scaling(int min, int max, int connections, Duration idle) {
           "connections is %d; give at least 1".formatted(connections));
     }
     if (idle.toSeconds() < 1 || idle.compareTo(MAX_IDLE) > 0) {
-      throw new IllegalArgumentException("idle is %d ms; give 1s to 30d".formatted(idle.toMillis()));
+      throw new IllegalArgumentException(
+          "idle is %d ms; give 1s to 30d".formatted(idle.toMillis()));
     }
   }
 

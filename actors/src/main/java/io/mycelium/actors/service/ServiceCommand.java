@@ -3,6 +3,7 @@ package io.mycelium.actors.service;
 import io.mycelium.actors.event.WireMessage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+
 /** The commands of a service's entity. Every command may be repeated. */
 public sealed interface ServiceCommand extends WireMessage {
   /** The type of the entity; its id is the service's name. */

@@ -6,6 +6,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import java.util.List;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+
 /** The messages from services to the actor that accepts their connections on each member. */
 public sealed interface ServiceRouting extends WireMessage {
   /** Every member registers its actor under this key. */

@@ -2,6 +2,7 @@ package io.mycelium.actors.service;
 
 import io.mycelium.actors.resident.ResidentRule;
 import java.time.Duration;
+
 /**
  * What a service runs, how often, and on which port.
  *

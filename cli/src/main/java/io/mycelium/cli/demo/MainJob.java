@@ -38,6 +38,7 @@ final class MainJob {
   private final PrintWriter out;
   private final Publishing publishing;
   private final Using using;
+  private final Waking waking;
   private final Attacks attacks;
   private final Surviving surviving;
   private boolean failed;
@@ -48,6 +49,7 @@ final class MainJob {
     this.out = out;
     this.publishing = new Publishing(shell, places);
     this.using = new Using(shell, places);
+    this.waking = new Waking(shell, places);
     this.attacks = new Attacks(shell, places);
     this.surviving = new Surviving(shell, places);
   }
@@ -63,6 +65,7 @@ final class MainJob {
     step("an idle component is unloaded", using::unloads);
     step("configuration reaches all nodes", using::configures);
     step("a script is published, and run on an uploaded file", using::script);
+    step("a service wakes from zero replicas", waking::fromZero);
     step("a flipped bit is refused", attacks::flippedBit);
     step("an unknown signer is refused", attacks::stranger);
     step("a corrupt peer is identified", attacks::lyingPeer);
