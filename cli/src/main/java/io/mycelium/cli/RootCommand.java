@@ -42,6 +42,7 @@ import io.mycelium.cli.release.ReleaseCommand;
 import io.mycelium.cli.release.ReleaseWitnessCommand;
 import io.mycelium.cli.release.RolloutCommand;
 import io.mycelium.cli.resident.ResidentVerbsCommand;
+import io.mycelium.cli.resident.ServiceVerbsCommand;
 import io.mycelium.cli.secret.SecretCommand;
 import io.mycelium.cli.security.CertificateCommand;
 import io.mycelium.cli.security.PolicyCommand;
@@ -106,6 +107,7 @@ public final class RootCommand implements Callable<Integer> {
           JobVerbsCommand.class,
           ScheduleVerbsCommand.class,
           ResidentVerbsCommand.class,
+          ServiceVerbsCommand.class,
           SecretCommand.class,
  ConfigCommand.class, ApplyCommand.class, DiffCommand.class, ExportCommand.class,
           PolicyCommand.class,

@@ -63,6 +63,7 @@ final class OpenApiEndToEnd {
     releases(node);
     files();
     jobs();
+    services();
     reads(node);
     settings();
     others(node);
@@ -131,6 +132,26 @@ final class OpenApiEndToEnd {
         .forEach(verb -> call(verb + "Schedule", "yearly"));
     call("listSchedules");
     call("removeSchedule", "yearly");
+  }
+
+  private void services() throws IOException {
+    IdleService.publish(fleet);
+    send(
+        "addService",
+        Map.of(
+            "name",
+            "web",
+            "component",
+            IdleService.COMPONENT,
+            "operation",
+            "serve",
+            "replicas",
+            "1",
+            "port",
+            IdleService.freePort()));
+    fleet.verbs().done("wait", "service", "web", "--for", "healthy=1");
+    call("listServices");
+    Stream.of("get", "explain", "remove").forEach(verb -> call(verb + "Service", "web"));
   }
 
   private void files() {

@@ -1,6 +1,7 @@
 package io.mycelium.actors.resident;
 
 import io.mycelium.actors.event.EventType;
+import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Folding;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param started the number of tasks started under this name, also before a removal
  * @param logIndex the highest index of the release log by which a version was chosen
  */
-@EventType(name = "resident.state")
+@EventType(name = "resident.state", version = 2, baseVersion = 1)
 public record ResidentState(
     @Nullable ResidentRule rule,
     boolean removing,
@@ -27,7 +28,7 @@ public record ResidentState(
     long started,
     long logIndex,
     Map<NodeId, Run> runs)
-    implements Folding<ResidentEvent, ResidentState> {
+    implements Folding<ResidentEvent, ResidentState>, Extensible {
   /** Before the first event. */
   public static final ResidentState EMPTY = new ResidentState(null, false, 0, 0, 0, Map.of());
 
@@ -63,10 +64,7 @@ public record ResidentState(
   public ResidentState after(ResidentEvent event) {
     return switch (event) {
       case ResidentEvent.RuleSet(var next) -> {
-        boolean sameTasks =
-            rule != null
-                && rule.component().equals(next.component())
-                && rule.work().equals(next.work());
+        boolean sameTasks = rule != null && rule.hasTasksOf(next);
         yield new ResidentState(
             next, false, sameTasks ? revision : revision + 1, started, logIndex, runs);
       }
@@ -85,6 +83,11 @@ public record ResidentState(
       case ResidentEvent.Removed() ->
           new ResidentState(null, false, revision, started, logIndex, runs);
     };
+  }
+
+  @Override
+  public boolean usesAddedFields() {
+    return rule != null && rule.batch() != null;
   }
 
   private Run run(NodeId node) {

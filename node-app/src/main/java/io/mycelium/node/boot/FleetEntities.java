@@ -43,6 +43,9 @@ import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleCommand;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.schedule.SchedulePorts;
+import io.mycelium.actors.service.ServiceActor;
+import io.mycelium.actors.service.ServiceCommand;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.FleetViews;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -135,7 +138,7 @@ final class FleetEntities {
     FleetEntities started = new FleetEntities(system, ports);
     started.homeBound();
     started.spread();
-    started.residents();
+    started.residentsAndServices();
     return started;
   }
 
@@ -259,7 +262,7 @@ final class FleetEntities {
     spread(FleetSupervisor.KEY, context -> FleetSupervisor.create(fleet), new FleetCommand.Stop());
   }
 
-  private void residents() {
+  private void residentsAndServices() {
     ResidentPorts resident =
         new ResidentPorts(
             entities,
@@ -276,6 +279,12 @@ final class FleetEntities {
             ResidentActor.create(
                 new ResidentName(context.getEntityId()), resident, context.getShard()),
         new ResidentCommand.Stop());
+    spread(
+        ServiceCommand.KEY,
+        context ->
+            ServiceActor.create(
+                new ServiceName(context.getEntityId()), resident, context.getShard()),
+        new ServiceCommand.Stop());
   }
 
   private <M> void home(

@@ -1,5 +1,9 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.node.setting.SettingRoutes;
+import io.mycelium.node.apply.FleetFileRoutes;
+import io.mycelium.node.api.actors.LiveFleetFile;
+import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetReply;
@@ -26,6 +30,8 @@ import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.LiveJobs;
+import io.mycelium.node.api.actors.RuleChecks;
+import io.mycelium.node.api.actors.ServiceOrders;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.PolicyRoutes;
@@ -89,9 +95,9 @@ settings, live.live(),
     LiveFleet.Parts parts = features.api(journal, setup, this::readiness, proof);
     FleetApi api =
         LiveFleet.api(parts, agent, proof.audit(), proof.proof(), features.ports().secrets());
-    features
-        .files()
-        .admitBy(new VersionGate(() -> api.queries().list(ResourceKind.NODES), setup.names()));
+VersionGate gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), setup.names());
+features.files().admitBy(gate);
+FleetSettingStore stored = live.start(context, features.ports(), parts, gate);
     SecurityWiring security = features.security();
     features.ports().start(api.commands(), security.pastTasks(api.queries()));
     RemoteWiring remote = new RemoteWiring(context, setup, parts, features, this::started);
@@ -102,14 +108,20 @@ settings, live.live(),
             dashboard.start(journal, proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files().routes());
+    ServiceOrders services =
+        new ServiceOrders(parts, new RuleChecks(parts, api), _ -> Optional.empty());
+    routes.addAll(
+        NamedNodeRoutes.over(
+            ServiceWiring.start(context, services), setup.names(), (_, _) -> Map.of()));
     LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
+routes.addAll(FleetFileRoutes.over(new LiveFleetFile(parts, api, services, jobs, stored), InstantSource.system()));
     routes.addAll(
         NamedNodeRoutes.over(
             JobWiring.start(context, regions, jobs), setup.names(), (_, _) -> Map.of()));
     routes.addAll(
         NamedNodeRoutes.over(
             remote.start(
-                StartGate.over(Routes.over(api), this::started), features.logs().sources()),
+                StartGate.over(Stream.concat(SettingRoutes.over(stored).stream(), Routes.over(api).stream()).toList(), this::started), features.logs().sources()),
             setup.names(),
             new JournalCreationTimes(journal)));
     routes.add(security.loadingEngine(features.ports().componentRoute()));

@@ -7,6 +7,7 @@ import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.queue.CpuLedger;
 import io.mycelium.api.TaskId;
+import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -93,6 +94,8 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     record Progress(double fraction, String message) implements Say {}
 
     record Status(String json) implements Say {}
+
+    record Checked(Health health) implements Say {}
 
     record Line(String text) implements Say {}
 
@@ -311,6 +314,7 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     switch (say) {
       case Say.Progress(double fraction, String message) -> attempt.progressed(fraction, message);
       case Say.Status(String json) -> attempt.status(json);
+      case Say.Checked(Health health) -> attempt.health(health);
       case Say.Line(String text) -> attempt.logged(text);
       case Say.End(RunnerReport report) -> {
         if (report instanceof RunnerReport.Failed failed && !attempt.isCancelled()) {
@@ -363,6 +367,11 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
     @Override
     public void status(String json) {
       say(new Say.Status(json));
+    }
+
+    @Override
+    public void health(Health health) {
+      say(new Say.Checked(health));
     }
 
     @Override

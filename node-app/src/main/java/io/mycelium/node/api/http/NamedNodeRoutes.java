@@ -15,6 +15,7 @@ import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.routes.JobsApi;
 import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.fleet.routes.SchedulesApi;
+import io.mycelium.fleet.routes.ServicesApi;
 import io.mycelium.fleet.routes.TasksApi;
 import io.mycelium.fleet.routes.TasksApi.TaskBody;
 import java.time.Instant;
@@ -62,6 +63,7 @@ public final class NamedNodeRoutes {
             || TasksApi.SUBMIT_TASKS.equals(route.operation())
             || JobsApi.SUBMIT_JOB.equals(route.operation())
             || SchedulesApi.ADD_SCHEDULE.equals(route.operation())
+            || ServicesApi.ADD_SERVICE.equals(route.operation())
             || TasksApi.ADD_RESIDENT.equals(route.operation())
             || route.template().startsWith("/v1/components/");
     byte[] body = json ? withIds(request.body()) : request.body();

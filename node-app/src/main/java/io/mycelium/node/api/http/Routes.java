@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -124,7 +125,8 @@ public final class Routes {
         new ResidentName(body.name()),
         Selector.parse(body.on(), NodeId::new),
         body.task(),
-        body.replace());
+        body.replace(),
+        Objects.requireNonNullElse(body.batch(), 1));
   }
 
   private static List<Route> others(FleetApi fleet) {
