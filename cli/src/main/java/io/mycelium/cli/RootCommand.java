@@ -1,12 +1,12 @@
 package io.mycelium.cli;
 
-import io.mycelium.cli.config.ExportCommand;
-import io.mycelium.cli.config.ApplyCommand;
-import io.mycelium.cli.config.DiffCommand;
-import io.mycelium.cli.config.ConfigCommand;
 import io.mycelium.cli.audit.AuditCommand;
 import io.mycelium.cli.bundle.BundleCommand;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.config.ApplyCommand;
+import io.mycelium.cli.config.ConfigCommand;
+import io.mycelium.cli.config.DiffCommand;
+import io.mycelium.cli.config.ExportCommand;
 import io.mycelium.cli.dashboard.DashboardCommand;
 import io.mycelium.cli.declared.DeclaredVerbs;
 import io.mycelium.cli.fleet.BackupCommand;
@@ -109,7 +109,10 @@ public final class RootCommand implements Callable<Integer> {
           ResidentVerbsCommand.class,
           ServiceVerbsCommand.class,
           SecretCommand.class,
- ConfigCommand.class, ApplyCommand.class, DiffCommand.class, ExportCommand.class,
+          ConfigCommand.class,
+          ApplyCommand.class,
+          DiffCommand.class,
+          ExportCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,
           KeysCommand.class,

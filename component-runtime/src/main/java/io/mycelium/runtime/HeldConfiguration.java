@@ -1,6 +1,5 @@
 package io.mycelium.runtime;
 
-import java.util.function.Supplier;
 import io.mycelium.api.Configuration;
 import io.mycelium.api.Registration;
 import java.util.Collections;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The settings of one component in memory, all of which can be replaced while it runs. */
 public final class HeldConfiguration implements Configuration {
@@ -65,7 +65,10 @@ public final class HeldConfiguration implements Configuration {
     replaceWith(() -> values);
   }
 
-  /** The same with values that are read under the lock, so the last of several callers has the newest. */
+  /**
+   * The same with values that are read under the lock, so the last of several callers has the
+   * newest.
+   */
   public void replaceWith(Supplier<Map<String, String>> values) {
     synchronized (this) {
       Map<String, String> next = checked(values.get());

@@ -1,29 +1,34 @@
 package io.mycelium.testbed;
 
-import java.util.stream.Stream;
-import java.util.List;
-import org.junit.jupiter.api.MethodOrderer;
-import java.util.Map;
-import io.mycelium.fleet.routes.FleetFile;
-import java.net.ServerSocket;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.TestMethodOrder;
-import java.net.InetAddress;
-import io.mycelium.fleet.client.FleetClient;
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Tag;
+
+import io.mycelium.fleet.client.FleetClient;
+import io.mycelium.fleet.routes.FleetFile;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Live settings and fleet files on two nodes. */
 @Tag("services")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ConfigEndToEnd {
   @RegisterExtension
-  static final FleetExtension FLEET = FleetExtension.of(FleetPlan.aFleet().withNodes(2).withSetting("mycelium.nodes.node-2.configuration.greeter.colour", "local"));
+  static final FleetExtension FLEET =
+      FleetExtension.of(
+          FleetPlan.aFleet()
+              .withNodes(2)
+              .withSetting("mycelium.nodes.node-2.configuration.greeter.colour", "local"));
 
   private final Fleet fleet = FLEET.fleet();
 
@@ -33,7 +38,8 @@ final class ConfigEndToEnd {
     new Guide(fleet).run("docs/operating/config.md");
 
     assertThat(done("export")).contains("schedules: {}", "update-policies: {}", "greeting: Hello");
-    assertThat(done("audit why setting greeter:greeting")).contains("to 'Good morning'", "was 'Hello' on all");
+    assertThat(done("audit why setting greeter:greeting"))
+        .contains("to 'Good morning'", "was 'Hello' on all");
     assertThat(done("config history instance")).contains("unset", "2m");
   }
 
@@ -51,7 +57,8 @@ final class ConfigEndToEnd {
 
     awaitOutput("task logs first", "{\"colour\":\"local\",\"greeting\":\"Moin\"}");
     done("wait task second --for state=succeeded");
-    assertThat(fleet.node("node-1").api().get("/v1/config?target=node-2").body().toString()).contains("mycelium.conf wins", "zone=local wins");
+    assertThat(fleet.node("node-1").api().get("/v1/config?target=node-2").body().toString())
+        .contains("mycelium.conf wins", "zone=local wins");
     assertThat(refused("config set cpus 2 --node node-2")).contains("--on node=NODE");
     assertThat(refused("config set cpus 2 --on node=node-9")).contains("no node 'node-9'");
     assertThat(refused("config set greter:a b")).contains("has no release");
@@ -67,19 +74,36 @@ final class ConfigEndToEnd {
   @Order(3)
   void apply_withOneWrongEntry_changesNothing() throws IOException {
     String before = done("export");
-    write("bad.yaml", """
+    write(
+        "bad.yaml",
+        """
         settings: {all: {cpus: 3}}
         schedules:
           never: {cron: 0 0 30 2 *, component: greeter, operation: main}
         residents:
           absent: {component: nobody, operation: main, on: all}
         """);
-    String token = fleet.anyReady().api().post("/v1/tokens/deploy/create?role=operator").body().at("/facts/token").asText();
+    String token =
+        fleet
+            .anyReady()
+            .api()
+            .post("/v1/tokens/deploy/create?role=operator")
+            .body()
+            .at("/facts/token")
+            .asText();
     FleetClient operator = FleetClient.of(List.of(fleet.anyReady().api().base()), token, "");
-    FleetFile mixed = new FleetFile(Map.of(), Map.of(), Map.of(), Map.of("greeter", new FleetFile.UpdatePolicyEntry("manual", List.of())), Map.of("all", Map.of("cpus", "3")));
+    FleetFile mixed =
+        new FleetFile(
+            Map.of(),
+            Map.of(),
+            Map.of(),
+            Map.of("greeter", new FleetFile.UpdatePolicyEntry("manual", List.of())),
+            Map.of("all", Map.of("cpus", "3")));
 
-    assertThat(refused("apply --prune -f WORK/bad.yaml")).contains("line 3, field 'schedules.never'", "line 5, field 'residents.absent'");
-    assertThatThrownBy(() -> operator.config().apply(mixed, false)).hasMessageContaining("needs the role admin");
+    assertThat(refused("apply --prune -f WORK/bad.yaml"))
+        .contains("line 3, field 'schedules.never'", "line 5, field 'residents.absent'");
+    assertThatThrownBy(() -> operator.config().apply(mixed, false))
+        .hasMessageContaining("needs the role admin");
     assertThat(refused("export --at -2d")).contains("before the log began");
     assertThat(done("export")).isEqualTo(before);
   }
@@ -88,18 +112,26 @@ final class ConfigEndToEnd {
   @Order(4)
   void export_restoresWhatCommandsAdded() throws IOException {
     Files.createDirectories(fleet.work().resolve("site"));
-    write("site/component.yaml", "{component: site, operations: {serve: {command: [python3, -m, http.server, -b, 127.0.0.1, $PORT], health: {http: /}}}}");
+    write(
+        "site/component.yaml",
+        "{component: site, operations: {serve: {command: [python3, -m, http.server, -b, 127.0.0.1, $PORT], health: {http: /}}}}");
     write("lines", "a\nb\n");
     write("empty.yaml", "{}");
     done("publish WORK/site");
     int port;
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = taken.getLocalPort();
-      write("web.yaml", "services: {web: {component: site, operation: serve, port: %d, idle: 90s}}\nupdate-policies: {site: {policy: always}}".formatted(port));
+      write(
+          "web.yaml",
+          "services: {web: {component: site, operation: serve, port: %d, idle: 90s}}\nupdate-policies: {site: {policy: always}}"
+              .formatted(port));
       assertThat(refused("apply -f WORK/web.yaml")).contains("line 1", "port " + port);
     }
-    String service = "service add old --component site --operation serve --replicas 0..2 --on node=node-1 --port " + port;
-    String schedule = "schedule add lines --cron @yearly --component greeter --operation main --each-line WORK/lines --file WORK/lines --retries 2 --option time-limit=90m --option not-on=node-2";
+    String service =
+        "service add old --component site --operation serve --replicas 0..2 --on node=node-1 --port "
+            + port;
+    String schedule =
+        "schedule add lines --cron @yearly --component greeter --operation main --each-line WORK/lines --file WORK/lines --retries 2 --option time-limit=90m --option not-on=node-2";
     done(service);
     done(schedule);
     done("schedule pause lines");
@@ -112,7 +144,10 @@ final class ConfigEndToEnd {
     done("diff --prune --exit-code -f WORK/web.yaml");
     done("apply --prune -f WORK/all.yaml");
 
-    assertThat(done("export")).isEqualTo(exported).isEqualTo(done("export --at now")).contains("node=node-1", "1h30m", "paused: true");
+    assertThat(done("export"))
+        .isEqualTo(exported)
+        .isEqualTo(done("export --at now"))
+        .contains("node=node-1", "1h30m", "paused: true");
     // Without --replace, both refuse a rule that differs.
     done(service);
     done(schedule);
@@ -120,7 +155,8 @@ final class ConfigEndToEnd {
   }
 
   private void awaitOutput(String command, String text) {
-    Waiting.awaitTrue(text, Waiting.LIMIT, () -> fleet.verbs().run(words(command)).output().contains(text));
+    Waiting.awaitTrue(
+        text, Waiting.LIMIT, () -> fleet.verbs().run(words(command)).output().contains(text));
   }
 
   private void write(String name, String text) throws IOException {
@@ -136,6 +172,8 @@ final class ConfigEndToEnd {
   }
 
   private String[] words(String command) {
-    return Stream.of(command.split(" ")).map(word -> word.replace("WORK", fleet.work().toString())).toArray(String[]::new);
+    return Stream.of(command.split(" "))
+        .map(word -> word.replace("WORK", fleet.work().toString()))
+        .toArray(String[]::new);
   }
 }

@@ -350,8 +350,8 @@ final class DashboardEndToEnd {
 
     look("jobs", "letters", "2 failed", "yearly.manual-1");
     look("jobs/letters", "line-2", MARKUP);
- verbs.done("config", "set", "greeter:note", MARKUP);
- look("settings", "greeter:note", MARKUP, "in force");
+    verbs.done("config", "set", "greeter:note", MARKUP);
+    look("settings", "greeter:note", MARKUP, "in force");
     show("why/jobs/letters", "main", "submitted job letters");
     show("why/schedules/yearly", "main", "triggered run");
     look("services", "web", "1 of 1");

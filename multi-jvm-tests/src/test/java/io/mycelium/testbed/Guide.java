@@ -1,9 +1,10 @@
 package io.mycelium.testbed;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** Runs the blocks of a page of the manual against a fleet. */
 record Guide(Fleet fleet) {
@@ -11,7 +12,10 @@ record Guide(Fleet fleet) {
   void run(String page) throws IOException, InterruptedException {
     Path work = fleet.work();
     Path programs = Files.createDirectories(work.resolve("programs"));
-    Shell.program(programs.resolve("mycelium"), "MYCELIUM_SKIP_BUILD=1 MYCELIUM_DATA=%s exec %s \"$@\"".formatted(fleet.directory(), fleet.verbs().launcher()));
+    Shell.program(
+        programs.resolve("mycelium"),
+        "MYCELIUM_SKIP_BUILD=1 MYCELIUM_DATA=%s exec %s \"$@\""
+            .formatted(fleet.directory(), fleet.verbs().launcher()));
     Shell shell = new Shell(work, programs, work);
     String output = "";
     for (Tutorial.Block block : Tutorial.read(fleet.projectHome().resolve(page)).blocks()) {

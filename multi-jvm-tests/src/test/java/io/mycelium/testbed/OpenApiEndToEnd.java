@@ -219,9 +219,12 @@ final class OpenApiEndToEnd {
 
   private void settings() {
     send("changeSetting", Map.of("key", "labels.disk", "value", "ssd"));
-    Map<String, Object> file = Map.of("schedules", Map.of("filed", work("operation", "monitor.sample", "cron", "@yearly")));
+    Map<String, Object> file =
+        Map.of(
+            "schedules", Map.of("filed", work("operation", "monitor.sample", "cron", "@yearly")));
     Stream.of("diffFleet", "applyFleet").forEach(id -> send(id, file));
-    Stream.of("listSettings", "listSettingChanges", "exportFleet", "getFleetFileSchema").forEach(this::call);
+    Stream.of("listSettings", "listSettingChanges", "exportFleet", "getFleetFileSchema")
+        .forEach(this::call);
     check("explainSetting", api.get(path("explainSetting") + "?key=labels.disk"));
   }
 

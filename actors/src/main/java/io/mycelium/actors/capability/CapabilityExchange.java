@@ -88,11 +88,13 @@ public final class CapabilityExchange {
               context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
               CpuLedger cpus = CpuLedger.of(context.getSystem());
               ActorRef<Object> mailbox = context.getSelf();
-              Supplier<Message.Report> current = () -> {
-NodeOffer offer = offers.get();
-cpus.offer(offer.milliCpus(), () -> mailbox.tell(new ClaimsChanged()));
-return new Message.Report(node, probed.get(), self, offer.claiming(cpus.claimed()));
-};
+              Supplier<Message.Report> current =
+                  () -> {
+                    NodeOffer offer = offers.get();
+                    cpus.offer(offer.milliCpus(), () -> mailbox.tell(new ClaimsChanged()));
+                    return new Message.Report(
+                        node, probed.get(), self, offer.claiming(cpus.claimed()));
+                  };
               return Behaviors.withTimers(
                   timers -> {
                     timers.startTimerWithFixedDelay(new Tick(), every);

@@ -1,6 +1,5 @@
 package io.mycelium.actors.instance;
 
-import java.util.function.Supplier;
 import io.mycelium.actors.instance.ComponentEvent.LeaseExpired;
 import io.mycelium.actors.instance.ComponentEvent.LeaseGranted;
 import io.mycelium.actors.instance.ComponentEvent.LeaseReleased;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -314,7 +314,8 @@ final class InstanceEffects {
    */
   void replace(PendingEvents draft, Consumer<Releases.Release> load) {
     replacing.drainReplaced(draft, load, this::ask);
-    replacing.endOverdue(draft, ports.nanos().getAsLong(), settings.get().drainDeadline().toNanos());
+    replacing.endOverdue(
+        draft, ports.nanos().getAsLong(), settings.get().drainDeadline().toNanos());
   }
 
   /** Notes which slots have worked for longer than any death is waited for. */

@@ -61,15 +61,16 @@ class ComponentActorTest {
               ACTORS,
               ComponentActor.create(
                   ID,
-                  () -> new ComponentSettings(
-                      TTL,
-                      GRACE,
-                      NEVER,
-                      DRAIN,
-                      GRACE,
-                      Duration.ofSeconds(1),
-                      Duration.ofMinutes(5),
-                      TTL),
+                  () ->
+                      new ComponentSettings(
+                          TTL,
+                          GRACE,
+                          NEVER,
+                          DRAIN,
+                          GRACE,
+                          Duration.ofSeconds(1),
+                          Duration.ofMinutes(5),
+                          TTL),
                   new ComponentPorts(
                       hands,
                       releases,

@@ -59,15 +59,16 @@ class DeferringTest {
               ACTORS,
               ComponentActor.create(
                   ID,
-                  () -> new ComponentSettings(
-                      LONG,
-                      LONG,
-                      Duration.ofDays(1),
-                      LONG,
-                      LONG,
-                      Duration.ofSeconds(1),
-                      Duration.ofMinutes(5),
-                      LONG),
+                  () ->
+                      new ComponentSettings(
+                          LONG,
+                          LONG,
+                          Duration.ofDays(1),
+                          LONG,
+                          LONG,
+                          Duration.ofSeconds(1),
+                          Duration.ofMinutes(5),
+                          LONG),
                   new ComponentPorts(
                       hands,
                       releases,

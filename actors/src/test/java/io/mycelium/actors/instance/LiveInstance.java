@@ -56,15 +56,16 @@ final class LiveInstance {
             actors,
             ComponentActor.create(
                 ID,
-                () -> new ComponentSettings(
-                    LONG,
-                    GRACE,
-                    Duration.ofDays(1),
-                    DRAIN.plusDays(1),
-                    LONG,
-                    Duration.ofSeconds(1),
-                    RETRY_MAX,
-                    LONG),
+                () ->
+                    new ComponentSettings(
+                        LONG,
+                        GRACE,
+                        Duration.ofDays(1),
+                        DRAIN.plusDays(1),
+                        LONG,
+                        Duration.ofSeconds(1),
+                        RETRY_MAX,
+                        LONG),
                 new ComponentPorts(
                     hands,
                     releases,

@@ -64,8 +64,9 @@ class PreheatingTest {
               ACTORS,
               ComponentActor.create(
                   ID,
-                  () -> new ComponentSettings(
-                      LONG, LONG, LONG, LONG, LONG, Duration.ofSeconds(1), LONG, LONG),
+                  () ->
+                      new ComponentSettings(
+                          LONG, LONG, LONG, LONG, LONG, Duration.ofSeconds(1), LONG, LONG),
                   new ComponentPorts(
                       hands,
                       releases,

@@ -63,15 +63,16 @@ class ReplacingTest {
               ACTORS,
               ComponentActor.create(
                   id,
-                  () -> new ComponentSettings(
-                      LONG,
-                      LONG,
-                      Duration.ofDays(1),
-                      DRAIN.plusDays(1),
-                      LONG,
-                      Duration.ofSeconds(1),
-                      Duration.ofMinutes(5),
-                      LONG),
+                  () ->
+                      new ComponentSettings(
+                          LONG,
+                          LONG,
+                          Duration.ofDays(1),
+                          DRAIN.plusDays(1),
+                          LONG,
+                          Duration.ofSeconds(1),
+                          Duration.ofMinutes(5),
+                          LONG),
                   new ComponentPorts(
                       hands,
                       releases,

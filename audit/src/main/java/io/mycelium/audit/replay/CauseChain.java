@@ -1,6 +1,5 @@
 package io.mycelium.audit.replay;
 
-import io.mycelium.audit.setting.SettingId;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.event.HybridTime;
@@ -26,6 +25,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.audit.replay.History.Recorded;
+import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.views.DownloadView;
 import io.mycelium.audit.views.RecordedViews;
 import io.mycelium.audit.views.TaskView;

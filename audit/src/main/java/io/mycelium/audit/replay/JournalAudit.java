@@ -105,10 +105,10 @@ public final class JournalAudit implements FleetAudit {
               CauseChain chain = chain(history, time, notes);
               yield why(schedule.value(), time, chain.jobs().ofSchedule(schedule), chain, notes);
             }
-case AuditQuery.WhySetting(String key, Instant time) -> {
-CauseChain chain = chain(history, time, notes);
-yield why(key, time, chain.ofSetting(key), chain, notes);
-}
+            case AuditQuery.WhySetting(String key, Instant time) -> {
+              CauseChain chain = chain(history, time, notes);
+              yield why(key, time, chain.ofSetting(key), chain, notes);
+            }
             case AuditQuery.WhyFile(String digest, Instant time) -> {
               CauseChain chain = chain(history, time, notes);
               FileTrail trail = FileTrail.find(history, digest, time);

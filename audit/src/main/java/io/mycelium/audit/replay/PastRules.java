@@ -1,14 +1,14 @@
 package io.mycelium.audit.replay;
 
-import java.util.Map;
-import io.mycelium.persistence.JournalReader;
-import java.time.Instant;
-import io.mycelium.audit.setting.SettingId;
+import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.actors.release.ReleaseState;
-import io.mycelium.audit.replay.History.Kind;
 import io.mycelium.actors.service.ServiceState;
+import io.mycelium.audit.replay.History.Kind;
+import io.mycelium.audit.setting.SettingId;
+import io.mycelium.persistence.JournalReader;
+import java.time.Instant;
+import java.util.Map;
 
 /** The states at a past time of the entities that a fleet file describes. Calls block. */
 public final class PastRules {

@@ -1,11 +1,12 @@
 package io.mycelium.audit.setting;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.actors.keyvalue.KeyValueEvent;
+import io.mycelium.fleet.api.Json;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import io.mycelium.actors.keyvalue.KeyValueEvent;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import io.mycelium.fleet.api.Json;
 
 /**
  * The stored form of one change.
@@ -22,12 +23,20 @@ public record SettingChange(SettingId id, @Nullable String value) {
   /** Reads a stored value. */
   public static SettingChange of(KeyValueEvent.Put put) {
     JsonNode json = Json.readObject(put.value(), "a change of a setting");
-    return new SettingChange(new SettingId(json.path("key").asText(), json.path("on").asText()), json.path("value").textValue());
+    return new SettingChange(
+        new SettingId(json.path("key").asText(), json.path("on").asText()),
+        json.path("value").textValue());
   }
 
   /** The value to store. */
   public byte[] encoded() {
-    return Json.write(Json.MAPPER.createObjectNode().put("key", id.key()).put("on", id.on()).put("value", value)).getBytes(UTF_8);
+    return Json.write(
+            Json.MAPPER
+                .createObjectNode()
+                .put("key", id.key())
+                .put("on", id.on())
+                .put("value", value))
+        .getBytes(UTF_8);
   }
 
   /** Makes the change in these settings. */

@@ -1,21 +1,21 @@
 package io.mycelium.audit.setting;
 
+import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueEvent;
+import io.mycelium.fleet.routes.SettingsApi.SettingChangeFacts;
+import io.mycelium.persistence.JournalReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import io.mycelium.actors.event.Audited;
-import java.util.Map;
-import io.mycelium.actors.keyvalue.KeyValueEvent;
 import java.util.HashMap;
-import java.util.Objects;
-import io.mycelium.persistence.JournalReader;
-import java.util.Optional;
-import io.mycelium.actors.keyvalue.KeyValueActor;
-import java.util.TreeMap;
-import io.mycelium.actors.event.EventCodec;
-import java.util.SortedMap;
 import java.util.List;
-import io.mycelium.fleet.routes.SettingsApi.SettingChangeFacts;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Reads the live settings from the journal, without their entity. Thread-safe; calls block. */
 public final class SettingLog {
@@ -38,27 +38,35 @@ public final class SettingLog {
 
   /** Reads the changes since the last call. */
   public synchronized Revision latest() {
-    journal.forEach(ENTITY, last.sequenceNr() + 1, row -> {
-      Envelope next = row.envelope();
-      last.follow(next);
-      if (EVENTS.decode(next.payload()) instanceof KeyValueEvent.Put put) {
-        SettingChange.of(put).applyTo(values);
-        revision = put.version();
-      }
-      last = Audited.at(next, "");
-    });
+    journal.forEach(
+        ENTITY,
+        last.sequenceNr() + 1,
+        row -> {
+          Envelope next = row.envelope();
+          last.follow(next);
+          if (EVENTS.decode(next.payload()) instanceof KeyValueEvent.Put put) {
+            SettingChange.of(put).applyTo(values);
+            revision = put.version();
+          }
+          last = Audited.at(next, "");
+        });
     return new Revision(revision, new TreeMap<>(values));
   }
 
   /** The last changes of the keys that begin with a text, oldest first. */
   public List<SettingChangeFacts> history(String prefix) {
     Deque<SettingChangeFacts> recent = new ArrayDeque<>();
-    journal.forEach(ENTITY, 1, row -> {
-      facts(row.envelope()).filter(change -> change.key().startsWith(prefix)).ifPresent(recent::addLast);
-      if (recent.size() > MAX_HISTORY) {
-        recent.removeFirst();
-      }
-    });
+    journal.forEach(
+        ENTITY,
+        1,
+        row -> {
+          facts(row.envelope())
+              .filter(change -> change.key().startsWith(prefix))
+              .ifPresent(recent::addLast);
+          if (recent.size() > MAX_HISTORY) {
+            recent.removeFirst();
+          }
+        });
     return List.copyOf(recent);
   }
 
@@ -67,7 +75,14 @@ public final class SettingLog {
       return Optional.empty();
     }
     SettingChange change = SettingChange.of(put);
-    return Optional.of(new SettingChangeFacts(put.version(), envelope.time().wall(), envelope.cause().principal(),
-        change.value() == null ? "unset" : "set", change.id().key(), change.id().on(), Objects.requireNonNullElse(change.value(), "")));
+    return Optional.of(
+        new SettingChangeFacts(
+            put.version(),
+            envelope.time().wall(),
+            envelope.cause().principal(),
+            change.value() == null ? "unset" : "set",
+            change.id().key(),
+            change.id().on(),
+            Objects.requireNonNullElse(change.value(), "")));
   }
 }

@@ -126,7 +126,8 @@ final class AuditSource implements NameSource {
           AuditApi.EXPLAIN_JOB.at(job).query("at", time);
       case AuditQuery.WhySchedule(var schedule, Instant time) ->
           AuditApi.EXPLAIN_SCHEDULE.at(schedule).query("at", time);
-case AuditQuery.WhySetting(String key, Instant time) -> AuditApi.EXPLAIN_SETTING.at().query("key", key).query("at", time);
+      case AuditQuery.WhySetting(String key, Instant time) ->
+          AuditApi.EXPLAIN_SETTING.at().query("key", key).query("at", time);
       case AuditQuery.WhyFile(String digest, Instant time) ->
           AuditApi.EXPLAIN_FILE.at(digest).query("at", time);
       case AuditQuery.WhatIf limits ->

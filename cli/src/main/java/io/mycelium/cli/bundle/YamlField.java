@@ -1,11 +1,8 @@
 package io.mycelium.cli.bundle;
 
-import io.mycelium.fleet.operator.Spelling;
-import java.util.stream.StreamSupport;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.nodes.Tag;
 import io.mycelium.distribution.trust.VerificationException;
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.operator.Spelling;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -14,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -23,6 +22,7 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
 
 /**
@@ -39,7 +39,9 @@ public record YamlField(Path file, String name, int line, Node value) {
       throw new RefusedException(file + " is empty; 'mycelium init DIR' writes an example");
     }
     if (documents.size() > 1) {
-      throw documents.get(1).refusal("a second document begins here; remove the line '---' above it");
+      throw documents
+          .get(1)
+          .refusal("a second document begins here; remove the line '---' above it");
     }
     return documents.getFirst();
   }
@@ -49,7 +51,8 @@ public record YamlField(Path file, String name, int line, Node value) {
     try {
       LoaderOptions options = new LoaderOptions();
       options.setCodePointLimit(Integer.MAX_VALUE);
-      return StreamSupport.stream(new Yaml(options).composeAll(new StringReader(text)).spliterator(), false)
+      return StreamSupport.stream(
+              new Yaml(options).composeAll(new StringReader(text)).spliterator(), false)
           .filter(root -> !root.getTag().equals(Tag.NULL))
           .map(root -> new YamlField(file, "", root.getStartMark().getLine() + 1, root))
           .toList();
@@ -88,7 +91,8 @@ public record YamlField(Path file, String name, int line, Node value) {
           new YamlField(
               file, name.isEmpty() ? key : name + "." + key, keyLine, pair.getValueNode());
       if (pair.getKeyNode().getTag().equals(Tag.MERGE)) {
-        throw field.refusal("merge keys are not supported; repeat the fields, or use an alias for a whole value");
+        throw field.refusal(
+            "merge keys are not supported; repeat the fields, or use an alias for a whole value");
       }
       YamlField earlier = fields.put(key, field);
       if (earlier != null) {
@@ -125,11 +129,11 @@ public record YamlField(Path file, String name, int line, Node value) {
   }
 
   List<String> list(String example) {
- return items(example).stream().map(YamlField::text).toList();
- }
+    return items(example).stream().map(YamlField::text).toList();
+  }
 
   /** The items of a list like the example. */
- public List<YamlField> items(String example) {
+  public List<YamlField> items(String example) {
     if (!(value instanceof SequenceNode sequence)) {
       throw refusal("expected a list like " + example);
     }

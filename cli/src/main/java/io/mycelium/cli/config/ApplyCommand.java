@@ -1,21 +1,25 @@
 package io.mycelium.cli.config;
 
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.cli.output.ProgressLines;
+import io.mycelium.fleet.client.ConfigClient;
+import io.mycelium.fleet.operator.Ticker;
+import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
+import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import io.mycelium.cli.client.FleetOptions;
-import java.util.List;
-import io.mycelium.cli.output.ProgressLines;
-import java.util.concurrent.Callable;
-import io.mycelium.fleet.operator.Ticker;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.fleet.client.ConfigClient;
-import io.mycelium.cli.output.OutputOptions;
 import picocli.CommandLine.Spec;
-import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 
 /** Makes the fleet as a file says. */
-@Command(name = "apply", description = "Sets services, residents, schedules, update policies and live settings from a file.", mixinStandardHelpOptions = true)
+@Command(
+    name = "apply",
+    description =
+        "Sets services, residents, schedules, update policies and live settings from a file.",
+    mixinStandardHelpOptions = true)
 public final class ApplyCommand implements Callable<Integer> {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -29,13 +33,16 @@ public final class ApplyCommand implements Callable<Integer> {
   public Integer call() {
     FleetDocument document = files.read();
     ConfigClient client = new ConfigClient(fleet.client());
-    List<FleetChangeFacts> changes = Ticker.during(status -> {
-      status.accept("Checking the file");
-      List<FleetChangeFacts> planned = files.checked(document, client);
-      long count = FleetFileOptions.count(planned);
-      status.accept("Changes to make: " + count);
-      return count == 0 ? planned : client.apply(document.file(), files.prune());
-    }, new ProgressLines(spec.commandLine().getErr(), ""));
+    List<FleetChangeFacts> changes =
+        Ticker.during(
+            status -> {
+              status.accept("Checking the file");
+              List<FleetChangeFacts> planned = files.checked(document, client);
+              long count = FleetFileOptions.count(planned);
+              status.accept("Changes to make: " + count);
+              return count == 0 ? planned : client.apply(document.file(), files.prune());
+            },
+            new ProgressLines(spec.commandLine().getErr(), ""));
     spec.commandLine().getOut().println(FleetFileOptions.shown(output, changes, "changes made: "));
     return ExitCodes.DONE;
   }

@@ -1,28 +1,31 @@
 package io.mycelium.cli.config;
 
-import io.mycelium.fleet.operator.RefusedException;
-import picocli.CommandLine.Model.CommandSpec;
-import io.mycelium.fleet.routes.SettingsApi;
-import io.mycelium.cli.output.ExitCodes;
-import org.jspecify.annotations.Nullable;
-import io.mycelium.cli.client.FleetOptions;
-import java.util.Objects;
-import io.mycelium.fleet.api.Resource;
-import java.util.List;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Option;
-import io.mycelium.cli.client.Names;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
-import io.mycelium.cli.output.OutputOptions;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.client.Names;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.ApiClient;
-import picocli.CommandLine.Command;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.SettingsApi;
 import io.mycelium.fleet.routes.SettingsApi.SettingBody;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Changes and shows the live settings. */
-@Command(name = "config", description = "Changes settings of nodes and components without a restart.", mixinStandardHelpOptions = true)
+@Command(
+    name = "config",
+    description = "Changes settings of nodes and components without a restart.",
+    mixinStandardHelpOptions = true)
 public final class ConfigCommand implements Runnable {
   private static final String KEY = "A key of nodes such as instance.idle-grace, or COMPONENT:KEY.";
   private static final String PREFIX = "Only the keys that begin like this.";
@@ -37,48 +40,82 @@ public final class ConfigCommand implements Runnable {
     throw new ParameterException(spec.commandLine(), "missing command: set, unset, get or history");
   }
 
-  @Command(name = "set", description = "Sets a value. A machine's own mycelium.conf still wins.", mixinStandardHelpOptions = true)
-  int set(@Mixin FleetOptions fleet, @Mixin OutputOptions output,
+  @Command(
+      name = "set",
+      description = "Sets a value. A machine's own mycelium.conf still wins.",
+      mixinStandardHelpOptions = true)
+  int set(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
       @Parameters(index = "0", paramLabel = "KEY", description = KEY) String key,
-      @Parameters(index = "1", paramLabel = "VALUE", description = "The event log keeps it, so give no secret.") String value,
+      @Parameters(
+              index = "1",
+              paramLabel = "VALUE",
+              description = "The event log keeps it, so give no secret.")
+          String value,
       @Option(names = "--on", paramLabel = "NODES", description = ON) @Nullable String on) {
-    SettingBody body = new SettingBody(key, scope(fleet, on), value);
+    SettingBody body = new SettingBody(key, scope(fleet, on), value, false);
     JsonNode answer = fleet.client().json(SettingsApi.CHANGE_SETTING.at().body(body));
     String effect = Names.fact(answer, "effect");
-    String note = effect.equals("in force") || effect.equals("for other nodes") ? "" : "; but on %s, %s".formatted(Names.fact(answer, "node"), effect);
+    String note =
+        effect.equals("in force") || effect.equals("for other nodes")
+            ? ""
+            : "; but on %s, %s".formatted(Names.fact(answer, "node"), effect);
     return print(output.done(answer, "set " + answer.path("name").asText() + note));
   }
 
   @Command(name = "unset", description = "Removes a value.", mixinStandardHelpOptions = true)
-  int unset(@Mixin FleetOptions fleet, @Mixin OutputOptions output,
+  int unset(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
       @Parameters(paramLabel = "KEY", description = KEY) String key,
       @Option(names = "--on", paramLabel = "NODES", description = ON) @Nullable String on) {
-    SettingBody body = new SettingBody(key, scope(fleet, on), null);
+    SettingBody body = new SettingBody(key, scope(fleet, on), "", true);
     ApiClient client = fleet.client();
     List<Resource> before = client.send(SettingsApi.LIST_SETTINGS.at().query("key", key)).items();
     JsonNode answer = client.json(SettingsApi.CHANGE_SETTING.at().body(body));
     String name = answer.path("name").asText();
-    return print(output.done(answer, before.stream().anyMatch(each -> each.name().equals(name)) ? "unset " + name : name + " was not set; 'mycelium config get' lists the settings"));
+    return print(
+        output.done(
+            answer,
+            before.stream().anyMatch(each -> each.name().equals(name))
+                ? "unset " + name
+                : name + " was not set; 'mycelium config get' lists the settings"));
   }
 
-  @Command(name = "get", description = "Lists the values, and their effect on the node that is asked.", mixinStandardHelpOptions = true)
-  int get(@Mixin FleetOptions fleet, @Mixin OutputOptions output,
+  @Command(
+      name = "get",
+      description = "Lists the values, and their effect on the node that is asked.",
+      mixinStandardHelpOptions = true)
+  int get(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
       @Parameters(arity = "0..1", paramLabel = "KEY", description = PREFIX) @Nullable String key) {
     JsonNode answer = fleet.client().json(SettingsApi.LIST_SETTINGS.at().query("key", key));
-    return print(output.list(answer.path("items"), List.of("key", "on", "value", "node", "effect")));
+    return print(
+        output.list(answer.path("items"), List.of("key", "on", "value", "node", "effect")));
   }
 
-  @Command(name = "history", description = "Lists who changed which value, and when.", mixinStandardHelpOptions = true)
-  int history(@Mixin FleetOptions fleet, @Mixin OutputOptions output,
+  @Command(
+      name = "history",
+      description = "Lists who changed which value, and when.",
+      mixinStandardHelpOptions = true)
+  int history(
+      @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
       @Parameters(arity = "0..1", paramLabel = "KEY", description = PREFIX) @Nullable String key) {
     JsonNode answer = fleet.client().json(SettingsApi.LIST_SETTING_CHANGES.at().query("key", key));
-    return print(output.list(answer.path("items"), List.of("revision", "time", "principal", "change", "key", "on", "value")));
+    return print(
+        output.list(
+            answer.path("items"),
+            List.of("revision", "time", "principal", "change", "key", "on", "value")));
   }
 
   /** Whoever gives only {@code --node} hardly means the whole fleet. */
   private static String scope(FleetOptions fleet, @Nullable String on) {
     if (on == null && fleet.nodeHint("").isPresent()) {
-      throw new RefusedException("--node only chooses the node to ask; add --on node=NODE, or --on all");
+      throw new RefusedException(
+          "--node only chooses the node to ask; add --on node=NODE, or --on all");
     }
     return Objects.requireNonNullElse(on, SettingsApi.ALL);
   }

@@ -1,20 +1,23 @@
 package io.mycelium.cli.config;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.client.ConfigClient;
+import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.util.List;
 import java.util.concurrent.Callable;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.fleet.client.ConfigClient;
-import io.mycelium.cli.output.OutputOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 
 /** Compares a file with the fleet. */
-@Command(name = "diff", description = "Checks a fleet file, and shows the changes that apply would make.", mixinStandardHelpOptions = true)
+@Command(
+    name = "diff",
+    description = "Checks a fleet file, and shows the changes that apply would make.",
+    mixinStandardHelpOptions = true)
 public final class DiffCommand implements Callable<Integer> {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -30,7 +33,9 @@ public final class DiffCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     List<FleetChangeFacts> changes = files.checked(files.read(), new ConfigClient(fleet.client()));
-    spec.commandLine().getOut().println(FleetFileOptions.shown(output, changes, "changes to make: "));
+    spec.commandLine()
+        .getOut()
+        .println(FleetFileOptions.shown(output, changes, "changes to make: "));
     return exitCode && FleetFileOptions.count(changes) > 0 ? ExitCodes.FAILED : ExitCodes.DONE;
   }
 }

@@ -1,22 +1,25 @@
 package io.mycelium.cli.config;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import java.time.Instant;
 import io.mycelium.cli.audit.TimeConverter;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import io.mycelium.cli.client.FleetOptions;
+import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.fleet.client.ApiClient;
+import io.mycelium.fleet.client.ConfigClient;
+import io.mycelium.fleet.routes.FleetFileApi;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import io.mycelium.fleet.routes.FleetFileApi;
-import io.mycelium.cli.output.ExitCodes;
-import io.mycelium.fleet.client.ConfigClient;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import io.mycelium.fleet.client.ApiClient;
 
 /** Prints the fleet as a file. */
-@Command(name = "export", description = "Prints the fleet file for the present or a past time.", mixinStandardHelpOptions = true)
+@Command(
+    name = "export",
+    description = "Prints the fleet file for the present or a past time.",
+    mixinStandardHelpOptions = true)
 public final class ExportCommand implements Callable<Integer> {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -24,7 +27,11 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
 
-  @Option(names = "--at", paramLabel = "TIME", description = "A past time. " + TimeConverter.HELP, converter = TimeConverter.class)
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description = "A past time. " + TimeConverter.HELP,
+      converter = TimeConverter.class)
   private @Nullable Instant time;
 
   @Option(names = "--schema", description = "Prints the file's JSON schema instead, for editors.")
@@ -33,7 +40,12 @@ public final class ExportCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ApiClient client = fleet.client();
-    spec.commandLine().getOut().println(schema ? client.json(FleetFileApi.GET_SCHEMA.at()).toPrettyString() : YamlRecords.write(new ConfigClient(client).export(time)).stripTrailing());
+    spec.commandLine()
+        .getOut()
+        .println(
+            schema
+                ? client.json(FleetFileApi.GET_SCHEMA.at()).toPrettyString()
+                : YamlRecords.write(new ConfigClient(client).export(time)).stripTrailing());
     return ExitCodes.DONE;
   }
 }

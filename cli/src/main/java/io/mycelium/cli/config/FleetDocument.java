@@ -1,16 +1,16 @@
 package io.mycelium.cli.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Map;
-import io.mycelium.audit.setting.SettingId;
-import java.util.List;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mycelium.audit.setting.SettingId;
 import io.mycelium.cli.bundle.YamlField;
-import java.util.HashMap;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
-import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import io.mycelium.fleet.routes.FleetFile;
+import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * A fleet file that was read, with all its YAML documents joined.
@@ -25,22 +25,38 @@ record FleetDocument(FleetFile file, Map<List<String>, YamlField> places) {
     Map<List<String>, YamlField> places = new HashMap<>();
     for (YamlField document : documents) {
       JsonNode json = YamlRecords.read(document, FleetFile.class);
-      document.fields().forEach((section, entries) -> YamlRecords.entries(entries).forEach((name, entry) -> {
-        if (section.equals(SETTINGS)) {
-          YamlRecords.entries(entry).forEach((key, value) -> place(places, List.of(section, new SettingId(key, name).toString()), value));
-        } else {
-          place(places, List.of(section, name), entry);
-        }
-        all.withObjectProperty(section).withObjectProperty(name).setAll((ObjectNode) json.path(section).path(name));
-      }));
+      document
+          .fields()
+          .forEach(
+              (section, entries) ->
+                  YamlRecords.entries(entries)
+                      .forEach(
+                          (name, entry) -> {
+                            if (section.equals(SETTINGS)) {
+                              YamlRecords.entries(entry)
+                                  .forEach(
+                                      (key, value) ->
+                                          place(
+                                              places,
+                                              List.of(section, new SettingId(key, name).toString()),
+                                              value));
+                            } else {
+                              place(places, List.of(section, name), entry);
+                            }
+                            all.withObjectProperty(section)
+                                .withObjectProperty(name)
+                                .setAll((ObjectNode) json.path(section).path(name));
+                          }));
     }
     return new FleetDocument(Records.read(all, FleetFile.class), places);
   }
 
-  private static void place(Map<List<String>, YamlField> places, List<String> entry, YamlField field) {
+  private static void place(
+      Map<List<String>, YamlField> places, List<String> entry, YamlField field) {
     YamlField earlier = places.put(entry, field);
     if (earlier != null) {
-      throw field.refusal("it is also in %s, line %d; remove one".formatted(earlier.file(), earlier.line()));
+      throw field.refusal(
+          "it is also in %s, line %d; remove one".formatted(earlier.file(), earlier.line()));
     }
   }
 
@@ -48,6 +64,8 @@ record FleetDocument(FleetFile file, Map<List<String>, YamlField> places) {
   String refusal(FleetChangeFacts refused) {
     YamlField field = places.get(List.of(refused.section(), refused.entry()));
     String reason = String.join("; ", refused.details());
-    return field == null ? "removing %s '%s': %s".formatted(refused.section(), refused.entry(), reason) : String.valueOf(field.refusal(reason).getMessage());
+    return field == null
+        ? "removing %s '%s': %s".formatted(refused.section(), refused.entry(), reason)
+        : String.valueOf(field.refusal(reason).getMessage());
   }
 }

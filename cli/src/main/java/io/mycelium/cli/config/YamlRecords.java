@@ -1,35 +1,36 @@
 package io.mycelium.cli.config;
 
-import io.mycelium.fleet.api.ApiRecord;
-import java.util.Map;
-import org.yaml.snakeyaml.nodes.SequenceNode;
-import java.lang.reflect.ParameterizedType;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import java.util.Base64;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Set;
-import io.mycelium.cli.bundle.YamlField;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.Yaml;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.regex.Pattern;
+import com.fasterxml.jackson.databind.node.BinaryNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.mycelium.cli.bundle.YamlField;
+import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Records;
-import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.nodes.Node;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
-import com.fasterxml.jackson.databind.node.BinaryNode;
 
 /** Reads YAML as the JSON of API records, and writes it. A field's type decides what is a text. */
 final class YamlRecords {
   private static final int MAX_DEPTH = 24;
   private static final int MAX_VALUES = 1_000_000;
-  private static final Pattern LITERAL = Pattern.compile("true|false|null|-?(0|[1-9]\\d{0,900})(\\.\\d{1,20}(E-?\\d{1,3})?)?");
+  private static final Pattern LITERAL =
+      Pattern.compile("true|false|null|-?(0|[1-9]\\d{0,900})(\\.(0|\\d{0,20}[1-9]))?");
 
   private int values;
 
@@ -43,7 +44,9 @@ final class YamlRecords {
   private JsonNode value(YamlField field, Type type, int depth) {
     // Aliases can make a small file endless.
     if (depth > MAX_DEPTH || ++values > MAX_VALUES) {
-      throw field.refusal("the limits are %d levels and %d values; give a large input as a text".formatted(MAX_DEPTH, MAX_VALUES));
+      throw field.refusal(
+          "the limits are %d levels and %d values; give a large input as a text"
+              .formatted(MAX_DEPTH, MAX_VALUES));
     }
     Class<?> raw = raw(type);
     boolean free = raw == JsonNode.class;
@@ -53,7 +56,12 @@ final class YamlRecords {
       return map;
     }
     if (raw == List.class || (free && field.value() instanceof SequenceNode)) {
-      return Json.MAPPER.createArrayNode().addAll(field.items("[a, b]").stream().map(each -> value(each, item(type), depth + 1)).toList());
+      return Json.MAPPER
+          .createArrayNode()
+          .addAll(
+              field.items("[a, b]").stream()
+                  .map(each -> value(each, item(type), depth + 1))
+                  .toList());
     }
     return raw.isRecord() ? record(field, raw, depth) : scalar(field, raw);
   }
@@ -65,10 +73,12 @@ final class YamlRecords {
 
   private JsonNode record(YamlField field, Class<?> type, int depth) {
     List<Records.Member> members = Records.members(type);
-    Map<String, YamlField> given = field.fields(members.stream().map(Records.Member::name).toList());
+    Map<String, YamlField> given =
+        field.fields(members.stream().map(Records.Member::name).toList());
     ObjectNode json = Json.MAPPER.createObjectNode();
     for (Records.Member member : members) {
-      YamlField each = member.field().required() ? field.required(member.name()) : given.get(member.name());
+      YamlField each =
+          member.field().required() ? field.required(member.name()) : given.get(member.name());
       if (each != null) {
         json.set(member.name(), value(each, member.component().getGenericType(), depth + 1));
       }
@@ -79,11 +89,21 @@ final class YamlRecords {
   private static JsonNode scalar(YamlField field, Class<?> type) {
     String text = field.text();
     return switch (type.getSimpleName()) {
-      case "int", "long" -> Json.literal(matching(field, type == int.class ? "0|[1-9]\\d{0,8}" : "0|[1-9]\\d{0,17}", "a whole number like 8, without leading zeros"));
+      case "int", "long" ->
+          Json.literal(
+              matching(
+                  field,
+                  type == int.class ? "0|[1-9]\\d{0,8}" : "0|[1-9]\\d{0,17}",
+                  "a whole number like 8, without leading zeros"));
       case "boolean", "Boolean" -> Json.literal(matching(field, "true|false", "true or false"));
       case "byte[]" -> new BinaryNode(field.as(Base64.getDecoder()::decode));
-      case "JsonNode" -> field.value() instanceof ScalarNode node && node.isPlain() && LITERAL.matcher(text).matches() && Json.write(Json.literal(text)).equals(text)
-          ? Json.literal(text) : new TextNode(text);
+      case "JsonNode" ->
+          field.value() instanceof ScalarNode node
+                  && node.isPlain()
+                  && LITERAL.matcher(text).matches()
+                  && Json.write(Json.literal(text)).equals(text)
+              ? Json.literal(text)
+              : new TextNode(text);
       default -> new TextNode(text);
     };
   }
@@ -98,18 +118,25 @@ final class YamlRecords {
   /** The record as YAML. The records inside it lose the fields that have their defaults. */
   static String write(ApiRecord record) {
     JsonNode json = Json.literal(Json.write(record));
-    Records.members(record.getClass()).forEach(member -> dropDefaults(json.path(member.name()), member.component().getGenericType()));
+    Records.members(record.getClass())
+        .forEach(
+            member -> dropDefaults(json.path(member.name()), member.component().getGenericType()));
     DumperOptions options = new DumperOptions();
     options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
     options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
     options.setSplitLines(false);
-    Representer quoting = new Representer(options) {
-      @Override
-      protected Node representScalar(Tag tag, String text, DumperOptions.@Nullable ScalarStyle style) {
-        // The escapes that a terminal's writer adds mean the same only within double quotes.
-        return super.representScalar(tag, text, text.matches("[ -~]*") ? style : DumperOptions.ScalarStyle.DOUBLE_QUOTED);
-      }
-    };
+    Representer quoting =
+        new Representer(options) {
+          @Override
+          protected Node representScalar(
+              Tag tag, String text, DumperOptions.@Nullable ScalarStyle style) {
+            // The escapes that a terminal's writer adds mean the same only within double quotes.
+            return super.representScalar(
+                tag,
+                text,
+                text.matches("[ -~]*") ? style : DumperOptions.ScalarStyle.DOUBLE_QUOTED);
+          }
+        };
     return new Yaml(quoting, options).dump(Json.MAPPER.convertValue(json, Object.class));
   }
 
@@ -120,7 +147,10 @@ final class YamlRecords {
       for (Records.Member member : Records.members(raw(type))) {
         String text = Json.write(fields.path(member.name()));
         String orElse = member.field().orElse();
-        if (orElse.isEmpty() ? member.component().getType() != JsonNode.class && Set.of("\"\"", "[]", "{}").contains(text) : text.equals(orElse)) {
+        if (orElse.isEmpty()
+            ? member.component().getType() != JsonNode.class
+                && Set.of("\"\"", "[]", "{}").contains(text)
+            : text.equals(orElse)) {
           fields.remove(member.name());
         }
       }
@@ -132,6 +162,8 @@ final class YamlRecords {
   }
 
   private static Type item(Type type) {
-    return type instanceof ParameterizedType of ? List.of(of.getActualTypeArguments()).getLast() : type;
+    return type instanceof ParameterizedType of
+        ? List.of(of.getActualTypeArguments()).getLast()
+        : type;
   }
 }

@@ -1,69 +1,117 @@
 package io.mycelium.cli.config;
 
-import java.util.Map;
-import java.util.stream.IntStream;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import io.mycelium.cli.output.TerminalWriter;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import io.mycelium.fleet.routes.FleetFile;
-import java.util.List;
-import io.mycelium.fleet.operator.RefusedException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.cli.output.TerminalWriter;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.fleet.routes.FleetFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 final class FleetDocumentTest {
-  private static final String RESIDENT = "residents:\n  a:\n    component: c\n    operation: o\n    on: all\n";
+  private static final String RESIDENT =
+      "residents:\n  a:\n    component: c\n    operation: o\n    on: all\n";
 
   @TempDir Path folder;
 
   @Test
   void read_keepsTextsAsWritten_inEveryEncoding() throws IOException {
-    String text = "---\n" + RESIDENT + "    input: {a: no, b: 1.10, c: 010, d: 2, e: '2', f: [true, 1.5]}\n---\nschedules:\nsettings: {all: {'c:v': 1.10}}\n---\nsettings: {all: {'c:w': no}}\n---\n";
+    String text =
+        "---\n"
+            + RESIDENT
+            + "    input: {a: no, b: 1.10, c: 010, d: 2, e: '2', f: [true, 1.5]}\n---\nschedules:\nsettings: {all: {'c:v': 1.10}}\n---\nsettings: {all: {'c:w': no}}\n---\n";
     FleetFile file = read(text.getBytes(UTF_8));
 
-    assertThat(Json.write(file.residents())).contains("{\"a\":\"no\",\"b\":\"1.10\",\"c\":\"010\",\"d\":2,\"e\":\"2\",\"f\":[true,1.5]}");
+    assertThat(Json.write(file.residents()))
+        .contains(
+            "{\"a\":\"no\",\"b\":\"1.10\",\"c\":\"010\",\"d\":2,\"e\":\"2\",\"f\":[true,1.5]}");
     assertThat(file.settings()).isEqualTo(Map.of("all", Map.of("c:v", "1.10", "c:w", "no")));
-    assertThat(read((Character.toString(0xfeff) + text.replace("\n", "\r\n")).getBytes(UTF_8))).isEqualTo(file);
+    assertThat(read((Character.toString(0xfeff) + text.replace("\n", "\r\n")).getBytes(UTF_8)))
+        .isEqualTo(file);
     assertThat(read(text.getBytes(StandardCharsets.UTF_16))).isEqualTo(file);
   }
 
   @Test
   void read_namesTheLineAndTheRemedy() {
     Map.of(
-        RESIDENT + "    verisons: 1", "line 6.*Did you mean 'versions'",
-        RESIDENT + "    batch: two", "line 6.*'two' is not a whole number",
-        RESIDENT + "    input: &x [*x]", "line 6.*24 levels",
-        RESIDENT + "    <<: {batch: 2}", "line 6.*repeat the fields",
-        RESIDENT + "---\n" + RESIDENT, "line 8.*also in .*line 2",
-        "services:\n  web: {component: c, operation: o}", "line 2.*'port' is missing",
-        "service: {}", "line 1.*Did you mean 'services'",
-        "# nothing\n---\n", "is empty")
-        .forEach((text, error) -> assertThatThrownBy(() -> read(text.getBytes(UTF_8))).isInstanceOf(RefusedException.class).hasMessageFindingMatch(error));
+            RESIDENT + "    verisons: 1",
+            "line 6.*Did you mean 'versions'",
+            RESIDENT + "    batch: two",
+            "line 6.*'two' is not a whole number",
+            RESIDENT + "    input: &x [*x]",
+            "line 6.*24 levels",
+            RESIDENT + "    <<: {batch: 2}",
+            "line 6.*repeat the fields",
+            RESIDENT + "---\n" + RESIDENT,
+            "line 8.*also in .*line 2",
+            "services:\n  web: {component: c, operation: o}",
+            "line 2.*'port' is missing",
+            "service: {}",
+            "line 1.*Did you mean 'services'",
+            "# nothing\n---\n",
+            "is empty")
+        .forEach(
+            (text, error) ->
+                assertThatThrownBy(() -> read(text.getBytes(UTF_8)))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageFindingMatch(error));
   }
 
   @Test
   void write_givesAFileThatReadsBackEqual() throws IOException {
-    List<String> texts = new ArrayList<>(List.of("", "no", "null", "~", "1.10", "2", "-0.0", "1.0E10", "true", "<<", "a: b", " x ", "a\r\nb\n", "*", "'\"\\"));
-    IntStream.of(0, 0x1b, 0x85, 0xe4, 0x2028, 0x202e, 0xfeff, 0x1f600, 0xe0041).forEach(point -> texts.add("a" + Character.toString(point)));
+    List<String> texts =
+        new ArrayList<>(
+            List.of(
+                "",
+                "no",
+                "null",
+                "~",
+                "1.10",
+                "2",
+                "-0.0",
+                "1.0E10",
+                "true",
+                "<<",
+                "a: b",
+                " x ",
+                "a\r\nb\n",
+                "*",
+                "'\"\\"));
+    IntStream.of(0, 0x1b, 0x85, 0xe4, 0x2028, 0x202e, 0xfeff, 0x1f600, 0xe0041)
+        .forEach(point -> texts.add("a" + Character.toString(point)));
     for (String text : texts) {
-      JsonNode input = Json.MAPPER.createObjectNode().put(text, text).put("number", 1e10).putNull("nothing");
-      FleetFile file = new FleetFile(Map.of(), Map.of("a", new FleetFile.ResidentEntry("c", "o", "*", input, null, Map.of(), "all", 1)), Map.of(), Map.of(), Map.of("all", Map.of("c:k", text)));
+      JsonNode input =
+          Json.MAPPER.createObjectNode().put(text, text).put("number", 10_000_000_000L).putNull("nothing");
+      FleetFile file =
+          new FleetFile(
+              Map.of(),
+              Map.of(
+                  "a", new FleetFile.ResidentEntry("c", "o", "*", input, null, Map.of(), "all", 1)),
+              Map.of(),
+              Map.of(),
+              Map.of("all", Map.of("c:k", text)));
       ByteArrayOutputStream printed = new ByteArrayOutputStream();
       try (TerminalWriter out = new TerminalWriter(printed, UTF_8)) {
         out.write(YamlRecords.write(file));
       }
 
-      assertThat(printed.toString(UTF_8)).contains("services: {}").doesNotContain("batch", "versions", "options");
+      assertThat(printed.toString(UTF_8))
+          .contains("services: {}")
+          .doesNotContain("batch", "versions", "options");
       assertThat(read(printed.toByteArray())).isEqualTo(file);
     }
   }

@@ -121,7 +121,8 @@ final class AttemptCommand {
 
   private static String remedy(String name) {
     if (name.startsWith(SETTING)) {
-      return "run 'mycelium config set COMPONENT:%s VALUE'".formatted(name.substring(SETTING.length()).toLowerCase(Locale.ROOT));
+      return "run 'mycelium config set COMPONENT:%s VALUE'"
+          .formatted(name.substring(SETTING.length()).toLowerCase(Locale.ROOT));
     }
     return name.startsWith(INPUT)
         ? "pass %s=VALUE".formatted(name.substring(INPUT.length()).toLowerCase(Locale.ROOT))

@@ -84,7 +84,8 @@ final class AttemptProcess {
     Map<String, String> declared =
         new TreeMap<>(AttemptCommand.defaults(path, seen, slot.memoryBytes()));
     declared.putAll(slot.program().env());
-    variables.putAll(AttemptCommand.ofSettings(AttemptSettings.values(slot.request().facilities())));
+    variables.putAll(
+        AttemptCommand.ofSettings(AttemptSettings.values(slot.request().facilities())));
     if (attempt.port() != 0) {
       declared.put("PORT", Integer.toString(attempt.port()));
     }

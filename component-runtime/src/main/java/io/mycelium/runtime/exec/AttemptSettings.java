@@ -1,15 +1,15 @@
 package io.mycelium.runtime.exec;
 
-import java.nio.file.Path;
-import io.mycelium.distribution.AtomicFile;
-import java.util.Map;
-import java.io.IOException;
-import io.mycelium.api.Registration;
-import io.mycelium.runtime.NodeFacilities;
-import io.mycelium.runtime.HeldConfiguration;
-import java.nio.file.Files;
-import io.mycelium.api.json.Json;
 import io.mycelium.api.Configuration;
+import io.mycelium.api.Registration;
+import io.mycelium.api.json.Json;
+import io.mycelium.distribution.AtomicFile;
+import io.mycelium.runtime.HeldConfiguration;
+import io.mycelium.runtime.NodeFacilities;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
 
 /** Keeps the component's current settings in a JSON file that one attempt can read. */
 final class AttemptSettings implements AutoCloseable {

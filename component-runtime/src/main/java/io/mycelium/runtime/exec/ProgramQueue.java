@@ -28,13 +28,13 @@ final class ProgramQueue {
   ProgramQueue(ProgramSettings settings, Executor threads) {
     this.settings = settings;
     this.threads = threads;
- this.maxRunning = settings.maxRunning();
- }
+    this.maxRunning = settings.maxRunning();
+  }
 
- synchronized void limit(int most) {
- maxRunning = most;
- startWhatFits();
- }
+  synchronized void limit(int most) {
+    maxRunning = most;
+    startWhatFits();
+  }
 
   /**
    * Runs an attempt now or later; it must call {@link #release} at its end.
@@ -71,8 +71,7 @@ final class ProgramQueue {
   private void startWhatFits() {
     for (Runnable next : line.next(running < maxRunning ? line.size() : 0, 0, _ -> 0)) {
       long memoryBytes = waiting.getOrDefault(next, 0L);
-      if (running < maxRunning
-          && memoryBytes <= settings.totalMemoryBytes() - reservedBytes) {
+      if (running < maxRunning && memoryBytes <= settings.totalMemoryBytes() - reservedBytes) {
         threads.execute(next);
         running++;
         reservedBytes += memoryBytes;

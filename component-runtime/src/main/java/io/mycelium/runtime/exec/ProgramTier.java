@@ -115,9 +115,9 @@ public final class ProgramTier implements Tier {
   }
 
   /** Changes how many attempts may run at once; none is stopped. */
- public void limit(int maxRunning) {
- queue.limit(maxRunning);
- }
+  public void limit(int maxRunning) {
+    queue.limit(maxRunning);
+  }
 
   /** Kills all attempts; completes when their processes are gone, or their time is over. */
   public CompletableFuture<Void> end() {

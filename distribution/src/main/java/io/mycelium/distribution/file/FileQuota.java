@@ -52,8 +52,8 @@ final class FileQuota {
   }
 
   synchronized void limit(FileLimits next) {
- limits = next;
- }
+    limits = next;
+  }
 
   synchronized void added(long sizeBytes) {
     storedBytes += blocks(sizeBytes);

@@ -1,20 +1,23 @@
 package io.mycelium.fleet.client;
 
-import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.ListPage;
+import io.mycelium.fleet.routes.Call;
+import io.mycelium.fleet.routes.FleetFile;
+import io.mycelium.fleet.routes.FleetFileApi;
+import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
+import io.mycelium.fleet.routes.SettingsApi;
+import io.mycelium.fleet.routes.SettingsApi.SettingBody;
+import io.mycelium.fleet.routes.SettingsApi.SettingChangeFacts;
+import io.mycelium.fleet.routes.SettingsApi.SettingFacts;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import io.mycelium.fleet.routes.FleetFileApi;
-import io.mycelium.fleet.routes.SettingsApi;
-import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
-import io.mycelium.fleet.routes.Call;
-import io.mycelium.fleet.routes.FleetFile;
-import io.mycelium.fleet.routes.SettingsApi.SettingBody;
-import io.mycelium.fleet.routes.SettingsApi.SettingFacts;
-import io.mycelium.fleet.routes.SettingsApi.SettingChangeFacts;
 
-/** Changes live settings, and applies fleet files. Calls block, and fail as those of {@link FleetClient} do. */
+/**
+ * Changes live settings, and applies fleet files. Calls block, and fail as those of {@link
+ * FleetClient} do.
+ */
 public final class ConfigClient {
   private final ApiClient api;
 
@@ -23,10 +26,14 @@ public final class ConfigClient {
     this.api = api;
   }
 
-  /** Sets a value on {@code all}, {@code zone=ZONE} or {@code node=NODE}; null removes it. */
-  public SettingFacts set(String key, String on, @Nullable String value) {
-    return api.send(SettingsApi.CHANGE_SETTING.at().body(new SettingBody(key, on, value))).as(SettingFacts.class);
+  /** Sets a value on {@code all}, {@code zone=ZONE} or {@code node=NODE}. */
+  public SettingFacts set(String key, String on, String value) {
+    return api.send(SettingsApi.CHANGE_SETTING.at().body(new SettingBody(key, on, value, false)))
+        .as(SettingFacts.class);
   }
+
+/** Removes a value. */
+public SettingFacts unset(String key, String on) { return api.send(SettingsApi.CHANGE_SETTING.at().body(new SettingBody(key, on, "", true))).as(SettingFacts.class); }
 
   /** All live settings. */
   public List<SettingFacts> settings() {
@@ -45,12 +52,14 @@ public final class ConfigClient {
 
   /** The changes that {@link #apply} would make, and the entries that it would refuse. */
   public List<FleetChangeFacts> diff(FleetFile file, boolean prune) {
-    return all(FleetFileApi.DIFF_FLEET.at().query("prune", prune).body(file), FleetChangeFacts.class);
+    return all(
+        FleetFileApi.DIFF_FLEET.at().query("prune", prune).body(file), FleetChangeFacts.class);
   }
 
   /** Makes the fleet as the file says; {@code prune} removes the entries that the file lacks. */
   public List<FleetChangeFacts> apply(FleetFile file, boolean prune) {
-    return all(FleetFileApi.APPLY_FLEET.at().query("prune", prune).body(file), FleetChangeFacts.class);
+    return all(
+        FleetFileApi.APPLY_FLEET.at().query("prune", prune).body(file), FleetChangeFacts.class);
   }
 
   private <T extends ApiRecord> List<T> all(Call<?, ListPage> call, Class<T> facts) {

@@ -100,9 +100,9 @@ public final class FleetClient {
   }
 
   /** Changes live settings, and applies fleet files. */
- public ConfigClient config() {
- return new ConfigClient(api);
- }
+  public ConfigClient config() {
+    return new ConfigClient(api);
+  }
 
   /** Keeps healthy replicas behind one port. */
   public ServiceClient services() {

@@ -47,7 +47,9 @@ public final class Durations {
 
   /** The duration as {@link #parse} reads it: {@code 1h30m}. */
   public static String typed(Duration duration) {
-    return duration.getNano() == 0 && !duration.isNegative() ? text(duration).replace("min", "m").replace(" ", "") : duration.toString();
+    return duration.getNano() == 0 && !duration.isNegative()
+        ? text(duration).replace("min", "m").replace(" ", "")
+        : duration.toString();
   }
 
   /** The time from {@code then} to {@code now}, rounded down to one unit: {@code 5 min}. */

@@ -1,8 +1,8 @@
 package io.mycelium.fleet.operator;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.stream.IntStream;
-import java.util.Collection;
 
 /** Helps with a name that was misspelt. */
 public final class Spelling {
@@ -10,7 +10,8 @@ public final class Spelling {
 
   /** Lists the known names, and suggests the nearest if one is near. */
   public static String advice(String typed, Collection<String> known) {
-    return "there are " + String.join(", ", known)
+    return "there are "
+        + String.join(", ", known)
         + known.stream()
             .min(Comparator.comparingInt(name -> distance(typed, name)))
             .filter(name -> distance(typed, name) <= name.length() / 2)

@@ -134,8 +134,13 @@ public final class AuditApi {
           .fails(INVALID);
 
   public static final Operation<Void, Explanation> EXPLAIN_SETTING =
-      API.get("/v1/audit/why/settings", "explainSetting", json(Explanation.class), "Who changed a live setting")
-          .with(Detail.query("key", String.class, "KEY or COMPONENT:KEY"), time("at"), PROGRESS).fails(INVALID);
+      API.get(
+              "/v1/audit/why/settings",
+              "explainSetting",
+              json(Explanation.class),
+              "Who changed a live setting")
+          .with(Detail.query("key", String.class, "KEY or COMPONENT:KEY"), time("at"), PROGRESS)
+          .fails(INVALID);
 
   public static final Operation<Void, Explanation> EXPLAIN_FILE =
       API.get(

@@ -1,12 +1,12 @@
 package io.mycelium.fleet.routes;
 
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.mycelium.fleet.api.NamedFile;
-import io.mycelium.fleet.api.Field;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Field;
+import io.mycelium.fleet.api.NamedFile;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** What a fleet runs and how it is set, as {@code apply} takes it and {@code export} writes it. */
 @Field(closed = true)
@@ -15,11 +15,13 @@ public record FleetFile(
     Map<String, ResidentEntry> residents,
     Map<String, ScheduleEntry> schedules,
     @Field("By component") Map<String, UpdatePolicyEntry> updatePolicies,
-    @Field("By all, zone=ZONE or node=NODE, then by KEY or COMPONENT:KEY") Map<String, Map<String, String>> settings)
+    @Field("By all, zone=ZONE or node=NODE, then by KEY or COMPONENT:KEY")
+        Map<String, Map<String, String>> settings)
     implements ApiRecord {
-  private static final String INPUT = "A text is passed as it is, any other value as JSON";
-  private static final String OPTIONS = "The options of its tasks; each is a text or a list of texts";
-  private static final String ON = "all, sclerotia, zone=ZONE or node=NODE,...";
+  static final String INPUT = "A text is passed as it is, any other value as JSON";
+  static final String OPTIONS =
+      "The options of its tasks; each is a text or a list of texts";
+  static final String ON = "all, sclerotia, zone=ZONE or node=NODE,...";
 
   /** The fields of the entries that start tasks. */
   public interface TaskFields {
@@ -44,7 +46,8 @@ public record FleetFile(
 
   /** A service. */
   @Field(closed = true)
-  public record ServiceEntry(@Field(required = true) String component,
+  public record ServiceEntry(
+      @Field(required = true) String component,
       @Field(required = true) String operation,
       @Field(orElse = "\"*\"") String versions,
       @Field(INPUT) @Nullable JsonNode input,
@@ -60,7 +63,8 @@ public record FleetFile(
 
   /** A resident. */
   @Field(closed = true)
-  public record ResidentEntry(@Field(required = true) String component,
+  public record ResidentEntry(
+      @Field(required = true) String component,
       @Field(required = true) String operation,
       @Field(orElse = "\"*\"") String versions,
       @Field(INPUT) @Nullable JsonNode input,
@@ -72,7 +76,8 @@ public record FleetFile(
 
   /** A schedule. */
   @Field(closed = true)
-  public record ScheduleEntry(@Field(required = true) String component,
+  public record ScheduleEntry(
+      @Field(required = true) String component,
       @Field(required = true) String operation,
       @Field(orElse = "\"*\"") String versions,
       @Field(INPUT) @Nullable JsonNode input,
@@ -85,7 +90,8 @@ public record FleetFile(
       @Field("Without it, the schedule stays paused or active") @Nullable Boolean paused,
       @Field("Stored input files of every task") List<NamedFile> files,
       @Field("The digests of stored pages of items, which make each run a job") List<String> pages,
-      @Field(orElse = "" + JobsApi.DEFAULT_PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL) int parallel)
+      @Field(orElse = "" + JobsApi.DEFAULT_PARALLEL, min = 1, max = JobsApi.MAX_PARALLEL)
+          int parallel)
       implements ApiRecord, TaskFields {}
 
   /** A component's update policy. */

@@ -1,36 +1,60 @@
 package io.mycelium.fleet.routes;
 
-import io.mycelium.fleet.api.ListPage;
-import io.mycelium.fleet.api.ApiRecord;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiRecord;
+import io.mycelium.fleet.api.Field;
+import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Times;
 import java.util.List;
-import io.mycelium.fleet.api.Field;
-import io.mycelium.fleet.api.ApiError;
 
-/** The routes that treat the fleet's services, residents, schedules, update policies and settings as one file. */
+/**
+ * The routes that treat the fleet's services, residents, schedules, update policies and settings as
+ * one file.
+ */
 public final class FleetFileApi {
   /** The size limit of a file. */
   public static final int MAX_BYTES = 16 << 20;
 
   private static final Group API = new Group("fleet-file");
-  private static final Detail PRUNE = Detail.query("prune", boolean.class, "Removes the entries that the file lacks");
+  private static final Detail PRUNE =
+      Detail.query("prune", boolean.class, "Removes the entries that the file lacks");
 
   public static final Operation<Void, FleetFile> EXPORT_FLEET =
-      API.get("/v1/fleet-file", "exportFleet", Body.json(FleetFile.class), "The file that describes the fleet")
+      API.get(
+              "/v1/fleet-file",
+              "exportFleet",
+              Body.json(FleetFile.class),
+              "The file that describes the fleet")
           .with(Detail.query("at", Times.class, "A past time; by default the present"))
           .fails(ApiError.INVALID, ApiError.UNAVAILABLE);
 
   public static final Operation<Void, JsonNode> GET_SCHEMA =
-      API.get("/v1/fleet-file/schema", "getFleetFileSchema", Body.json(JsonNode.class), "The JSON schema of the file, for editors");
+      API.get(
+          "/v1/fleet-file/schema",
+          "getFleetFileSchema",
+          Body.json(JsonNode.class),
+          "The JSON schema of the file, for editors");
 
   public static final Operation<FleetFile, ListPage> DIFF_FLEET =
-      API.post("/v1/fleet-file/diff", "diffFleet", Body.list(FleetChangeFacts.class), "The changes that a file would make, and its refused entries")
-          .takes(Body.json(FleetFile.class), MAX_BYTES).with(PRUNE, Detail.IDEMPOTENT).fails(ApiError.INVALID, ApiError.UNAVAILABLE);
+      API.post(
+              "/v1/fleet-file/diff",
+              "diffFleet",
+              Body.list(FleetChangeFacts.class),
+              "The changes that a file would make, and its refused entries")
+          .takes(Body.json(FleetFile.class), MAX_BYTES)
+          .with(PRUNE, Detail.IDEMPOTENT)
+          .fails(ApiError.INVALID, ApiError.UNAVAILABLE);
 
   public static final Operation<FleetFile, ListPage> APPLY_FLEET =
-      API.post("/v1/fleet-file/apply", "applyFleet", Body.list(FleetChangeFacts.class), "Makes the changes of a file, or none if an entry is refused")
-          .takes(Body.json(FleetFile.class), MAX_BYTES).with(PRUNE, Detail.IDEMPOTENT).fails(ApiError.INVALID, ApiError.CONFLICT, ApiError.UNAVAILABLE);
+      API.post(
+              "/v1/fleet-file/apply",
+              "applyFleet",
+              Body.list(FleetChangeFacts.class),
+              "Makes the changes of a file, or none if an entry is refused")
+          .takes(Body.json(FleetFile.class), MAX_BYTES)
+          .with(PRUNE, Detail.IDEMPOTENT)
+          .fails(ApiError.INVALID, ApiError.CONFLICT, ApiError.UNAVAILABLE);
 
   private FleetFileApi() {}
 
@@ -39,6 +63,7 @@ public final class FleetFileApi {
       String section,
       @Field("The entry's name; for a setting, KEY on NODES") String entry,
       @Field(oneOf = "add change remove keep refuse") String action,
-      @Field("The fields that differ, or the reason to keep or refuse the entry") List<String> details)
+      @Field("The fields that differ, or the reason to keep or refuse the entry")
+          List<String> details)
       implements ApiRecord {}
 }

@@ -35,7 +35,9 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
   private static final List<String> OF_ONE_MACHINE =
       List.of(
           "mycelium.zone",
-          "mycelium.capabilities", "mycelium.labels", "mycelium.cpus",
+          "mycelium.capabilities",
+          "mycelium.labels",
+          "mycelium.cpus",
           "mycelium.kubernetes.node-name",
           "mycelium.kubernetes.kubeconfig",
           "mycelium.api.host",

@@ -1,6 +1,5 @@
 package io.mycelium.machine.settings;
 
-import java.util.HashMap;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
@@ -9,6 +8,7 @@ import com.typesafe.config.ConfigValueType;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Configuration;
 import io.mycelium.runtime.HeldConfiguration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -1,18 +1,18 @@
 package io.mycelium.machine.settings;
 
-import java.util.List;
-import java.util.Set;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import java.util.HashSet;
-import com.typesafe.config.ConfigException;
-import io.mycelium.actors.task.QueueLimits;
-import io.mycelium.fleet.operator.Spelling;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
-import io.mycelium.actors.instance.ComponentSettings;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
+import io.mycelium.actors.instance.ComponentSettings;
+import io.mycelium.actors.task.QueueLimits;
+import io.mycelium.fleet.operator.Spelling;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** The keys that can change while a node runs, and the checks of their values. */
 public final class LiveKeys {
@@ -20,8 +20,18 @@ public final class LiveKeys {
   private static final String CAPABILITIES = "capabilities";
 
   /** The keys below {@code mycelium}. None makes a node delete data, or trust anything more. */
-  private static final List<String> OF_NODES = List.of(CAPABILITIES, "cpus", "files.keep-free", "files.max-bytes",
-      "instance.drain-deadline", "instance.idle-grace", LABELS + "NAME", "programs.max-running", "tasks.max-waiting", "tasks.max-waiting-input");
+  private static final List<String> OF_NODES =
+      List.of(
+          CAPABILITIES,
+          "cpus",
+          "files.keep-free",
+          "files.max-bytes",
+          "instance.drain-deadline",
+          "instance.idle-grace",
+          LABELS + "NAME",
+          "programs.max-running",
+          "tasks.max-waiting",
+          "tasks.max-waiting-input");
 
   private LiveKeys() {}
 
@@ -31,24 +41,35 @@ public final class LiveKeys {
     if (!isLabel && !OF_NODES.contains(key)) {
       throw new IllegalArgumentException(
           leaves(settings.getObject("mycelium")).anyMatch(key::equals)
-              ? "'%s' can't change while a node runs; set it in mycelium.conf, and restart the node".formatted(key)
-              : "there is no live setting '%s'; besides COMPONENT:KEY, %s".formatted(key, Spelling.advice(key, OF_NODES)));
+              ? "'%s' can't change while a node runs; set it in mycelium.conf, and restart the node"
+                  .formatted(key)
+              : "there is no live setting '%s'; besides COMPONENT:KEY, %s"
+                  .formatted(key, Spelling.advice(key, OF_NODES)));
     }
     String path = isLabel ? LABELS + ConfigUtil.quoteString(key.substring(LABELS.length())) : key;
-    Object plain = key.equals(CAPABILITIES) ? Stream.of(value.split("[\\[\\],\\s]")).filter(each -> !each.isEmpty()).toList() : value;
-    Config changed = settings.withValue("mycelium." + path, ConfigValueFactory.fromAnyRef(plain, "'" + value + "'"));
+    Object plain =
+        key.equals(CAPABILITIES)
+            ? Stream.of(value.split("[\\[\\],\\s]")).filter(each -> !each.isEmpty()).toList()
+            : value;
+    Config changed =
+        settings.withValue(
+            "mycelium." + path, ConfigValueFactory.fromAnyRef(plain, "'" + value + "'"));
     try {
       var _ = NodeSettings.from(changed);
       var _ = ComponentSettings.from(changed);
       var _ = QueueLimits.from(changed);
     } catch (ConfigException e) {
-      throw new IllegalArgumentException("%s can't be '%s'; give a value like '%s'".formatted(key, value, settings.getString("mycelium." + path)), e);
+      throw new IllegalArgumentException(
+          "%s can't be '%s'; give a value like '%s'"
+              .formatted(key, value, settings.getString("mycelium." + path)),
+          e);
     }
     return changed;
   }
 
   /**
-   * The keys that a machine's own file sets or removes for a node, those of components as {@code COMPONENT:KEY}.
+   * The keys that a machine's own file sets or removes for a node, those of components as {@code
+   * COMPONENT:KEY}.
    *
    * @param started all settings of the node, which resolve the file's substitutions
    */
@@ -58,18 +79,23 @@ public final class LiveKeys {
     if (own.root().get("mycelium") instanceof ConfigObject all) {
       leaves(all).forEach(keys::add);
       if (all.get("configuration") instanceof ConfigObject components) {
-        components.forEach((component, values) -> {
-          if (values instanceof ConfigObject object) {
-            leaves(object).forEach(key -> keys.add(component + ":" + key));
-          }
-        });
+        components.forEach(
+            (component, values) -> {
+              if (values instanceof ConfigObject object) {
+                leaves(object).forEach(key -> keys.add(component + ":" + key));
+              }
+            });
       }
     }
     return keys;
   }
 
   private static Stream<String> leaves(ConfigObject object) {
-    return object.entrySet().stream().flatMap(each -> each.getValue() instanceof ConfigObject inner
-        ? leaves(inner).map(rest -> each.getKey() + "." + rest) : Stream.of(each.getKey()));
+    return object.entrySet().stream()
+        .flatMap(
+            each ->
+                each.getValue() instanceof ConfigObject inner
+                    ? leaves(inner).map(rest -> each.getKey() + "." + rest)
+                    : Stream.of(each.getKey()));
   }
 }

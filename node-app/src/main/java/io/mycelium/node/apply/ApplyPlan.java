@@ -1,20 +1,20 @@
 package io.mycelium.node.apply;
 
-import java.util.Objects;
-import java.util.Optional;
-import io.mycelium.fleet.api.ApiRecord;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.TreeMap;
-import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
-import io.mycelium.fleet.api.Resource;
-import java.util.stream.Collectors;
-import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
+import io.mycelium.fleet.api.ApiRecord;
 import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The differences between a file and the fleet, each with the step that removes it. */
 public final class ApplyPlan {
@@ -36,38 +36,70 @@ public final class ApplyPlan {
   }
 
   /** Compares one section. Its removals come first, since they free names, ports and room. */
-  public <E extends ApiRecord> ApplyPlan with(String title, Section<E> section, Map<String, E> file) {
+  public <E extends ApiRecord> ApplyPlan with(
+      String title, Section<E> section, Map<String, E> file) {
     Map<String, E> stored = new TreeMap<>(section.stored());
     Map<String, E> all = new TreeMap<>(stored);
-    stored.forEach((name, entry) -> {
-      if (file.containsKey(name)) {
-        return;
-      }
-      Optional<String> kept = section.reasonToKeep(entry).or(() -> prune ? Optional.empty() : Optional.of("not in the file; --prune removes it"));
-      if (kept.isPresent()) {
-        add(title, name, "keep", List.of(kept.get()), () -> {});
-      } else {
-        all.remove(name);
-        checking(title, name, () -> add(title, name, REMOVE, List.of(), section.removal(name, entry)));
-      }
-    });
+    stored.forEach(
+        (name, entry) -> {
+          if (file.containsKey(name)) {
+            return;
+          }
+          Optional<String> kept =
+              section
+                  .reasonToKeep(entry)
+                  .or(
+                      () ->
+                          prune
+                              ? Optional.empty()
+                              : Optional.of("not in the file; --prune removes it"));
+          if (kept.isPresent()) {
+            add(title, name, "keep", List.of(kept.get()), () -> {});
+          } else {
+            all.remove(name);
+            checking(
+                title,
+                name,
+                () -> add(title, name, REMOVE, List.of(), section.removal(name, entry)));
+          }
+        });
     Map<String, E> wanted = new TreeMap<>();
-    file.forEach((name, entry) -> checking(title, name, () -> wanted.put(name, section.normalized(name, entry))));
+    file.forEach(
+        (name, entry) ->
+            checking(title, name, () -> wanted.put(name, section.normalized(name, entry))));
     all.putAll(wanted);
-    wanted.forEach((name, entry) -> {
-      E before = Optional.ofNullable(stored.get(name)).or(section::implied).orElse(null);
-      List<String> fields = before == null ? List.of() : differences(before.fields(), entry.fields());
-      if (before == null || !fields.isEmpty()) {
-        checking(title, name, () -> add(title, name, before == null ? "add" : "change", fields, section.change(name, entry, all)));
-      }
-    });
+    wanted.forEach(
+        (name, entry) -> {
+          E before = Optional.ofNullable(stored.get(name)).or(section::implied).orElse(null);
+          List<String> fields =
+              before == null ? List.of() : differences(before.fields(), entry.fields());
+          if (before == null || !fields.isEmpty()) {
+            checking(
+                title,
+                name,
+                () ->
+                    add(
+                        title,
+                        name,
+                        before == null ? "add" : "change",
+                        fields,
+                        section.change(name, entry, all)));
+          }
+        });
     return this;
   }
 
   private static List<String> differences(Map<String, Object> before, Map<String, Object> after) {
-    return Stream.concat(before.keySet().stream(), after.keySet().stream()).distinct()
+    return Stream.concat(before.keySet().stream(), after.keySet().stream())
+        .distinct()
         .filter(field -> !Objects.equals(before.get(field), after.get(field)))
-        .map(field -> "%s: %s -> %s".formatted(field, Json.write(before.getOrDefault(field, "")), Json.write(after.getOrDefault(field, ""))))
+        .map(
+            field ->
+                "%s: %s -> %s"
+                    .formatted(
+                        field,
+                        Json.write(before.getOrDefault(field, "")),
+                        Json.write(after.getOrDefault(field, ""))))
         .toList();
   }
 
@@ -93,8 +125,11 @@ public final class ApplyPlan {
 
   /** Runs all steps, or none if an entry is refused; returns the changes. */
   public List<Resource> run() {
-    String refusals = steps.stream().filter(step -> step.change().action().equals(REFUSE))
-        .map(step -> step.subject() + ": " + step.change().details().getFirst()).collect(Collectors.joining("\n"));
+    String refusals =
+        steps.stream()
+            .filter(step -> step.change().action().equals(REFUSE))
+            .map(step -> step.subject() + ": " + step.change().details().getFirst())
+            .collect(Collectors.joining("\n"));
     if (!refusals.isEmpty()) {
       throw new ApiException(ApiError.INVALID, "nothing was changed:\n" + refusals);
     }
@@ -102,7 +137,10 @@ public final class ApplyPlan {
       try {
         step.action().run();
       } catch (IllegalArgumentException | ApiException | UnavailableException e) {
-        throw new ApiException(ApiError.CONFLICT, "stopped at %s: %s\nEarlier changes stay; 'mycelium diff' lists the rest, and 'mycelium apply' continues".formatted(step.subject(), e.getMessage()));
+        throw new ApiException(
+            ApiError.CONFLICT,
+            "stopped at %s: %s\nEarlier changes stay; 'mycelium diff' lists the rest, and 'mycelium apply' continues"
+                .formatted(step.subject(), e.getMessage()));
       }
     }
     return changes();

@@ -1,8 +1,8 @@
 package io.mycelium.node.apply;
 
-import java.time.Instant;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.routes.FleetFile;
+import java.time.Instant;
 
 /** Translates between the fleet and its file. Calls block, and throw their refusals. */
 public interface FleetFileControl {

@@ -1,15 +1,15 @@
 package io.mycelium.node.apply;
 
 import io.mycelium.fleet.api.ListPage;
-import java.time.ZoneOffset;
 import io.mycelium.fleet.api.Times;
-import java.util.List;
-import io.mycelium.node.api.http.Route;
-import java.time.InstantSource;
-import io.mycelium.node.api.http.ApiRequest;
-import io.mycelium.fleet.routes.FleetFileApi;
-import io.mycelium.node.api.openapi.FileSchema;
 import io.mycelium.fleet.routes.FleetFile;
+import io.mycelium.fleet.routes.FleetFileApi;
+import io.mycelium.node.api.http.ApiRequest;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.openapi.FileSchema;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
 
 /** Binds the routes of the fleet file. */
 public final class FleetFileRoutes {
@@ -18,13 +18,22 @@ public final class FleetFileRoutes {
   /** The routes. */
   public static List<Route> over(FleetFileControl fleet, InstantSource clock) {
     return List.of(
-        Route.of(FleetFileApi.EXPORT_FLEET, request -> {
-          String at = request.query("at", "");
-          return at.isEmpty() ? fleet.export(request.who()) : fleet.export(request.who(), Times.parse(at, clock.instant(), ZoneOffset.UTC));
-        }),
+        Route.of(
+            FleetFileApi.EXPORT_FLEET,
+            request -> {
+              String at = request.query("at", "");
+              return at.isEmpty()
+                  ? fleet.export(request.who())
+                  : fleet.export(request.who(), Times.parse(at, clock.instant(), ZoneOffset.UTC));
+            }),
         Route.of(FleetFileApi.GET_SCHEMA, _ -> FileSchema.of(FleetFile.class)),
-        Route.of(FleetFileApi.DIFF_FLEET, (request, file) -> ListPage.of(fleet.plan(file, prune(request), request.who()).changes())),
-        Route.of(FleetFileApi.APPLY_FLEET, (request, file) -> ListPage.of(fleet.plan(file, prune(request), request.who()).run())));
+        Route.of(
+            FleetFileApi.DIFF_FLEET,
+            (request, file) ->
+                ListPage.of(fleet.plan(file, prune(request), request.who()).changes())),
+        Route.of(
+            FleetFileApi.APPLY_FLEET,
+            (request, file) -> ListPage.of(fleet.plan(file, prune(request), request.who()).run())));
   }
 
   private static boolean prune(ApiRequest request) {

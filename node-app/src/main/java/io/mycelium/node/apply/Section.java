@@ -1,13 +1,15 @@
 package io.mycelium.node.apply;
 
-import java.util.TreeMap;
-import java.util.Collection;
-import java.util.function.Function;
-import java.util.Optional;
 import io.mycelium.fleet.api.ApiRecord;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 
-/** The entries of one kind in a fleet file, for one caller. Calls block, and throw their refusals. */
+/**
+ * The entries of one kind in a fleet file, for one caller. Calls block, and throw their refusals.
+ */
 public interface Section<E extends ApiRecord> {
   /** The entries that the fleet has, by name. */
   Map<String, E> stored();
@@ -15,7 +17,10 @@ public interface Section<E extends ApiRecord> {
   /** An entry as {@link #stored} would have it. */
   E normalized(String name, E entry);
 
-  /** Checks a new or changed entry among all that there would be, and returns the step that stores it. */
+  /**
+   * Checks a new or changed entry among all that there would be, and returns the step that stores
+   * it.
+   */
   Runnable change(String name, E entry, Map<String, E> all);
 
   /** Checks a removal, and returns its step. */

@@ -1,13 +1,12 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.setting.LiveSettings;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
-import io.mycelium.machine.settings.ComponentValues;
+import io.mycelium.node.setting.LiveSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

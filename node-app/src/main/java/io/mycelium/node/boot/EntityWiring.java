@@ -1,6 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
@@ -8,6 +7,7 @@ import io.mycelium.actors.event.HybridClock;
 import io.mycelium.actors.fleet.ClusterMembership;
 import io.mycelium.actors.fleet.FleetWaker;
 import io.mycelium.actors.instance.AgentPort;
+import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.PolicedReleaseView;
 import io.mycelium.actors.release.ObservationSigner;
@@ -89,7 +89,8 @@ final class EntityWiring {
             observations,
             this::sclerotia,
             taskQueue(reach),
-            tasks, context.live().reading(ComponentSettings::from),
+            tasks,
+            context.live().reading(ComponentSettings::from),
             HybridClock.of(context.system()),
             withoutPauses(System::nanoTime),
             withoutPauses(journal::nanos)));
@@ -105,8 +106,8 @@ final class EntityWiring {
                 sclerotia(),
                 reach.get().reachable().stream().map(NodeId::value).collect(Collectors.toSet())));
     TaskQueue queue = new TaskQueue(QueueLimits.from(context.system().settings().config()), share);
-context.live().follow(config -> queue.limit(QueueLimits.from(config)));
-return queue;
+    context.live().follow(config -> queue.limit(QueueLimits.from(config)));
+    return queue;
   }
 
   private LongSupplier withoutPauses(LongSupplier nanos) {

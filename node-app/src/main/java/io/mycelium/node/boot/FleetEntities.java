@@ -116,7 +116,7 @@ final class FleetEntities {
       Supplier<Set<String>> sclerotia,
       TaskQueue queue,
       TaskObserver observer,
- Supplier<ComponentSettings> instances,
+      Supplier<ComponentSettings> instances,
       InstantSource clock,
       LongSupplier nanos,
       LongSupplier writableNanos) {}
@@ -205,7 +205,10 @@ final class FleetEntities {
         ComponentActor.KEY,
         context ->
             ComponentActor.create(
-                InstanceId.parse(context.getEntityId()), ports.instances(), instance, context.getShard()),
+                InstanceId.parse(context.getEntityId()),
+                ports.instances(),
+                instance,
+                context.getShard()),
         new ComponentCommand.Stop());
   }
 

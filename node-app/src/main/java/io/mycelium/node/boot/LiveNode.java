@@ -1,9 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.setting.SettingRoutes;
-import io.mycelium.node.apply.FleetFileRoutes;
-import io.mycelium.node.api.actors.LiveFleetFile;
-import io.mycelium.node.setting.FleetSettingStore;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetReply;
@@ -29,6 +25,7 @@ import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.actors.LiveFleet;
+import io.mycelium.node.api.actors.LiveFleetFile;
 import io.mycelium.node.api.actors.LiveJobs;
 import io.mycelium.node.api.actors.RuleChecks;
 import io.mycelium.node.api.actors.ServiceOrders;
@@ -39,6 +36,9 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Routes;
 import io.mycelium.node.api.http.StartGate;
 import io.mycelium.node.api.openapi.OpenApi;
+import io.mycelium.node.apply.FleetFileRoutes;
+import io.mycelium.node.setting.FleetSettingStore;
+import io.mycelium.node.setting.SettingRoutes;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.plugin.SystemStore;
@@ -74,7 +74,8 @@ final class LiveNode implements AutoCloseable {
         new NodeContext(
             setup.system(),
             new NodeId(identity.nodeId()),
-settings, live.live(),
+            settings,
+            live.live(),
             setup.folders(),
             new SporeBoard(setup.expulsion().revoked()::has),
             new ComponentRegistry(ReleaseLog.rootedIn(setup.root())),
@@ -95,9 +96,9 @@ settings, live.live(),
     LiveFleet.Parts parts = features.api(journal, setup, this::readiness, proof);
     FleetApi api =
         LiveFleet.api(parts, agent, proof.audit(), proof.proof(), features.ports().secrets());
-VersionGate gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), setup.names());
-features.files().admitBy(gate);
-FleetSettingStore stored = live.start(context, features.ports(), parts, gate);
+    VersionGate gate = new VersionGate(() -> api.queries().list(ResourceKind.NODES), setup.names());
+    features.files().admitBy(gate);
+    FleetSettingStore stored = live.start(context, features.ports(), parts, gate);
     SecurityWiring security = features.security();
     features.ports().start(api.commands(), security.pastTasks(api.queries()));
     RemoteWiring remote = new RemoteWiring(context, setup, parts, features, this::started);
@@ -114,14 +115,20 @@ FleetSettingStore stored = live.start(context, features.ports(), parts, gate);
         NamedNodeRoutes.over(
             ServiceWiring.start(context, services), setup.names(), (_, _) -> Map.of()));
     LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
-routes.addAll(FleetFileRoutes.over(new LiveFleetFile(parts, api, services, jobs, stored), InstantSource.system()));
+    routes.addAll(
+        FleetFileRoutes.over(
+            new LiveFleetFile(parts, api, services, jobs, stored), InstantSource.system()));
     routes.addAll(
         NamedNodeRoutes.over(
             JobWiring.start(context, regions, jobs), setup.names(), (_, _) -> Map.of()));
     routes.addAll(
         NamedNodeRoutes.over(
             remote.start(
-                StartGate.over(Stream.concat(SettingRoutes.over(stored).stream(), Routes.over(api).stream()).toList(), this::started), features.logs().sources()),
+                StartGate.over(
+                    Stream.concat(SettingRoutes.over(stored).stream(), Routes.over(api).stream())
+                        .toList(),
+                    this::started),
+                features.logs().sources()),
             setup.names(),
             new JournalCreationTimes(journal)));
     routes.add(security.loadingEngine(features.ports().componentRoute()));

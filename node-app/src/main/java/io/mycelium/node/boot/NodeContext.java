@@ -1,6 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.setting.LiveSettings;
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Entities;
@@ -11,6 +10,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.settings.NodeSettings;
+import io.mycelium.node.setting.LiveSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;

@@ -77,7 +77,9 @@ final class RuntimeWiring implements AutoCloseable {
         new ProgramTier(
             new ProgramTier.Settings(
                 settings.programs(), settings.processes(), sandbox, confinement, System::nanoTime));
-    context.live().follow(config -> programTier.limit(NodeSettings.from(config).programs().maxRunning()));
+    context
+        .live()
+        .follow(config -> programTier.limit(NodeSettings.from(config).programs().maxRunning()));
     this.tiers =
         NodeTiers.of(
                 context.node(),

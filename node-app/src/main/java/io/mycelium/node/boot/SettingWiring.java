@@ -1,25 +1,25 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.node.api.actors.LiveFleet;
-import io.mycelium.api.KeyValueStore;
-import io.mycelium.audit.views.VersionGate;
-import java.util.function.Function;
-import io.mycelium.node.api.actors.LiveFleetFile;
-import io.mycelium.persistence.plugin.SystemStore;
-import io.mycelium.audit.setting.SettingLog;
-import java.nio.file.Path;
-import org.slf4j.Logger;
-import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.machine.identity.FleetDirectory;
-import io.mycelium.machine.settings.LiveKeys;
-import io.mycelium.node.setting.LiveSettings;
-import io.mycelium.audit.setting.SettingChange;
-import io.mycelium.node.setting.FleetSettingStore;
 import com.typesafe.config.Config;
-import java.time.Duration;
-import org.slf4j.LoggerFactory;
+import io.mycelium.api.KeyValueStore;
+import io.mycelium.audit.setting.SettingChange;
+import io.mycelium.audit.setting.SettingLog;
+import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.settings.LiveKeys;
+import io.mycelium.node.api.actors.LiveFleet;
+import io.mycelium.node.api.actors.LiveFleetFile;
+import io.mycelium.node.setting.FleetSettingStore;
+import io.mycelium.node.setting.LiveSettings;
+import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.plugin.SystemStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Wires the live settings to the journal and to the watch on their store. */
 final class SettingWiring {
@@ -39,7 +39,9 @@ final class SettingWiring {
     Deadline deadline = Deadline.after(startLimit);
     while (!read()) {
       if (deadline.isOver()) {
-        throw new WardenException("the node could not read the live settings from the journal within %s (mycelium.start-limit)".formatted(startLimit));
+        throw new WardenException(
+            "the node could not read the live settings from the journal within %s (mycelium.start-limit)"
+                .formatted(startLimit));
       }
       Deadline.pauseUnlessInterrupted(RETRY_AFTER);
     }
@@ -50,10 +52,23 @@ final class SettingWiring {
   }
 
   /** Follows changes from now on; the shard regions must have started. */
-  FleetSettingStore start(NodeContext context, ContextWiring ports, LiveFleet.Parts parts, VersionGate gate) {
+  FleetSettingStore start(
+      NodeContext context, ContextWiring ports, LiveFleet.Parts parts, VersionGate gate) {
     Function<String, KeyValueStore> store = who -> ports.store(SettingChange.STORE, who);
-    var _ = store.apply("node:" + context.node()).watch(SettingChange.KEY, change -> context.blocking().execute(() -> catchUp(change.version())));
-    return new FleetSettingStore(log, live, new FleetSettingStore.Fleet(store, parts.names(), component -> LiveFleetFile.requirePublished(parts, component), gate));
+    var _ =
+        store
+            .apply("node:" + context.node())
+            .watch(
+                SettingChange.KEY,
+                change -> context.blocking().execute(() -> catchUp(change.version())));
+    return new FleetSettingStore(
+        log,
+        live,
+        new FleetSettingStore.Fleet(
+            store,
+            parts.names(),
+            component -> LiveFleetFile.requirePublished(parts, component),
+            gate));
   }
 
   private void catchUp(long revision) {

@@ -1,15 +1,15 @@
 package io.mycelium.node.setting;
 
-import java.util.Set;
-import io.mycelium.machine.settings.LiveKeys;
-import java.util.Map;
-import io.mycelium.machine.settings.ComponentValues;
-import java.util.HashMap;
 import com.typesafe.config.Config;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.setting.SettingId;
-import java.util.SortedMap;
+import io.mycelium.machine.settings.ComponentValues;
+import io.mycelium.machine.settings.LiveKeys;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * The settings of one node: those of its start, with the live ones that apply to it.
@@ -23,12 +23,17 @@ record EffectiveSettings(Config config, ComponentValues components, Map<SettingI
    * @param scopes those that hold the node, narrowest first
    * @param local the keys that its file sets
    */
-  EffectiveSettings with(SortedMap<SettingId, String> live, List<String> scopes, Set<String> local) {
+  EffectiveSettings with(
+      SortedMap<SettingId, String> live, List<String> scopes, Set<String> local) {
     EffectiveSettings result = this;
     Map<SettingId, String> reasons = new HashMap<>();
     for (Map.Entry<SettingId, String> each : live.entrySet()) {
       SettingId id = each.getKey();
-      String narrowest = scopes.stream().filter(on -> live.containsKey(new SettingId(id.key(), on))).findFirst().orElse("");
+      String narrowest =
+          scopes.stream()
+              .filter(on -> live.containsKey(new SettingId(id.key(), on)))
+              .findFirst()
+              .orElse("");
       if (!scopes.contains(id.on())) {
         reasons.put(id, "for other nodes");
       } else if (local.contains(id.key())) {
@@ -51,6 +56,13 @@ record EffectiveSettings(Config config, ComponentValues components, Map<SettingI
   EffectiveSettings with(SettingId id, String value) {
     return id.component().isEmpty()
         ? new EffectiveSettings(LiveKeys.with(config, id.key(), value), components, unused)
-        : new EffectiveSettings(config, components.with(new ComponentId(id.component()), id.name(), value, "the live settings, on " + id.on()), unused);
+        : new EffectiveSettings(
+            config,
+            components.with(
+                new ComponentId(id.component()),
+                id.name(),
+                value,
+                "the live settings, on " + id.on()),
+            unused);
   }
 }

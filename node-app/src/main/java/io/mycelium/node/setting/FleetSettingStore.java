@@ -1,30 +1,29 @@
 package io.mycelium.node.setting;
 
-import java.util.function.Consumer;
-import io.mycelium.persistence.JournalUnavailableException;
-import io.mycelium.audit.setting.SettingChange;
-import java.util.TreeSet;
-import io.mycelium.fleet.api.ApiException;
-import io.mycelium.api.Version;
-import io.mycelium.fleet.api.Outcome;
-import io.mycelium.fleet.api.Principal;
-import io.mycelium.audit.setting.SettingLog;
-import java.io.UncheckedIOException;
-import java.util.HashMap;
-import java.util.Collection;
-import io.mycelium.audit.setting.SettingId;
-import java.util.function.Predicate;
-import io.mycelium.fleet.api.Resource;
-import io.mycelium.fleet.api.NodeNames;
-import java.util.List;
-import java.util.Map;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.KeyValueStore;
+import io.mycelium.api.Version;
+import io.mycelium.audit.setting.SettingChange;
+import io.mycelium.audit.setting.SettingId;
+import io.mycelium.audit.setting.SettingLog;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.fleet.api.ApiError;
-import java.util.function.Function;
-import io.mycelium.fleet.operator.Spelling;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.api.Outcome;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.api.UnavailableException;
-import io.mycelium.api.KeyValueStore;
+import io.mycelium.fleet.operator.Spelling;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Lists and changes the live settings. Calls block, and throw their refusals. */
@@ -38,7 +37,11 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
    * @param store the key-value store, written in the name of a principal
    * @param requirePublished refuses a component without a release
    */
-  public record Fleet(Function<String, KeyValueStore> store, Supplier<NodeNames> names, Consumer<ComponentId> requirePublished, VersionGate gate) {}
+  public record Fleet(
+      Function<String, KeyValueStore> store,
+      Supplier<NodeNames> names,
+      Consumer<ComponentId> requirePublished,
+      VersionGate gate) {}
 
   /** The stored settings, which this node uses from now on. */
   public SettingLog.Revision latest() {
@@ -49,12 +52,17 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
 
   /** The settings whose keys begin with a text. */
   public List<Resource> list(String prefix) {
-    return latest().values().keySet().stream().filter(id -> id.key().startsWith(SettingId.shortKey(prefix))).map(here::shown).toList();
+    return latest().values().keySet().stream()
+        .filter(id -> id.key().startsWith(SettingId.shortKey(prefix)))
+        .map(here::shown)
+        .toList();
   }
 
   /** Their last changes. */
   public List<Resource> history(String prefix) {
-    return available(() -> log.history(SettingId.shortKey(prefix))).stream().map(change -> Resource.of(Long.toString(change.revision()), change)).toList();
+    return available(() -> log.history(SettingId.shortKey(prefix))).stream()
+        .map(change -> Resource.of(Long.toString(change.revision()), change))
+        .toList();
   }
 
   /** The id for a key and a scope as they were typed. */
@@ -66,11 +74,15 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
   public void check(SettingId id, Map<SettingId, String> all) {
     SettingRules.check(id, all, here.started());
     Collection<String> nodes = new TreeSet<>(fleet.names().get().nameOfId().values());
-    SettingRules.node(id.on()).filter(node -> !nodes.contains(node)).ifPresent(node -> {
-      throw new IllegalArgumentException("there is no node '%s'; %s".formatted(node, Spelling.advice(node, nodes)));
-    });
+    SettingRules.node(id.on())
+        .filter(node -> !nodes.contains(node))
+        .ifPresent(
+            node -> {
+              throw new IllegalArgumentException(
+                  "there is no node '%s'; %s".formatted(node, Spelling.advice(node, nodes)));
+            });
     if (!id.component().isEmpty()) {
- fleet.requirePublished().accept(new ComponentId(id.component()));
+      fleet.requirePublished().accept(new ComponentId(id.component()));
     }
     fleet.gate().refusal("a live setting", SINCE).ifPresent(Outcome::orThrow);
   }
@@ -88,7 +100,8 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
         check(change.id(), after);
       }
       KeyValueStore store = fleet.store().apply(who.name());
-      if (available(() -> store.put(SettingChange.KEY, change.encoded(), before.number())) instanceof KeyValueStore.WriteResult.Written) {
+      if (available(() -> store.put(SettingChange.KEY, change.encoded(), before.number()))
+          instanceof KeyValueStore.WriteResult.Written) {
         var _ = latest();
         return here.shown(change.id());
       }
@@ -100,7 +113,8 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
     try {
       return call.get();
     } catch (JournalUnavailableException | UncheckedIOException e) {
-      throw new UnavailableException("the live settings are unavailable; try again: " + e.getMessage(), e);
+      throw new UnavailableException(
+          "the live settings are unavailable; try again: " + e.getMessage(), e);
     }
   }
 }

@@ -1,28 +1,30 @@
 package io.mycelium.node.setting;
 
-import java.util.Set;
-import io.mycelium.fleet.routes.SettingsApi;
-import java.util.concurrent.ConcurrentHashMap;
-import io.mycelium.audit.setting.SettingLog;
-import java.util.Objects;
-import io.mycelium.audit.setting.SettingId;
-import java.util.TreeMap;
-import io.mycelium.fleet.api.Resource;
-import java.util.List;
-import java.util.function.Consumer;
-import java.util.Map;
 import com.typesafe.config.Config;
 import io.mycelium.api.ComponentId;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import io.mycelium.api.Configuration;
+import io.mycelium.audit.setting.SettingId;
+import io.mycelium.audit.setting.SettingLog;
+import io.mycelium.fleet.api.Resource;
+import io.mycelium.fleet.routes.SettingsApi;
+import io.mycelium.fleet.routes.SettingsApi.SettingFacts;
 import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.runtime.HeldConfiguration;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import io.mycelium.fleet.routes.SettingsApi.SettingFacts;
-import io.mycelium.api.Configuration;
 
-/** Holds this node's current settings, and passes changes to its parts and components. Thread-safe. */
+/**
+ * Holds this node's current settings, and passes changes to its parts and components. Thread-safe.
+ */
 public final class LiveSettings {
   private final String node;
   private final List<String> scopes;
@@ -97,6 +99,8 @@ public final class LiveSettings {
   synchronized Resource shown(SettingId id) {
     String value = revision.values().get(id);
     String effect = value == null ? "not set" : current.unused().getOrDefault(id, "in force");
-    return Resource.of(id.toString(), new SettingFacts(id.key(), id.on(), Objects.requireNonNullElse(value, ""), node, effect));
+    return Resource.of(
+        id.toString(),
+        new SettingFacts(id.key(), id.on(), Objects.requireNonNullElse(value, ""), node, effect));
   }
 }

@@ -2,8 +2,8 @@ package io.mycelium.node.setting;
 
 import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.fleet.api.ListPage;
-import io.mycelium.node.api.http.Route;
 import io.mycelium.fleet.routes.SettingsApi;
+import io.mycelium.node.api.http.Route;
 import java.util.List;
 
 /** Binds the routes of live settings. */
@@ -13,8 +13,17 @@ public final class SettingRoutes {
   /** The routes. */
   public static List<Route> over(FleetSettingStore settings) {
     return List.of(
-        Route.of(SettingsApi.LIST_SETTINGS, request -> ListPage.of(settings.list(request.query("key", "")))),
-        Route.of(SettingsApi.LIST_SETTING_CHANGES, request -> ListPage.of(settings.history(request.query("key", "")))),
-        Route.of(SettingsApi.CHANGE_SETTING, (request, body) -> settings.change(new SettingChange(settings.id(body.key(), body.on()), body.value()), request.who())));
+        Route.of(
+            SettingsApi.LIST_SETTINGS,
+            request -> ListPage.of(settings.list(request.query("key", "")))),
+        Route.of(
+            SettingsApi.LIST_SETTING_CHANGES,
+            request -> ListPage.of(settings.history(request.query("key", "")))),
+        Route.of(
+            SettingsApi.CHANGE_SETTING,
+            (request, body) ->
+                settings.change(
+                    new SettingChange(settings.id(body.key(), body.on()), body.unset() ? null : body.value()),
+                    request.who())));
   }
 }

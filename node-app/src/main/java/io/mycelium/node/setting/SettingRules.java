@@ -1,17 +1,17 @@
 package io.mycelium.node.setting;
 
-import java.util.Set;
-import java.util.Map;
+import io.mycelium.actors.task.Work;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.fleet.api.NodeNames;
-import java.util.regex.Pattern;
-import io.mycelium.actors.task.Work;
+import io.mycelium.fleet.routes.SettingsApi;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import io.mycelium.fleet.routes.SettingsApi;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.List;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Decides which live settings may be stored. Refusals are {@link IllegalArgumentException}s. */
 public final class SettingRules {
@@ -21,19 +21,29 @@ public final class SettingRules {
   private static final int MAX_CHARACTERS = 256 * 1024;
 
   private static final Pattern KEY = Pattern.compile("([\\w.-]+:)?[\\w./-]+");
-  private static final Pattern SECRET = Pattern.compile("(?i).*(password|passphrase|secret|token|(api|private|secret)[_.-]?key)");
+  private static final Pattern SECRET =
+      Pattern.compile("(?i).*(password|passphrase|secret|token|(api|private|secret)[_.-]?key)");
 
   private SettingRules() {}
 
   /** The id for a key and a scope as they were typed. */
   public static SettingId id(String key, String on, NodeNames names) {
     if (!KEY.matcher(key).matches()) {
-      throw new IllegalArgumentException("'%s' is neither KEY nor COMPONENT:KEY; use letters, digits, '.', '_', '/' and '-'".formatted(key));
+      throw new IllegalArgumentException(
+          "'%s' is neither KEY nor COMPONENT:KEY; use letters, digits, '.', '_', '/' and '-'"
+              .formatted(key));
     }
     if (!on.matches("all|zone=\\S.{0,%d}|node=[\\w.-]+".formatted(Work.MAX_ZONE_LENGTH - 1))) {
-      throw new IllegalArgumentException("'%s' is none of all, zone=ZONE and node=NODE".formatted(on));
+      throw new IllegalArgumentException(
+          "'%s' is none of all, zone=ZONE and node=NODE".formatted(on));
     }
-    return new SettingId(SettingId.shortKey(key), node(on).flatMap(names::find).map(names.nameOfId()::get).map(name -> "node=" + name).orElse(on));
+    return new SettingId(
+        SettingId.shortKey(key),
+        node(on)
+            .flatMap(names::find)
+            .map(names.nameOfId()::get)
+            .map(name -> "node=" + name)
+            .orElse(on));
   }
 
   /** The node that a scope names. */
@@ -45,14 +55,24 @@ public final class SettingRules {
   static void check(SettingId id, Map<SettingId, String> all, EffectiveSettings base) {
     if (!id.component().isEmpty() && SECRET.matcher(id.name()).matches()) {
       throw new IllegalArgumentException(
-          "'%s' names a secret, and live settings stay in the event log for ever; set it in mycelium.conf, or with 'mycelium secret set' if the component reads secrets".formatted(id.key()));
+          "'%s' names a secret, and live settings stay in the event log for ever; set it in mycelium.conf, or with 'mycelium secret set' if the component reads secrets"
+              .formatted(id.key()));
     }
-    long characters = all.entrySet().stream().mapToLong(each -> each.getKey().key().length() + each.getValue().length()).sum();
+    long characters =
+        all.entrySet().stream()
+            .mapToLong(each -> each.getKey().key().length() + each.getValue().length())
+            .sum();
     if (all.size() > MAX_SETTINGS || characters > MAX_CHARACTERS) {
-      throw new IllegalArgumentException("there would be %d live settings with %d characters, the limits are %d and %d; remove some with 'mycelium config unset'".formatted(all.size(), characters, MAX_SETTINGS, MAX_CHARACTERS));
+      throw new IllegalArgumentException(
+          "there would be %d live settings with %d characters, the limits are %d and %d; remove some with 'mycelium config unset'"
+              .formatted(all.size(), characters, MAX_SETTINGS, MAX_CHARACTERS));
     }
     SortedMap<SettingId, String> others = new TreeMap<>(all);
-    others.keySet().removeIf(other -> other.equals(id) || !other.component().equals(id.component()));
-    var _ = base.with(others, List.of(id.on(), SettingsApi.ALL), Set.of()).with(id, Objects.requireNonNull(all.get(id)));
+    others
+        .keySet()
+        .removeIf(other -> other.equals(id) || !other.component().equals(id.component()));
+    var _ =
+        base.with(others, List.of(id.on(), SettingsApi.ALL), Set.of())
+            .with(id, Objects.requireNonNull(all.get(id)));
   }
 }

@@ -1,31 +1,38 @@
 package io.mycelium.node.setting;
 
-import java.util.Objects;
+import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingId;
-import java.util.Map;
-import io.mycelium.fleet.api.Role;
-import java.util.TreeMap;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Principal;
-import io.mycelium.audit.setting.SettingChange;
-import java.util.stream.Collectors;
+import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.SettingsApi.SettingBody;
 import io.mycelium.node.apply.Section;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The live settings of a fleet file. An entry's name is that of its {@link SettingId}. */
-public record SettingSection(FleetSettingStore store, Principal who) implements Section<SettingBody> {
+public record SettingSection(FleetSettingStore store, Principal who)
+    implements Section<SettingBody> {
   /** The entries of a file, which has them by scope and key. */
   public static Map<String, SettingBody> entries(Map<String, Map<String, String>> file) {
     Map<String, SettingBody> entries = new TreeMap<>();
-    file.forEach((on, values) -> values.forEach((key, value) -> entries.put(new SettingId(key, on).toString(), new SettingBody(key, on, value))));
+    file.forEach(
+        (on, values) ->
+            values.forEach(
+                (key, value) ->
+                    entries.put(
+                        new SettingId(key, on).toString(), new SettingBody(key, on, value, false))));
     return entries;
   }
 
   /** Settings as a file has them. */
   public static Map<String, Map<String, String>> byScope(Map<SettingId, String> settings) {
     Map<String, Map<String, String>> file = new TreeMap<>();
-    settings.forEach((id, value) -> file.computeIfAbsent(id.on(), _ -> new TreeMap<>()).put(id.key(), value));
+    settings.forEach(
+        (id, value) -> file.computeIfAbsent(id.on(), _ -> new TreeMap<>()).put(id.key(), value));
     return file;
   }
 
@@ -38,14 +45,20 @@ public record SettingSection(FleetSettingStore store, Principal who) implements 
   public SettingBody normalized(String name, SettingBody entry) {
     SettingId id = store.id(entry.key(), entry.on());
     if (!id.equals(idOf(entry))) {
-      throw new IllegalArgumentException("write it as '%s' below '%s'".formatted(id.key(), id.on()));
+      throw new IllegalArgumentException(
+          "write it as '%s' below '%s'".formatted(id.key(), id.on()));
     }
     return entry;
   }
 
   @Override
   public Runnable change(String name, SettingBody entry, Map<String, SettingBody> all) {
-    store.check(idOf(entry), all.values().stream().collect(Collectors.toMap(SettingSection::idOf, each -> Objects.requireNonNull(each.value()))));
+    store.check(
+        idOf(entry),
+        all.values().stream()
+            .collect(
+                Collectors.toMap(
+                    SettingSection::idOf, SettingBody::value)));
     return step(new SettingChange(idOf(entry), entry.value()));
   }
 

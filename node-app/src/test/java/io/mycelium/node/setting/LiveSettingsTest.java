@@ -1,28 +1,29 @@
 package io.mycelium.node.setting;
 
-import java.nio.file.Path;
-import java.util.TreeMap;
-import com.typesafe.config.ConfigFactory;
-import java.time.Duration;
-import java.util.SortedMap;
-import java.util.stream.Stream;
-import io.mycelium.api.ComponentId;
-import java.util.Map;
-import java.util.stream.IntStream;
-import io.mycelium.machine.settings.LiveKeys;
-import java.util.concurrent.CompletableFuture;
-import io.mycelium.audit.setting.SettingLog;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.function.Supplier;
-import io.mycelium.runtime.HeldConfiguration;
-import java.io.IOException;
-import io.mycelium.audit.setting.SettingId;
-import com.typesafe.config.Config;
-import java.nio.file.Files;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.mycelium.api.ComponentId;
+import io.mycelium.audit.setting.SettingId;
+import io.mycelium.audit.setting.SettingLog;
+import io.mycelium.machine.settings.LiveKeys;
+import io.mycelium.runtime.HeldConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class LiveSettingsTest {
   private static final ComponentId MAIL = new ComponentId("acme.mail");
@@ -30,18 +31,37 @@ final class LiveSettingsTest {
 
   @Test
   void use_prefersTheFile_thenTheNarrowestScope(@TempDir Path folder) throws IOException {
-    String text = "mycelium.nodes.node-1.configuration.\"acme.mail\".gone = null\nmycelium.configuration.\"acme.mail\".smtp.host = file";
+    String text =
+        "mycelium.nodes.node-1.configuration.\"acme.mail\".gone = null\nmycelium.configuration.\"acme.mail\".smtp.host = file";
     Config config = ConfigFactory.parseString(text).withFallback(DEFAULTS);
-    LiveSettings live = new LiveSettings("node-1", config, LiveKeys.setIn(Files.writeString(folder.resolve("mycelium.conf"), text), "node-1", config));
+    LiveSettings live =
+        new LiveSettings(
+            "node-1",
+            config,
+            LiveKeys.setIn(
+                Files.writeString(folder.resolve("mycelium.conf"), text), "node-1", config));
     Supplier<String> cpus = live.reading(each -> each.getString("mycelium.cpus"));
 
-    live.use(revision(2, "acme.mail:smtp.host node=node-1 x", "acme.mail:gone all x", "acme.mail:a all x", "acme.mail:a zone=local zone", "acme.mail:a node=node-2 x", "cpus zone=local 2", "cpus node=node-1 3", "of.a.later.version all x"));
+    live.use(
+        revision(
+            2,
+            "acme.mail:smtp.host node=node-1 x",
+            "acme.mail:gone all x",
+            "acme.mail:a all x",
+            "acme.mail:a zone=local zone",
+            "acme.mail:a node=node-2 x",
+            "cpus zone=local 2",
+            "cpus node=node-1 3",
+            "of.a.later.version all x"));
     live.use(revision(1, "cpus all 9"));
 
-    assertThat(HeldConfiguration.valuesOf(live.of(MAIL))).isEqualTo(Map.of("smtp.host", "file", "a", "zone"));
+    assertThat(HeldConfiguration.valuesOf(live.of(MAIL)))
+        .isEqualTo(Map.of("smtp.host", "file", "a", "zone"));
     assertThat(cpus.get()).isEqualTo("3");
-    assertThat(live.shown(new SettingId("acme.mail:gone", "all")).text("effect")).isEqualTo("mycelium.conf wins");
-    assertThat(live.shown(new SettingId("of.a.later.version", "all")).text("effect")).startsWith("ignored");
+    assertThat(live.shown(new SettingId("acme.mail:gone", "all")).text("effect"))
+        .isEqualTo("mycelium.conf wins");
+    assertThat(live.shown(new SettingId("of.a.later.version", "all")).text("effect"))
+        .startsWith("ignored");
   }
 
   @Test
@@ -57,25 +77,44 @@ final class LiveSettingsTest {
 
   @Test
   void check_refusesWrongSettings() {
-    Map.of("instance.idle-grase all 1s", "Did you mean 'instance.idle-grace'",
-        "instance.idle-grace all soon", "like '30s'",
-        "instance.lease-ttl all 1s", "restart the node",
-        "programs.max-running all 0", "at least 1",
-        "labels.disk all ?", "like disk=ssd",
-        "acme.mail:smtp.password all x", "names a secret",
-        "acme.mail:a all " + "x".repeat(4_097), "limit 4096")
-        .forEach((setting, error) -> assertThatThrownBy(() -> check(setting)).hasMessageContaining(error));
-    assertThatThrownBy(() -> check(IntStream.range(0, 65).mapToObj(i -> "acme.mail:k" + i + " all x").toArray(String[]::new))).hasMessageContaining("limit 64");
+    Map.of(
+            "instance.idle-grase all 1s",
+            "Did you mean 'instance.idle-grace'",
+            "instance.idle-grace all soon",
+            "like '30s'",
+            "instance.lease-ttl all 1s",
+            "restart the node",
+            "programs.max-running all 0",
+            "at least 1",
+            "labels.disk all ?",
+            "like disk=ssd",
+            "acme.mail:smtp.password all x",
+            "names a secret",
+            "acme.mail:a all " + "x".repeat(4_097),
+            "limit 4096")
+        .forEach(
+            (setting, error) ->
+                assertThatThrownBy(() -> check(setting)).hasMessageContaining(error));
+    assertThatThrownBy(
+            () ->
+                check(
+                    IntStream.range(0, 65)
+                        .mapToObj(i -> "acme.mail:k" + i + " all x")
+                        .toArray(String[]::new)))
+        .hasMessageContaining("limit 64");
   }
 
   private static void check(String... settings) {
     SortedMap<SettingId, String> all = revision(1, settings).values();
-    SettingRules.check(all.firstKey(), all, new LiveSettings("node-1", DEFAULTS, Set.of()).started());
+    SettingRules.check(
+        all.firstKey(), all, new LiveSettings("node-1", DEFAULTS, Set.of()).started());
   }
 
   private static SettingLog.Revision revision(long number, String... settings) {
     SortedMap<SettingId, String> values = new TreeMap<>();
-    Stream.of(settings).map(each -> each.split(" ", 3)).forEach(words -> values.put(new SettingId(words[0], words[1]), words[2]));
+    Stream.of(settings)
+        .map(each -> each.split(" ", 3))
+        .forEach(words -> values.put(new SettingId(words[0], words[1]), words[2]));
     return new SettingLog.Revision(number, values);
   }
 }

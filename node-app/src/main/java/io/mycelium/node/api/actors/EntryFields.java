@@ -1,28 +1,29 @@
 package io.mycelium.node.api.actors;
 
-import java.util.stream.Collectors;
-import io.mycelium.actors.task.Work;
-import io.mycelium.fleet.api.NodeNames;
-import java.util.TreeMap;
-import com.fasterxml.jackson.databind.node.TextNode;
-import java.util.Optional;
-import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
-import java.util.Map;
-import io.mycelium.api.NodeId;
-import io.mycelium.fleet.api.NamedFile;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.function.UnaryOperator;
-import io.mycelium.fleet.routes.TasksApi.TaskBody;
-import io.mycelium.fleet.api.TaskSubmission;
-import io.mycelium.fleet.api.ApiException;
-import org.jspecify.annotations.Nullable;
-import java.util.Arrays;
-import java.util.Set;
-import io.mycelium.fleet.routes.FleetFile;
-import java.util.List;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import io.mycelium.fleet.api.Json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.mycelium.actors.resident.Selector;
+import io.mycelium.actors.task.Work;
+import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Json;
+import io.mycelium.fleet.api.NamedFile;
+import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.api.TaskSubmission;
+import io.mycelium.fleet.routes.FleetFile;
+import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
+import io.mycelium.fleet.routes.TasksApi.TaskBody;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Translates the fields that services, residents and schedules share between a file and a rule. */
 record EntryFields(NodeNames names) {
@@ -30,17 +31,29 @@ record EntryFields(NodeNames names) {
 
   /** A longer or deeper input is exported as a text. */
   private static final int MAX_JSON_BYTES = 900;
-  private static final int MAX_JSON_CONTAINERS = 16;
+
+  private static final int MAX_JSON_DEPTH = 16;
 
   TaskTemplate template(FleetFile.TaskFields entry, List<NamedFile> files) {
     JsonNode input = entry.input();
     if (input != null && entry.inputBase64() != null) {
-      throw new IllegalArgumentException("it has both 'input' and 'input-base64'; give one of them");
+      throw new IllegalArgumentException(
+          "it has both 'input' and 'input-base64'; give one of them");
     }
-    byte[] bytes = input == null ? entry.inputBase64() : (input.isTextual() ? input.asText() : Json.write(input)).getBytes(UTF_8);
+    byte[] bytes =
+        input == null
+            ? entry.inputBase64()
+            : (input.isTextual() ? input.asText() : Json.write(input)).getBytes(UTF_8);
     Map<String, String> options = new TreeMap<>();
     entry.options().forEach((name, value) -> options.put(name, TaskBody.option(value)));
-    return new TaskTemplate(entry.component(), entry.versions(), entry.operation(), bytes, null, withNodes(options, names::id), files);
+    return new TaskTemplate(
+        entry.component(),
+        entry.versions(),
+        entry.operation(),
+        bytes,
+        null,
+        withNodes(options, names::id),
+        files);
   }
 
   Selector selector(String on) {
@@ -48,7 +61,11 @@ record EntryFields(NodeNames names) {
   }
 
   String on(Selector selector) {
-    return selector.kind() == Selector.Kind.NODE ? new Selector(selector.kind(), selector.values().stream().map(this::name).sorted().toList()).toString() : selector.toString();
+    return selector.kind() == Selector.Kind.NODE
+        ? new Selector(
+                selector.kind(), selector.values().stream().map(this::name).sorted().toList())
+            .toString()
+        : selector.toString();
   }
 
   Map<String, JsonNode> options(Work work) {
@@ -61,10 +78,19 @@ record EntryFields(NodeNames names) {
     return names.find(name).equals(Optional.of(id)) ? name : id;
   }
 
-  private static Map<String, JsonNode> withNodes(Map<String, String> options, UnaryOperator<String> node) {
+  private static Map<String, JsonNode> withNodes(
+      Map<String, String> options, UnaryOperator<String> node) {
     Map<String, JsonNode> json = new TreeMap<>();
-    options.forEach((name, text) -> json.put(name, new TextNode(OPTIONS_WITH_NODES.contains(name)
-        ? TaskSubmission.items(options, name).stream().map(node).collect(Collectors.joining(",")) : text)));
+    options.forEach(
+        (name, text) ->
+            json.put(
+                name,
+                new TextNode(
+                    OPTIONS_WITH_NODES.contains(name)
+                        ? TaskSubmission.items(options, name).stream()
+                            .map(node)
+                            .collect(Collectors.joining(","))
+                        : text)));
     return json;
   }
 
@@ -76,20 +102,27 @@ record EntryFields(NodeNames names) {
     String text = new String(work.input(), UTF_8);
     try {
       JsonNode json = Json.readObject(work.input(), "the input");
-      boolean isSmall = work.input().length <= MAX_JSON_BYTES && text.chars().filter(each -> each == '{' || each == '[').count() <= MAX_JSON_CONTAINERS;
-      return isSmall && Json.write(json).equals(text) ? json : new TextNode(text);
+      boolean isSimple = work.input().length <= MAX_JSON_BYTES && isSimple(json, 0);
+      return isSimple && Json.write(json).equals(text) ? json : new TextNode(text);
     } catch (ApiException notAnObject) {
       return new TextNode(text);
     }
   }
 
+  /** A file's reader takes a fraction like 1.10 for a text. */
+private static boolean isSimple(JsonNode json, int depth) { return depth <= MAX_JSON_DEPTH && !json.isFloatingPointNumber() && json.valueStream().allMatch(each -> isSimple(each, depth + 1)); }
+
   static byte @Nullable [] binaryInput(Work work) {
-    return Arrays.equals(new String(work.input(), UTF_8).getBytes(UTF_8), work.input()) ? null : work.input();
+    return Arrays.equals(new String(work.input(), UTF_8).getBytes(UTF_8), work.input())
+        ? null
+        : work.input();
   }
 
   static void requireAtMost(int limit, Map<String, ?> all, String what) {
     if (all.size() > limit) {
-      throw new IllegalArgumentException("the fleet would have %d %s, the limit is %d; remove some".formatted(all.size(), what, limit));
+      throw new IllegalArgumentException(
+          "the fleet would have %d %s, the limit is %d; remove some"
+              .formatted(all.size(), what, limit));
     }
   }
 }

@@ -1,42 +1,57 @@
 package io.mycelium.node.api.actors;
 
-import io.mycelium.node.apply.ApplyPlan;
-import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
-import io.mycelium.audit.replay.PastRules;
-import io.mycelium.api.ComponentId;
-import java.util.function.BooleanSupplier;
-import io.mycelium.node.setting.FleetSettingStore;
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.release.ReleaseActor;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.schedule.ScheduleActor;
-import io.mycelium.actors.release.ReleaseActor;
-import io.mycelium.node.setting.SettingSection;
-import java.util.UUID;
-import io.mycelium.fleet.api.AuditException;
-import io.mycelium.fleet.api.ApiError;
-import io.mycelium.actors.job.Submitter;
-import io.mycelium.node.apply.FleetFileControl;
-import io.mycelium.fleet.api.ApiException;
-import io.mycelium.fleet.api.Principal;
-import java.time.Instant;
-import io.mycelium.node.api.FleetApi;
-import io.mycelium.fleet.routes.FleetFile;
-import java.util.List;
-import io.mycelium.node.apply.Section;
 import io.mycelium.actors.service.ServiceCommand;
+import io.mycelium.api.ComponentId;
+import io.mycelium.audit.replay.PastRules;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.AuditException;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.routes.FleetFile;
+import io.mycelium.node.api.FleetApi;
+import io.mycelium.node.apply.ApplyPlan;
+import io.mycelium.node.apply.FleetFileControl;
+import io.mycelium.node.apply.Section;
+import io.mycelium.node.setting.FleetSettingStore;
+import io.mycelium.node.setting.SettingSection;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** Joins the sections of the fleet file. */
-public record LiveFleetFile(LiveFleet.Parts parts, FleetApi api, ServiceOrders services, LiveJobs jobs, FleetSettingStore settings) implements FleetFileControl {
+public record LiveFleetFile(
+    LiveFleet.Parts parts,
+    FleetApi api,
+    ServiceOrders services,
+    LiveJobs jobs,
+    FleetSettingStore settings)
+    implements FleetFileControl {
   /** Refuses a component that has never had a release. Blocks. */
   public static void requirePublished(LiveFleet.Parts parts, ComponentId component) {
     BooleanSupplier published = () -> !parts.registry().log().releases(component).isEmpty();
-    if (!published.getAsBoolean() && !(KnownLog.await(parts.registry(), asking(parts)) && published.getAsBoolean())) {
-      throw new ApiException(ApiError.NOT_FOUND, "component %s has no release; publish it first, or see 'mycelium get releases'".formatted(component));
+    if (!published.getAsBoolean()
+        && !(KnownLog.await(parts.registry(), asking(parts)) && published.getAsBoolean())) {
+      throw new ApiException(
+          ApiError.NOT_FOUND,
+          "component %s has no release; publish it first, or see 'mycelium get releases'"
+              .formatted(component));
     }
   }
 
   @Override
   public FleetFile export(Principal who) {
-    return new FleetFile(serviceSection(who).stored(), residents(who).stored(), schedules(who).stored(), policies(who).stored(), SettingSection.byScope(settings.latest().values()));
+    return new FleetFile(
+        serviceSection(who).stored(),
+        residents(who).stored(),
+        schedules(who).stored(),
+        policies(who).stored(),
+        SettingSection.byScope(settings.latest().values()));
   }
 
   @Override
@@ -50,10 +65,12 @@ public record LiveFleetFile(LiveFleet.Parts parts, FleetApi api, ServiceOrders s
 
   private FleetFile export(Principal who, PastRules past) {
     return new FleetFile(
-        Section.byName(names(ServiceCommand.KEY), name -> serviceSection(who).entry(past.service(name))),
+        Section.byName(
+            names(ServiceCommand.KEY), name -> serviceSection(who).entry(past.service(name))),
         Section.byName(names(ResidentActor.KEY), name -> residents(who).entry(past.resident(name))),
         Section.byName(names(ScheduleActor.KEY), name -> schedules(who).entry(past.schedule(name))),
-        Section.byName(names(ReleaseActor.KEY), name -> UpdatePolicySection.entry(past.release(name))),
+        Section.byName(
+            names(ReleaseActor.KEY), name -> UpdatePolicySection.entry(past.release(name))),
         SettingSection.byScope(past.settings()));
   }
 
@@ -61,7 +78,8 @@ public record LiveFleetFile(LiveFleet.Parts parts, FleetApi api, ServiceOrders s
   @Override
   public ApplyPlan plan(FleetFile file, boolean prune, Principal who) {
     return new ApplyPlan(prune)
-        .with("settings", new SettingSection(settings, who), SettingSection.entries(file.settings()))
+        .with(
+            "settings", new SettingSection(settings, who), SettingSection.entries(file.settings()))
         .with("update-policies", policies(who), file.updatePolicies())
         .with("residents", residents(who), file.residents())
         .with("services", serviceSection(who), file.services())
@@ -69,7 +87,12 @@ public record LiveFleetFile(LiveFleet.Parts parts, FleetApi api, ServiceOrders s
   }
 
   private ServiceSection serviceSection(Principal who) {
-    return new ServiceSection(new ServiceQueries(asking(parts), parts.journal()), services, new RuleChecks(parts, api), fields(), who);
+    return new ServiceSection(
+        new ServiceQueries(asking(parts), parts.journal()),
+        services,
+        new RuleChecks(parts, api),
+        fields(),
+        who);
   }
 
   private ResidentSection residents(Principal who) {
@@ -77,7 +100,10 @@ public record LiveFleetFile(LiveFleet.Parts parts, FleetApi api, ServiceOrders s
   }
 
   private ScheduleSection schedules(Principal who) {
-    return new ScheduleSection(jobs.scheduleOrders(), fields(), new Submitter(who.name(), who.role().name(), UUID.randomUUID().toString()));
+    return new ScheduleSection(
+        jobs.scheduleOrders(),
+        fields(),
+        new Submitter(who.name(), who.role().name(), UUID.randomUUID().toString()));
   }
 
   private UpdatePolicySection policies(Principal who) {

@@ -61,9 +61,9 @@ public final class LiveJobs {
   /** The requests for schedules. */
   public ScheduleControl schedules() {
     return scheduleOrders();
- }
+  }
 
- ScheduleOrders scheduleOrders() {
+  ScheduleOrders scheduleOrders() {
     return new ScheduleOrders(plans, launches, schedules);
   }
 

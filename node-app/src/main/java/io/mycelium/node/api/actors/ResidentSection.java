@@ -1,30 +1,41 @@
 package io.mycelium.node.api.actors;
 
-import java.util.Map;
-import io.mycelium.node.api.FleetCommands;
-import io.mycelium.node.api.ResidentOrder;
 import io.mycelium.actors.extension.Extensions;
+import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.resident.ResidentName;
-import io.mycelium.actors.resident.ResidentState;
-import java.util.Optional;
 import io.mycelium.actors.resident.ResidentReply;
 import io.mycelium.actors.resident.ResidentRule;
-import java.util.List;
-import io.mycelium.fleet.api.Principal;
+import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.api.ComponentId;
-import io.mycelium.actors.resident.ResidentActor;
+import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.routes.FleetFile.ResidentEntry;
+import io.mycelium.node.api.FleetCommands;
+import io.mycelium.node.api.ResidentOrder;
 import io.mycelium.node.apply.Section;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The residents of a fleet file. */
-record ResidentSection(LiveFleet.Parts parts, FleetCommands commands, RuleChecks checks, EntryFields fields, Principal who) implements Section<ResidentEntry> {
+record ResidentSection(
+    LiveFleet.Parts parts,
+    FleetCommands commands,
+    RuleChecks checks,
+    EntryFields fields,
+    Principal who)
+    implements Section<ResidentEntry> {
   @Override
   public Map<String, ResidentEntry> stored() {
     EntityClient asking = new EntityClient(parts.entities(), parts.journal());
-    return Section.byName(new EntityNames(parts.journal(), ResidentActor.KEY).open(), name ->
-        asking.untilAnswered(ResidentActor.KEY, name, ResidentCommand.Describe::new) instanceof ResidentReply.Description resident && resident.status() != ResidentReply.Status.REMOVING
-            ? Optional.of(entry(resident.rule())) : Optional.empty());
+    return Section.byName(
+        new EntityNames(parts.journal(), ResidentActor.KEY).open(),
+        name ->
+            asking.untilAnswered(ResidentActor.KEY, name, ResidentCommand.Describe::new)
+                        instanceof ResidentReply.Description resident
+                    && resident.status() != ResidentReply.Status.REMOVING
+                ? Optional.of(entry(resident.rule()))
+                : Optional.empty());
   }
 
   Optional<ResidentEntry> entry(ResidentState state) {
@@ -32,11 +43,24 @@ record ResidentSection(LiveFleet.Parts parts, FleetCommands commands, RuleChecks
   }
 
   private ResidentEntry entry(ResidentRule rule) {
-    return new ResidentEntry(rule.component().value(), rule.work().operation(), rule.range().toString(), EntryFields.input(rule.work()), EntryFields.binaryInput(rule.work()), fields.options(rule.work()), fields.on(rule.selector()), rule.batchSize());
+    return new ResidentEntry(
+        rule.component().value(),
+        rule.work().operation(),
+        rule.range().toString(),
+        EntryFields.input(rule.work()),
+        EntryFields.binaryInput(rule.work()),
+        fields.options(rule.work()),
+        fields.on(rule.selector()),
+        rule.batchSize());
   }
 
   private ResidentOrder order(String name, ResidentEntry entry) {
-    return new ResidentOrder(new ResidentName(name), fields.selector(entry.on()), fields.template(entry, List.of()).submission("resident"), true, entry.batch());
+    return new ResidentOrder(
+        new ResidentName(name),
+        fields.selector(entry.on()),
+        fields.template(entry, List.of()).submission("resident"),
+        true,
+        entry.batch());
   }
 
   @Override
@@ -60,7 +84,10 @@ record ResidentSection(LiveFleet.Parts parts, FleetCommands commands, RuleChecks
   @Override
   public Optional<String> reasonToKeep(ResidentEntry entry) {
     return Extensions.of(parts.registry().log(), new ComponentId(entry.component()))
-        .filter(extension -> extension.residents().stream().anyMatch(needed -> needed.operation().equals(entry.operation())))
+        .filter(
+            extension ->
+                extension.residents().stream()
+                    .anyMatch(needed -> needed.operation().equals(entry.operation())))
         .map(_ -> entry.component() + " needs it; only 'mycelium resident remove' removes it");
   }
 }

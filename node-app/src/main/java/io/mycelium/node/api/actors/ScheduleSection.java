@@ -1,21 +1,22 @@
 package io.mycelium.node.api.actors;
 
-import java.util.Map;
-import io.mycelium.actors.task.Work;
-import io.mycelium.actors.schedule.ScheduleName;
-import io.mycelium.fleet.api.NamedFile;
-import java.util.Optional;
-import io.mycelium.actors.task.NetworkTask;
-import io.mycelium.actors.schedule.ScheduleState;
-import io.mycelium.actors.schedule.ScheduleRule;
-import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import io.mycelium.actors.job.Submitter;
-import java.util.List;
+import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.schedule.ScheduleRule;
+import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Work;
+import io.mycelium.fleet.api.NamedFile;
 import io.mycelium.fleet.routes.FleetFile.ScheduleEntry;
+import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
 import io.mycelium.node.apply.Section;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The schedules of a fleet file. */
-record ScheduleSection(ScheduleOrders orders, EntryFields fields, Submitter by) implements Section<ScheduleEntry> {
+record ScheduleSection(ScheduleOrders orders, EntryFields fields, Submitter by)
+    implements Section<ScheduleEntry> {
   @Override
   public Map<String, ScheduleEntry> stored() {
     return Section.byName(orders.schedules().names().open(), this::find);
@@ -32,18 +33,45 @@ record ScheduleSection(ScheduleOrders orders, EntryFields fields, Submitter by) 
   private ScheduleEntry entry(ScheduleRule rule, boolean paused) {
     NetworkTask.Need need = rule.plan().template().loads().getFirst();
     Work work = rule.plan().template().work();
-    return new ScheduleEntry(need.component().value(), work.operation(), need.range().toString(), EntryFields.input(work), EntryFields.binaryInput(work), fields.options(work), rule.cron(), rule.timeZone(), ScheduleQueries.text(rule.overlap()), ScheduleQueries.text(rule.missed()), paused,
-        work.files().stream().map(file -> new NamedFile(file.name(), file.sizeBytes(), file.digest().hex())).toList(),
-        rule.plan().pages().stream().map(page -> page.digest().hex()).toList(), rule.plan().parallel());
+    return new ScheduleEntry(
+        need.component().value(),
+        work.operation(),
+        need.range().toString(),
+        EntryFields.input(work),
+        EntryFields.binaryInput(work),
+        fields.options(work),
+        rule.cron(),
+        rule.timeZone(),
+        ScheduleQueries.text(rule.overlap()),
+        ScheduleQueries.text(rule.missed()),
+        paused,
+        work.files().stream()
+            .map(file -> new NamedFile(file.name(), file.sizeBytes(), file.digest().hex()))
+            .toList(),
+        rule.plan().pages().stream().map(page -> page.digest().hex()).toList(),
+        rule.plan().parallel());
   }
 
   private ScheduleBody body(String name, ScheduleEntry entry) {
-    return new ScheduleBody(name, entry.cron(), entry.timeZone(), entry.overlap(), entry.missed(), true, fields.template(entry, entry.files()), entry.parallel(), List.of(), entry.pages());
+    return new ScheduleBody(
+        name,
+        entry.cron(),
+        entry.timeZone(),
+        entry.overlap(),
+        entry.missed(),
+        true,
+        fields.template(entry, entry.files()),
+        entry.parallel(),
+        List.of(),
+        entry.pages());
   }
 
   @Override
   public ScheduleEntry normalized(String name, ScheduleEntry entry) {
-    boolean paused = Optional.ofNullable(entry.paused()).or(() -> find(name).map(ScheduleEntry::paused)).orElse(false);
+    boolean paused =
+        Optional.ofNullable(entry.paused())
+            .or(() -> find(name).map(ScheduleEntry::paused))
+            .orElse(false);
     return entry(orders.rule(body(name, entry), by), paused);
   }
 

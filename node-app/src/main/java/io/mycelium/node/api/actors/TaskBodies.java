@@ -15,6 +15,7 @@ import io.mycelium.fleet.operator.Durations;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -95,8 +96,12 @@ final class TaskBodies {
     options.put(NOT_ON, needs.notOn().stream().map(NodeId::value).collect(Collectors.joining(",")));
     options.put(REQUIRES, String.join(",", needs.capabilities()));
     options.put(MEMORY, needs.memoryBytes() == 0 ? "" : Long.toString(needs.memoryBytes()));
-    options.put(TIME_LIMIT, work.timeLimit().equals(DEFAULT_TIME_LIMIT) ? "" : Durations.typed(work.timeLimit()));
-    options.put(ON_CUT_OFF, work.onCutOff() instanceof Work.OnCutOff.Continue(var ttl) ? Durations.typed(ttl) : "");
+    options.put(
+        TIME_LIMIT,
+        work.timeLimit().equals(DEFAULT_TIME_LIMIT) ? "" : Durations.typed(work.timeLimit()));
+    options.put(
+        ON_CUT_OFF,
+        work.onCutOff() instanceof Work.OnCutOff.Continue(var ttl) ? Durations.typed(ttl) : "");
     options.values().removeIf(String::isEmpty);
     return options;
   }

@@ -1,51 +1,63 @@
 package io.mycelium.node.api.actors;
 
-import java.util.Map;
-import io.mycelium.node.api.FleetCommands;
 import io.mycelium.actors.release.ReleaseActor;
-import io.mycelium.actors.release.ReleaseReply;
-import io.mycelium.actors.version.UpdateRules;
-import io.mycelium.actors.version.UpdatePolicy;
-import java.util.Optional;
-import io.mycelium.fleet.api.ApiError;
-import io.mycelium.actors.version.MaintenanceWindow;
-import io.mycelium.actors.release.ReleaseState;
-import io.mycelium.fleet.api.PolicyOrder;
-import io.mycelium.fleet.api.ApiException;
-import io.mycelium.fleet.api.Principal;
-import io.mycelium.api.ComponentId;
 import io.mycelium.actors.release.ReleaseCommand;
-import java.util.List;
+import io.mycelium.actors.release.ReleaseReply;
+import io.mycelium.actors.release.ReleaseState;
+import io.mycelium.actors.version.MaintenanceWindow;
+import io.mycelium.actors.version.UpdatePolicy;
+import io.mycelium.actors.version.UpdateRules;
+import io.mycelium.api.ComponentId;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.PolicyOrder;
+import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.routes.FleetFile.UpdatePolicyEntry;
+import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.apply.Section;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The update policies of a fleet file. A component with the default policy has no entry. */
-record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Principal who) implements Section<UpdatePolicyEntry> {
+record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Principal who)
+    implements Section<UpdatePolicyEntry> {
   private static final UpdatePolicyEntry DEFAULT = entry(UpdateRules.NONE.policy(), List.of());
 
   @Override
   public Map<String, UpdatePolicyEntry> stored() {
-    return Section.byName(new EntityNames(parts.journal(), ReleaseActor.KEY).all(), name -> entry(state(name)));
+    return Section.byName(
+        new EntityNames(parts.journal(), ReleaseActor.KEY).all(), name -> entry(state(name)));
   }
 
   private ReleaseState state(String component) {
-    return new EntityClient(parts.entities(), parts.journal()).untilAnswered(ReleaseActor.KEY, component, ReleaseCommand.Describe::new) instanceof ReleaseReply.Description release ? release.state() : ReleaseState.EMPTY;
+    return new EntityClient(parts.entities(), parts.journal())
+                .untilAnswered(ReleaseActor.KEY, component, ReleaseCommand.Describe::new)
+            instanceof ReleaseReply.Description release
+        ? release.state()
+        : ReleaseState.EMPTY;
   }
 
   static Optional<UpdatePolicyEntry> entry(ReleaseState state) {
-    return Optional.of(entry(state.rules().policy(), state.rules().windows())).filter(entry -> !entry.equals(DEFAULT));
+    return Optional.of(entry(state.rules().policy(), state.rules().windows()))
+        .filter(entry -> !entry.equals(DEFAULT));
   }
 
   private static UpdatePolicyEntry entry(UpdatePolicy policy, List<MaintenanceWindow> windows) {
-    return new UpdatePolicyEntry(ReleaseOrders.lower(policy), windows.stream().map(MaintenanceWindow::toString).toList());
+    return new UpdatePolicyEntry(
+        ReleaseOrders.lower(policy), windows.stream().map(MaintenanceWindow::toString).toList());
   }
 
   @Override
   public UpdatePolicyEntry normalized(String name, UpdatePolicyEntry entry) {
     if (entry.windows().size() > UpdateRules.MAX_WINDOWS) {
-      throw new IllegalArgumentException("it has %d windows, the limit is %d; join some".formatted(entry.windows().size(), UpdateRules.MAX_WINDOWS));
+      throw new IllegalArgumentException(
+          "it has %d windows, the limit is %d; join some"
+              .formatted(entry.windows().size(), UpdateRules.MAX_WINDOWS));
     }
-    return entry(ReleaseOrders.policy(entry.policy()), entry.windows().stream().map(MaintenanceWindow::parse).toList());
+    return entry(
+        ReleaseOrders.policy(entry.policy()),
+        entry.windows().stream().map(MaintenanceWindow::parse).toList());
   }
 
   @Override
@@ -67,7 +79,9 @@ record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Princi
   private Runnable step(String name, UpdatePolicyEntry entry) {
     PolicyOrder order = new PolicyOrder(new ComponentId(name), entry.policy(), entry.windows(), "");
     if (state(name).isRollingOut()) {
-      throw new ApiException(ApiError.CONFLICT, "component %s is being rolled out: wait for its end or abort it".formatted(name));
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "component %s is being rolled out: wait for its end or abort it".formatted(name));
     }
     return () -> commands.policy(order, who).orThrow();
   }

@@ -44,7 +44,10 @@ final class AuditRoutes {
         query(AuditApi.EXPLAIN_JOB, audit, AuditRoutes::whyJob),
         query(AuditApi.EXPLAIN_SCHEDULE, audit, AuditRoutes::whySchedule),
         query(AuditApi.EXPLAIN_FILE, audit, AuditRoutes::whyFile),
-query(AuditApi.EXPLAIN_SETTING, audit, request -> new AuditQuery.WhySetting(request.query("key", ""), time(request, "at"))),
+        query(
+            AuditApi.EXPLAIN_SETTING,
+            audit,
+            request -> new AuditQuery.WhySetting(request.query("key", ""), time(request, "at"))),
         query(AuditApi.REPLAY_WHAT_IF, audit, AuditRoutes::whatIf));
   }
 

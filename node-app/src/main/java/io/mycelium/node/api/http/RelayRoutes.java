@@ -1,6 +1,5 @@
 package io.mycelium.node.api.http;
 
-import io.mycelium.fleet.routes.SettingsApi;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.relay.RelayEndpoint;
@@ -12,6 +11,7 @@ import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.ResourceKind;
 import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.fleet.routes.SettingsApi;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,8 +55,9 @@ public final class RelayRoutes {
   }
 
   private static boolean isOfOneNode(Route route) {
-    return SettingsApi.LIST_SETTINGS.equals(route.operation()) || Stream.of("/v1/cache", "/v1/memory", "/v1/{kind}")
-        .anyMatch(route.template()::startsWith);
+    return SettingsApi.LIST_SETTINGS.equals(route.operation())
+        || Stream.of("/v1/cache", "/v1/memory", "/v1/{kind}")
+            .anyMatch(route.template()::startsWith);
   }
 
   private static String nameOf(Route route) {
