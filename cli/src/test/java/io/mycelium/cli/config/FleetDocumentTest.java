@@ -95,7 +95,11 @@ final class FleetDocumentTest {
         .forEach(point -> texts.add("a" + Character.toString(point)));
     for (String text : texts) {
       JsonNode input =
-          Json.MAPPER.createObjectNode().put(text, text).put("number", 10_000_000_000L).putNull("nothing");
+          Json.MAPPER
+              .createObjectNode()
+              .put(text, text)
+              .put("number", 10_000_000_000L)
+              .putNull("nothing");
       FleetFile file =
           new FleetFile(
               Map.of(),

@@ -32,8 +32,11 @@ public final class ConfigClient {
         .as(SettingFacts.class);
   }
 
-/** Removes a value. */
-public SettingFacts unset(String key, String on) { return api.send(SettingsApi.CHANGE_SETTING.at().body(new SettingBody(key, on, "", true))).as(SettingFacts.class); }
+  /** Removes a value. */
+  public SettingFacts unset(String key, String on) {
+    return api.send(SettingsApi.CHANGE_SETTING.at().body(new SettingBody(key, on, "", true)))
+        .as(SettingFacts.class);
+  }
 
   /** All live settings. */
   public List<SettingFacts> settings() {

@@ -19,8 +19,7 @@ public record FleetFile(
         Map<String, Map<String, String>> settings)
     implements ApiRecord {
   static final String INPUT = "A text is passed as it is, any other value as JSON";
-  static final String OPTIONS =
-      "The options of its tasks; each is a text or a list of texts";
+  static final String OPTIONS = "The options of its tasks; each is a text or a list of texts";
   static final String ON = "all, sclerotia, zone=ZONE or node=NODE,...";
 
   /** The fields of the entries that start tasks. */

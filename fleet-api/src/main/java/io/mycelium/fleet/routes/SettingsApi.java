@@ -8,7 +8,6 @@ import io.mycelium.fleet.api.ListPage;
 import io.mycelium.fleet.api.Protocol;
 import io.mycelium.fleet.api.Resource;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 
 /** The routes of the settings that change without a restart. */
 public final class SettingsApi {
@@ -52,7 +51,8 @@ public final class SettingsApi {
   public record SettingBody(
       @Field(required = true, value = KEY) String key,
       @Field(orElse = "\"all\"", value = "all, zone=ZONE or node=NODE") String on,
-      String value, @Field(orElse = "false", value = "Removes the setting instead") boolean unset)
+      String value,
+      @Field(orElse = "false", value = "Removes the setting instead") boolean unset)
       implements ApiRecord {}
 
   /** A setting as one node sees it. */

@@ -23,7 +23,8 @@ public final class SettingRoutes {
             SettingsApi.CHANGE_SETTING,
             (request, body) ->
                 settings.change(
-                    new SettingChange(settings.id(body.key(), body.on()), body.unset() ? null : body.value()),
+                    new SettingChange(
+                        settings.id(body.key(), body.on()), body.unset() ? null : body.value()),
                     request.who())));
   }
 }

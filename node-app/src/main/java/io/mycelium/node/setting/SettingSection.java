@@ -9,7 +9,6 @@ import io.mycelium.fleet.api.Role;
 import io.mycelium.fleet.routes.SettingsApi.SettingBody;
 import io.mycelium.node.apply.Section;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -24,7 +23,8 @@ public record SettingSection(FleetSettingStore store, Principal who)
             values.forEach(
                 (key, value) ->
                     entries.put(
-                        new SettingId(key, on).toString(), new SettingBody(key, on, value, false))));
+                        new SettingId(key, on).toString(),
+                        new SettingBody(key, on, value, false))));
     return entries;
   }
 
@@ -55,10 +55,7 @@ public record SettingSection(FleetSettingStore store, Principal who)
   public Runnable change(String name, SettingBody entry, Map<String, SettingBody> all) {
     store.check(
         idOf(entry),
-        all.values().stream()
-            .collect(
-                Collectors.toMap(
-                    SettingSection::idOf, SettingBody::value)));
+        all.values().stream().collect(Collectors.toMap(SettingSection::idOf, SettingBody::value)));
     return step(new SettingChange(idOf(entry), entry.value()));
   }
 

@@ -110,7 +110,11 @@ record EntryFields(NodeNames names) {
   }
 
   /** A file's reader takes a fraction like 1.10 for a text. */
-private static boolean isSimple(JsonNode json, int depth) { return depth <= MAX_JSON_DEPTH && !json.isFloatingPointNumber() && json.valueStream().allMatch(each -> isSimple(each, depth + 1)); }
+  private static boolean isSimple(JsonNode json, int depth) {
+    return depth <= MAX_JSON_DEPTH
+        && !json.isFloatingPointNumber()
+        && json.valueStream().allMatch(each -> isSimple(each, depth + 1));
+  }
 
   static byte @Nullable [] binaryInput(Work work) {
     return Arrays.equals(new String(work.input(), UTF_8).getBytes(UTF_8), work.input())
