@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Envelope, Audited<S>> {
   private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
-  private static final double BACKOFF_JITTER = 0.2;
+  private static final int MAX_SPREAD_PERMILLE = 200;
   private static final int SNAPSHOT_EVERY = 100;
   private static final int SNAPSHOTS_KEPT = 2;
   private static final String NO_SNAPSHOTS = "pekko.persistence.no-snapshot-store";
@@ -70,9 +71,18 @@ public abstract class AuditedEntity<C, E, S> extends EventSourcedBehavior<C, Env
 
   /** Creates an entity that restarts with backoff while its journal is unavailable. */
   protected AuditedEntity(PersistenceId id, EventCodec<E> events, InstantSource clock) {
-    super(id, SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, BACKOFF_JITTER));
+    super(id, backoff(id));
     this.events = events;
     this.clock = HybridClock.over(clock);
+  }
+
+  /** The id spreads the restarts of entities, since a simulation could not repeat a random wait. */
+  private static BackoffSupervisorStrategy backoff(PersistenceId id) {
+    long permille = 1_000L + Math.floorMod(id.id().hashCode(), MAX_SPREAD_PERMILLE);
+    return SupervisorStrategy.restartWithBackoff(
+        Duration.ofMillis(MIN_BACKOFF.toMillis() * permille / 1_000),
+        Duration.ofMillis(MAX_BACKOFF.toMillis() * permille / 1_000),
+        0);
   }
 
   /** The state before the first event. */
