@@ -3,6 +3,7 @@ package io.mycelium.benchmarks.cli;
 import io.mycelium.benchmarks.BenchCommand;
 import io.mycelium.benchmarks.BenchNodeCommand;
 import io.mycelium.benchmarks.RestateCommand;
+import io.mycelium.benchmarks.control.SimulateCommand;
 import io.mycelium.benchmarks.swarm.BenchPeerCommand;
 import io.mycelium.benchmarks.swarm.SwarmBench;
 import io.mycelium.cli.CommandProvider;
@@ -10,12 +11,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/** Adds {@code bench} to the program, with the hidden commands of its child processes. */
+/** Adds {@code bench} and {@code simulate}, and the hidden commands of their child processes. */
 public final class BenchCommands implements CommandProvider {
   @Override
   public List<CommandLine> commands(Supplier<CommandLine> program) {
     return List.of(
         BenchCommand.commandLine(program).addSubcommand(new SwarmBench()),
+        new CommandLine(new SimulateCommand()),
         new CommandLine(new BenchNodeCommand()),
         new CommandLine(new BenchPeerCommand()),
         new CommandLine(new RestateCommand()));

@@ -1,0 +1,122 @@
+package io.mycelium.benchmarks.control;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** All that determines a run: the steps, and the seed of latencies and interleavings. */
+record Scenario(long seed, int nodes, List<Step> steps) {
+  static final int MAX_NODES = 5;
+
+  private static final int SPAN_MS = 150_000;
+  private static final Pattern HEAD = Pattern.compile("seed (\\d{1,18}) nodes ([1-5])");
+
+  /** A message is chosen by its type, or periodic messages would take nearly all faults. */
+  private static final List<String> MESSAGES =
+      words(
+          """
+      * Agent* AgentCommand.* AgentCommand.Ensure AgentCommand.Unload AgentCommand.Hold
+      AgentReport.* AgentReport.Loaded AgentReport.LoadFailed AgentReport.Unloaded
+      AgentReport.Died AgentReport.InventoryIs Runner* RunnerCommand.* RunnerCommand.Start
+      RunnerCommand.Cancel RunnerReport.* RunnerReport.Succeeded ComponentCommand.*
+      ComponentCommand.Acquire ComponentCommand.Release ComponentCommand.Renew
+      ComponentCommand.Lost LeaseReply.* LeaseReply.Granted TaskCommand.* TaskCommand.Submit
+      TaskCommand.Cancel TaskCommand.Lease* TaskReply.* Node* NodeCommand.Start NodeCommand.Lost
+      NodeCommand.ChangeKind Fleet* FleetCommand.NodeJoined FleetCommand.Member* RoleReply.*
+      Job* Schedule* Resident*
+      """);
+
+  private static final List<String> EVENTS =
+      words(
+          """
+      * task.* task.submitted task.placed task.running task.succeeded task.cancel*
+      task.attempt-* component.* component.lease-* component.load-* component.slot-*
+      component.unload-* node.* fleet.* fleet.witnesses-* job.* schedule.* resident.*
+      """);
+
+  private static final List<String> ENTITIES =
+      words("* Task* Component* Node* Fleet* Job* Schedule* Resident*");
+
+  /** The scenario of a seed. It omits some kinds of steps, because one kind can mask another. */
+  static Scenario of(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    int nodes = random.nextInt(3, MAX_NODES + 1);
+    List<Step> steps = new ArrayList<>();
+    double requests = random.nextDouble(0.3, 1.5);
+    double faults = random.nextDouble(0.5, 6);
+    for (Action action : Action.values()) {
+      double mean =
+          random.nextInt(3) == 0 ? 0 : action.weight * (action.isFault() ? faults : requests);
+      List<String> subjects = subjects(action, nodes);
+      for (int left = (int) (mean + random.nextDouble()); left > 0; left--) {
+        steps.add(
+            new Step(
+                random.nextInt(SPAN_MS),
+                action,
+                subjects.get(random.nextInt(subjects.size())),
+                random.nextInt(1, random.nextBoolean() ? 10_000 : 45_000),
+                random.nextInt(1, random.nextInt(4) == 0 ? 100 : 4)));
+      }
+    }
+    steps.sort(Comparator.comparingLong(Step::atMs));
+    return new Scenario(seed, nodes, steps);
+  }
+
+  private static List<String> subjects(Action action, int nodes) {
+    return switch (action.subject) {
+      case NONE -> List.of("*");
+      case MESSAGE -> MESSAGES;
+      case EVENT -> EVENTS;
+      case ENTITY -> ENTITIES;
+      case COMPONENT -> SimulatedReleases.COMPONENTS;
+      case NODE -> IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
+    };
+  }
+
+  private static List<String> words(String text) {
+    return List.of(text.strip().split("\\s+"));
+  }
+
+  /** Reads the form of {@link #toString}; lines that begin with {@code #} are comments. */
+  static Scenario parse(String text) {
+    List<String> lines =
+        text.lines()
+            .map(String::strip)
+            .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+            .toList();
+    Matcher head = HEAD.matcher(lines.isEmpty() ? "" : lines.getFirst());
+    if (!head.matches()) {
+      throw new IllegalArgumentException(
+          "a scenario begins with a line like 'seed 7 nodes 3', with 1 to 5 nodes");
+    }
+    int nodes = Integer.parseInt(head.group(2));
+    List<Step> steps = lines.stream().skip(1).map(Step::parse).toList();
+    for (Step step : steps) {
+      List<String> known = subjects(step.action(), nodes);
+      if (!known.contains("*") && !known.contains(step.subject())) {
+        throw new IllegalArgumentException("'%s' must name one of %s".formatted(step, known));
+      }
+    }
+    return new Scenario(Long.parseLong(head.group(1)), nodes, steps);
+  }
+
+  Scenario with(List<Step> others) {
+    return new Scenario(seed, nodes, others);
+  }
+
+  /** When the last step is over. */
+  long endMs() {
+    return steps.stream().mapToLong(Step::endMs).max().orElse(0);
+  }
+
+  @Override
+  public String toString() {
+    return "seed %s nodes %s\n".formatted(seed, nodes)
+        + steps.stream().map(step -> step + "\n").collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,129 @@
+package io.mycelium.benchmarks.control;
+
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.witness.WitnessSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Membership, the leases of nodes and the wardens, with the times of the profile {@code lan}. */
+final class SimulatedCluster {
+  static final long UNREACHABLE_MS = 7_000;
+
+  private static final long TICK_MS = 500;
+  private static final long LEASE_MS = 13_000;
+  private static final long REMOVAL_MS = 15_000;
+  private static final long RESTART_MS = 2_000;
+  private static final String ACTORS = "/user/";
+
+  final List<Machine> machines;
+  final List<NodeProcess> members = new ArrayList<>();
+
+  private final World world;
+  private final List<NodeProcess> processes = new ArrayList<>();
+
+  SimulatedCluster(World world, int nodes) {
+    this.world = world;
+    this.machines =
+        IntStream.rangeClosed(1, nodes).mapToObj(number -> new Machine(world, number)).toList();
+  }
+
+  void start() {
+    world.time.every(
+        null,
+        TICK_MS,
+        () -> {
+          List.copyOf(members).forEach(this::watch);
+          machines.forEach(this::startIfDown);
+          members.stream()
+              .filter(NodeProcess::runs)
+              .forEach(member -> member.afterMs(0, member.view::gossip));
+          world.sharding.rebalance();
+        });
+  }
+
+  Machine machine(String name) {
+    return machines.get(Integer.parseInt(name.substring(1)) - 1);
+  }
+
+  /** The process of the actor with this path; null for Pekko's own actors. */
+  @Nullable NodeProcess ownerOf(String path) {
+    return path.startsWith(ACTORS)
+        ? processes.get(Integer.parseInt(path, ACTORS.length(), path.indexOf('-'), 10) - 1)
+        : null;
+  }
+
+  /** The members that take requests. */
+  List<NodeProcess> ready() {
+    return members.stream().filter(member -> member.answers() && member.card != null).toList();
+  }
+
+  /** Ends the cluster, so that nobody hears of a removal; false if it has no member. */
+  boolean powerOffAll(long untilMs) {
+    boolean any = !members.isEmpty();
+    for (NodeProcess process : processes) {
+      process.powerOff(untilMs);
+      process.removed = true;
+    }
+    members.clear();
+    return any;
+  }
+
+  /** Ends a machine for good, unless the fleet would then need an operator. */
+boolean destroy(NodeProcess process) {
+WitnessSet witnesses = world.journal.fleet.of(FleetSupervisor.ID).roles().witnesses().current();
+boolean survivable = machines.size() > 3 && remaining().size() == machines.size() && witnesses.nodes().size() == 3;
+if (survivable) { process.powerOff(Long.MAX_VALUE); }
+return survivable; }
+
+/** The machines that are not destroyed. */
+List<Machine> remaining() { return machines.stream().filter(machine -> machine.offUntilMs < Long.MAX_VALUE).toList(); }
+
+private void watch(NodeProcess member) {
+    long now = world.time.millis();
+    if (member.runs()) {
+      member.storeTime.asked(!world.faults.isArmed(Action.STORE_AWAY));
+    }
+    if (member.answers()) {
+      member.heardAtMs = now;
+    } else if (member.runs() && now - member.heardAtMs >= LEASE_MS) {
+      member.exit("halts at the end of its lease");
+    }
+    if (now - member.heardAtMs >= REMOVAL_MS
+        || (member.deathIsProven && !member.machine.isCutOff())) {
+      remove(member);
+    }
+  }
+
+  private void remove(NodeProcess member) {
+    world.story.note(member.machine.name + " is removed from the cluster");
+    member.removed = true;
+    members.remove(member);
+    member.machine.offUntilMs =
+        Math.max(member.machine.offUntilMs, world.time.millis() + RESTART_MS);
+    members.forEach(
+        other ->
+            other.afterMs(world.time.draw(other.uid, TICK_MS), () -> other.view.removed(member)));
+    // A frozen process first resumes, and may write to the journal until it learns of its removal.
+    member.afterMs(
+        0,
+        () ->
+            member.afterMs(
+                world.time.draw(member.uid, LEASE_MS), () -> member.exit("learns of its removal")));
+  }
+
+  private void startIfDown(Machine machine) {
+    NodeProcess last = machine.process;
+    if ((last == null || (last.dead && last.removed))
+        && !machine.isCutOff()
+        && world.time.millis() >= machine.offUntilMs) {
+      NodeProcess next = new NodeProcess(world, machine, processes.size() + 1);
+      processes.add(next);
+      members.add(next);
+      machine.process = next;
+      world.story.note(machine.name + " starts");
+      next.afterMs(0, () -> new NodeBoot(next).start());
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.mycelium.benchmarks.control;
+
+import io.mycelium.actors.agent.fetch.Wanted;
+import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.agent.slot.SlotException;
+import io.mycelium.actors.agent.slot.Slots;
+import io.mycelium.actors.instance.LeaseHolder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * The loaded components of one process. Their operations are {@code run-MS}, {@code fail-MS}, which
+ * fails in the first two attempts, and {@link #ENDLESS}.
+ */
+final class SimulatedSlots implements Slots {
+  static final String ENDLESS = "serve";
+
+  final List<LoadedSlot> loaded = new ArrayList<>();
+  private final NodeProcess process;
+
+  SimulatedSlots(NodeProcess process) {
+    this.process = process;
+  }
+
+  @Override
+  public Slots.Loaded load(Wanted wanted) {
+    if (process.world.faults.hit(Action.FAIL_LOAD, process.machine.name).isPresent()) {
+      throw new SlotException("Too many open files");
+    }
+    loaded.add(new LoadedSlot(wanted));
+    return loaded.getLast();
+  }
+
+  /** The attempts that run in this process. */
+  Stream<LeaseHolder> running() {
+    return loaded.stream().flatMap(slot -> slot.attempts.keySet().stream());
+  }
+
+  /** Ends one slot as the exit of its process does; false if there is none. */
+  boolean kill(int choice) {
+    if (loaded.isEmpty()) {
+      return false;
+    }
+    LoadedSlot slot = loaded.remove(choice % loaded.size());
+    slot.failAll();
+    slot.died.complete("its process was killed");
+    return true;
+  }
+
+  /** One load of a release. */
+  final class LoadedSlot implements Slots.Loaded {
+    final Wanted wanted;
+    private final Map<LeaseHolder, SlotTasks.Listener> attempts = new LinkedHashMap<>();
+    private final CompletableFuture<String> died = new CompletableFuture<>();
+
+    private LoadedSlot(Wanted wanted) {
+      this.wanted = wanted;
+    }
+
+    @Override
+    public SlotTasks tasks() {
+      return this::run;
+    }
+
+    private SlotTasks.Running run(SlotTasks.Call call, SlotTasks.Listener listener) {
+      LeaseHolder holder = call.holder();
+      String operation = call.operation();
+      process.world.safety.starts(holder, process);
+      attempts.put(holder, listener);
+      if (!loaded.contains(this)) {
+        failAll();
+      } else if (!operation.equals(ENDLESS)) {
+        boolean fails = operation.startsWith("fail") && holder.attempt() <= 2;
+        process.afterMs(
+            Long.parseLong(operation.substring(operation.indexOf('-') + 1)),
+            () -> {
+              if (fails) {
+                end(holder, "fails", () -> listener.failed("as planned"));
+              } else {
+                end(holder, Safety.SUCCEEDS, () -> listener.succeeded(new byte[0]));
+              }
+            });
+      }
+      return () ->
+          end(
+              holder,
+              "stops",
+              () -> process.afterMs(process.world.time.draw(0, 500), listener::cancelled));
+    }
+
+    private void end(LeaseHolder holder, String how, Runnable report) {
+      if (attempts.remove(holder) != null) {
+        process.world.safety.ends(holder, how);
+        report.run();
+      }
+    }
+
+    private void failAll() {
+      new LinkedHashMap<>(attempts)
+          .forEach(
+              (holder, listener) ->
+                  end(holder, "ends with its slot", () -> listener.failed("its slot has ended")));
+    }
+
+    @Override
+    public long memoryBytes() {
+      return SimulatedReleases.BYTES;
+    }
+
+    @Override
+    public CompletionStage<String> died() {
+      return died;
+    }
+
+    @Override
+    public CompletionStage<Slots.Proof> unload(Duration deadline) {
+      process.world.safety.unloads(wanted, process);
+      CompletableFuture<Slots.Proof> proof = new CompletableFuture<>();
+      process.afterMs(
+          1 + process.world.time.draw(0, 2_000),
+          () -> {
+            loaded.remove(this);
+            proof.complete(new Slots.Proof.Unloaded(1, SimulatedReleases.BYTES, 1));
+          });
+      return proof;
+    }
+  }
+}
