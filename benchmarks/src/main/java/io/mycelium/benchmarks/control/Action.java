@@ -16,7 +16,7 @@ enum Action {
   CRASH(Subject.NODE, 1),
   POWER_OFF(Subject.NODE, 0.7),
   DESTROY(Subject.NODE, 0.2),
-POWER_OFF_ALL(Subject.NONE, 0.2),
+  POWER_OFF_ALL(Subject.NONE, 0.2),
   RESTART(Subject.NODE, 0.7),
   PARTITION(Subject.NODE, 1),
   PAUSE(Subject.NODE, 1),

@@ -54,8 +54,10 @@ final class Faults {
     switch (step.action()) {
       case CRASH -> process.exit("crashes");
       case POWER_OFF -> process.powerOff(step.endMs());
-      case DESTROY -> { return world.cluster.destroy(process); }
-case RESTART -> process.stopOrderly();
+      case DESTROY -> {
+        return world.cluster.destroy(process);
+      }
+      case RESTART -> process.stopOrderly();
       case PAUSE -> process.pause(step.forMs());
       case PARTITION -> machine.cutUntilMs = Math.max(machine.cutUntilMs, step.endMs());
       case CLOCK_AHEAD, CLOCK_BEHIND -> {

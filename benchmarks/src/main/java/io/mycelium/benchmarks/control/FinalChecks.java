@@ -63,7 +63,8 @@ final class FinalChecks {
         journal.nodes,
         NodeCommand.Describe::new,
         (NodeDescription is, NodeState replayed) -> is.state().equals(replayed));
-askInstances();    compare(
+    askInstances();
+    compare(
         TaskActor.KEY,
         journal.tasks,
         TaskCommand.Describe::new,
@@ -86,7 +87,8 @@ askInstances();    compare(
             reply instanceof ScheduleReply.Description is && is.state().equals(replayed));
   }
 
-void askInstances() {    compare(
+  void askInstances() {
+    compare(
         ComponentActor.KEY,
         journal.instances,
         ComponentCommand.Describe::new,
@@ -96,24 +98,36 @@ void askInstances() {    compare(
               JsonNodeFactory.instance.objectNode().put("leases", is.state().leases().size()));
           return is.state().equals(replayed);
         });
-}
+  }
 
   private <M, R, E, S extends Folding<E, S>> void compare(
       EntityTypeKey<M> key,
       SimulatedJournal.Replay<E, S> replay,
       Function<ActorRef<R>, M> describe,
       BiPredicate<R, S> agrees) {
-replay.states.keySet().forEach(id -> compare(key, id, () -> replay.of(id), describe, agrees)); }
+    replay.states.keySet().forEach(id -> compare(key, id, () -> replay.of(id), describe, agrees));
+  }
 
-private <M, R, S> void compare(EntityTypeKey<M> key, String id, Supplier<S> replayed, Function<ActorRef<R>, M> describe, BiPredicate<R, S> agrees) {
-S before = replayed.get();
-world.clients.ask(key, id, describe, reply -> {
-if (!before.equals(replayed.get())) {
-// An event was stored meanwhile, so the answer may be of either state.
-compare(key, id, replayed, describe, agrees);
-} else if (!agrees.test(reply, before)) {
-world.safety.broken(new Violation("REPLAY", "%s %s differs from its replay".formatted(key.name(), id)));
-}});
+  private <M, R, S> void compare(
+      EntityTypeKey<M> key,
+      String id,
+      Supplier<S> replayed,
+      Function<ActorRef<R>, M> describe,
+      BiPredicate<R, S> agrees) {
+    S before = replayed.get();
+    world.clients.ask(
+        key,
+        id,
+        describe,
+        reply -> {
+          if (!before.equals(replayed.get())) {
+            // An event was stored meanwhile, so the answer may be of either state.
+            compare(key, id, replayed, describe, agrees);
+          } else if (!agrees.test(reply, before)) {
+            world.safety.broken(
+                new Violation("REPLAY", "%s %s differs from its replay".formatted(key.name(), id)));
+          }
+        });
   }
 
   void checkLog() {

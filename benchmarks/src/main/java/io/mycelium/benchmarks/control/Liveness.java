@@ -55,14 +55,14 @@ final class Liveness {
   }
 
   /** Why the entities, which were just woken, still record slots or leases. */
-static Optional<Violation> notEmpty(World world) {
-Liveness check = new Liveness(world);
-check.requests();
-check.records();
-return check.open.stream().findFirst();
-}
+  static Optional<Violation> notEmpty(World world) {
+    Liveness check = new Liveness(world);
+    check.requests();
+    check.records();
+    return check.open.stream().findFirst();
+  }
 
-/** The requests that have no answer yet. */
+  /** The requests that have no answer yet. */
   static Optional<Violation> notAnswered(World world) {
     Liveness check = new Liveness(world);
     check.requests();
@@ -183,9 +183,10 @@ return check.open.stream().findFirst();
                       "IDLE_UNLOADS",
                       "%s/%s stays loaded".formatted(node.machine.name, slot.wanted.component()))));
     }
-    }
+  }
 
-private void records() {journal.instances.states.forEach(
+  private void records() {
+    journal.instances.states.forEach(
         (id, state) ->
             require(
                 !state.busy(),

@@ -3,7 +3,6 @@ package io.mycelium.benchmarks.control;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.task.FleetView;
-import io.mycelium.fleet.routes.NodeFacts;
 import io.mycelium.persistence.AnsweringTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -34,7 +34,7 @@ public final class PekkoHooks {
 
   /** Timers in virtual time, which pause and end with the process that has set them. */
   @SuppressWarnings("deprecation") // The periodic methods are deprecated, but abstract.
-public static final class Timers extends AbstractScheduler {
+  public static final class Timers extends AbstractScheduler {
     private final VirtualTime time = World.current().time;
 
     /** Called by Pekko. */

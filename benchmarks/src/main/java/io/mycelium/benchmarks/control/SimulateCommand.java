@@ -24,7 +24,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private static final long MAX_SEED = 999_999_999_999_999L;
   private static final int MAX_MINUTES = 10_080;
   private static final int RUNS_AT_ONCE = 4;
-private static final int PROGRESS_SECONDS = 10;
+  private static final int PROGRESS_SECONDS = 10;
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -76,7 +76,8 @@ private static final int PROGRESS_SECONDS = 10;
   }
 
   private int search(long first, double seconds) {
-    Totals totals = new Totals(first);Iterator<Simulation.Result> runs = Simulation.runsFrom(first, seconds == 0 ? 1 : RUNS_AT_ONCE);
+    Totals totals = new Totals(first);
+    Iterator<Simulation.Result> runs = Simulation.runsFrom(first, seconds == 0 ? 1 : RUNS_AT_ONCE);
     double progressAt = PROGRESS_SECONDS;
     do {
       Simulation.Result result = runs.next();

@@ -71,16 +71,24 @@ final class SimulatedCluster {
   }
 
   /** Ends a machine for good, unless the fleet would then need an operator. */
-boolean destroy(NodeProcess process) {
-WitnessSet witnesses = world.journal.fleet.of(FleetSupervisor.ID).roles().witnesses().current();
-boolean survivable = machines.size() > 3 && remaining().size() == machines.size() && witnesses.nodes().size() == 3;
-if (survivable) { process.powerOff(Long.MAX_VALUE); }
-return survivable; }
+  boolean destroy(NodeProcess process) {
+    WitnessSet witnesses = world.journal.fleet.of(FleetSupervisor.ID).roles().witnesses().current();
+    boolean survivable =
+        machines.size() > 3
+            && remaining().size() == machines.size()
+            && witnesses.nodes().size() == 3;
+    if (survivable) {
+      process.powerOff(Long.MAX_VALUE);
+    }
+    return survivable;
+  }
 
-/** The machines that are not destroyed. */
-List<Machine> remaining() { return machines.stream().filter(machine -> machine.offUntilMs < Long.MAX_VALUE).toList(); }
+  /** The machines that are not destroyed. */
+  List<Machine> remaining() {
+    return machines.stream().filter(machine -> machine.offUntilMs < Long.MAX_VALUE).toList();
+  }
 
-private void watch(NodeProcess member) {
+  private void watch(NodeProcess member) {
     long now = world.time.millis();
     if (member.runs()) {
       member.storeTime.asked(!world.faults.isArmed(Action.STORE_AWAY));

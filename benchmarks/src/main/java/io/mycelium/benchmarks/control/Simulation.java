@@ -11,10 +11,8 @@ import java.util.stream.Stream;
 
 /** One run of a scenario: its steps, the recovery of the fleet, and the end of all work. */
 final class Simulation {
-  /**
-   * Above the longest backoff and the deadline of a drain, and below the limit of a preparation.
-   */
-  private static final long SETTLE_MS = Duration.ofMinutes(14).toMillis();
+  /** Above the longest backoff, and below the limits that would end a stuck attempt. */
+  private static final long SETTLE_MS = Duration.ofMinutes(7).toMillis();
 
   static {
     CrashWatch.install();
@@ -46,11 +44,13 @@ final class Simulation {
   }
 
   /** The runs of consecutive seeds, in their order; each run has a thread of its own. */
-static Iterator<Result> runsFrom(long seed, int atOnce) {
-return Stream.iterate(seed, last -> last + 1).gather(Gatherers.mapConcurrent(atOnce, each -> run(Scenario.of(each)))).iterator();
-}
+  static Iterator<Result> runsFrom(long seed, int atOnce) {
+    return Stream.iterate(seed, last -> last + 1)
+        .gather(Gatherers.mapConcurrent(atOnce, each -> run(Scenario.of(each))))
+        .iterator();
+  }
 
-private void play(Scenario scenario) {
+  private void play(Scenario scenario) {
     var _ = world.system();
     Workload workload = new Workload(world);
     world.cluster.start();
@@ -69,7 +69,8 @@ private void play(Scenario scenario) {
     await("all work is told to end", workload::finish, Liveness::notIdle);
     FinalChecks checks = new FinalChecks(world);
     await("the fleet is idle", checks::askInstances, Liveness::notEmpty);
-await("all entities are compared with their replays", checks::askEntities, Liveness::notAnswered);
+    await(
+        "all entities are compared with their replays", checks::askEntities, Liveness::notAnswered);
     if (isSound()) {
       checks.checkLog();
       Step last = new Step(world.time.millis(), Action.TASK, "app", 1, 1);

@@ -200,8 +200,8 @@ final class Workload {
         new ScheduleRule(
             "* * * * *",
             "UTC",
-            ScheduleRule.Overlap.values()[step.number() % 3],
-            ScheduleRule.Missed.values()[(int) (step.forMs() % 2)],
+            List.of(ScheduleRule.Overlap.values()).get(step.number() % 3),
+            step.forMs() % 2 == 0 ? ScheduleRule.Missed.SKIP : ScheduleRule.Missed.ONCE,
             new JobPlan(body(step, work), List.of(), 1));
     clients.<ScheduleCommand, ScheduleReply>ask(
         ScheduleActor.KEY, id, to -> new ScheduleCommand.Add(rule, false, USER, to), _ -> {});
