@@ -294,6 +294,10 @@ public final class TaskRunner extends AbstractBehavior<TaskRunner.Message> {
   private void onWatch(LeaseHolder holder, ActorRef<RunnerReport> replyTo) {
     RunnerAttempt attempt = find(holder);
     if (attempt == null) {
+      if (newest.getOrDefault(holder.task(), 0L) <= holder.attempt()) {
+        // The task gives this attempt up, so a late Start must not run it.
+        begun(new LeaseHolder(holder.task(), holder.attempt() + 1));
+      }
       replyTo.tell(new RunnerReport.NotRunning(holder.task(), holder.attempt()));
     } else {
       attempt.watch(replyTo);
