@@ -59,7 +59,9 @@ final class LeaseClient {
    */
   void acquire(TaskState.Attempting current, AttemptProgress memory, Cause cause) {
     List<NetworkTask.Need> missing =
-        LoadOrder.of(current, fleet).stream().filter(need -> !memory.isGranted(need)).toList();
+        LoadOrder.of(current, fleet).stream()
+            .filter(need -> !memory.isGranted(need) || isUnrecorded(current, need, memory))
+            .toList();
     boolean waits = false;
     for (NetworkTask.Need need : missing) {
       boolean isNamed = current.names(need.component());
@@ -85,6 +87,14 @@ final class LeaseClient {
             suspicion,
             cause.withCommand("acquire"),
             answers));
+  }
+
+  /** Whether the write that should have followed the grant has failed; a new grant repeats it. */
+  private static boolean isUnrecorded(
+      TaskState.Attempting current, NetworkTask.Need need, AttemptProgress memory) {
+    return current instanceof TaskState.Running running
+        ? !running.leases().containsAll(memory.leases(List.of(need)))
+        : current.needs().stream().allMatch(memory::isGranted);
   }
 
   /** Notes the reply of an instance. */
