@@ -5,6 +5,7 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.TaskId;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,6 +18,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class JobTasks {
   /** The most launches under way, so that a wide job sends no burst to the journal. */
   private static final int MAX_LAUNCHING = 64;
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
   private final JobName name;
   private final Entities entities;
@@ -108,7 +111,12 @@ final class JobTasks {
             task.phase() == TaskReply.Phase.SUBMITTED
                 ? "task %s: %s".formatted(task.task(), task.detail())
                 : "";
-        settle(task.task(), Launch.of(task));
+        Launch launch = Launch.of(task);
+        if (state.retriedBy() != null && launch.status() == Launch.Status.FAILED) {
+          confirm(task.task());
+        } else {
+          settle(task.task(), launch);
+        }
       }
       case TaskReply.Unknown(var task) ->
           settle(
@@ -117,6 +125,23 @@ final class JobTasks {
                   ? Launch.delayed("task %s is submitted again".formatted(task))
                   : Launch.failed("cancelled before it started"));
       case TaskReply.Accepted _, TaskReply.Refused _ -> {}
+    }
+  }
+
+  /** Asks again at an address of its own, since a reported failure may predate the retry. */
+  private void confirm(TaskId task) {
+    Integer item = followed.remove(task);
+    if (item != null) {
+      CompletableFuture<Launch> status =
+          entities
+              .<TaskCommand, TaskReply>ask(
+                  TaskActor.KEY, task.value(), TaskCommand.Describe::new, ANSWER_LIMIT)
+              .toCompletableFuture()
+              .handle(
+                  (reply, _) ->
+                      reply instanceof TaskReply.Description now ? Launch.of(now) : Launch.OPEN);
+      launching.put(item, status);
+      var _ = status.thenRun(wake);
     }
   }
 
