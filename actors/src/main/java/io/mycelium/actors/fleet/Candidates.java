@@ -1,5 +1,6 @@
 package io.mycelium.actors.fleet;
 
+import io.mycelium.actors.event.StoredWait;
 import io.mycelium.api.NodeId;
 import java.util.Comparator;
 import java.util.List;
@@ -48,13 +49,16 @@ record Candidates(FleetState state, Observation seen, PromotionSettings settings
     List<NodeId> sclerotia = state.sclerotia();
     return seen.heard().keySet().stream()
         .filter(node -> !sclerotia.contains(node) && whyNotReady(node).isEmpty())
-        .filter(node -> state.roles().of(node).retryAtMs() <= seen.nowMs());
+        .filter(
+            node ->
+                !StoredWait.lasts(
+                    state.roles().of(node).retryAtMs(), seen.nowMs(), settings.preloadLimit()));
   }
 
   /** Whether a node may be promoted although no sclerotium is lost. */
   boolean isAvailable(NodeId node) {
     return !has(node, Roles.Preference.EXCUSED)
-        && state.roles().of(node).restUntilMs() <= seen.nowMs();
+        && !StoredWait.lasts(state.roles().of(node).restUntilMs(), seen.nowMs(), settings.rest());
   }
 
   boolean has(NodeId node, Roles.Preference preference) {

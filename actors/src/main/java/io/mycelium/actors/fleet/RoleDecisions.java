@@ -1,5 +1,6 @@
 package io.mycelium.actors.fleet;
 
+import io.mycelium.actors.event.StoredWait;
 import io.mycelium.actors.fleet.FleetEvent.PromotionStarted;
 import io.mycelium.actors.fleet.Roles.Preference;
 import io.mycelium.actors.node.NodeKind;
@@ -111,7 +112,7 @@ final class RoleDecisions {
     if (isNeedless(promotion)) {
       return Optional.of("the sclerotia have changed meanwhile, so it is no longer needed");
     }
-    return seen.nowMs() > promotion.deadlineMs()
+    return !StoredWait.lasts(promotion.deadlineMs() + 1, seen.nowMs(), settings.preloadLimit())
         ? Optional.of(
             "it did not load the components of the role within mycelium.promotion.preload-limit (%d s)"
                 .formatted(settings.preloadLimit().toSeconds()))

@@ -78,7 +78,12 @@ public final class ComponentActor
     this.shard = shard;
     Deferring deferring = new Deferring(ports.clock()::millis, ports.nanos());
     this.leasing =
-        new LeaseDecisions(id, ports.releases(), deferring, () -> ports.drains().holds(id.node()));
+        new LeaseDecisions(
+            id,
+            ports.releases(),
+            deferring,
+            () -> ports.drains().holds(id.node()),
+            settings.retryMax());
     this.backlog = new Backlog(ports.nanos());
     this.early = new EarlyRequests(id.component());
     this.effects =

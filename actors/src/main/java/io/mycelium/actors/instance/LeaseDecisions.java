@@ -1,5 +1,6 @@
 package io.mycelium.actors.instance;
 
+import io.mycelium.actors.event.StoredWait;
 import io.mycelium.actors.instance.ComponentEvent.DiscoveryStarted;
 import io.mycelium.actors.instance.ComponentEvent.LeaseExpired;
 import io.mycelium.actors.instance.ComponentEvent.LeaseGranted;
@@ -10,6 +11,7 @@ import io.mycelium.actors.instance.ComponentEvent.SlotIsolated;
 import io.mycelium.actors.instance.Releases.Release;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Isolation;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -31,17 +33,24 @@ final class LeaseDecisions {
   private final Releases releases;
   private final Deferring deferring;
   private final BooleanSupplier drained;
+  private final Duration retryMax;
 
   /**
    * Creates the rules for one instance.
    *
    * @param drained whether the instance's node takes no new tasks
    */
-  LeaseDecisions(InstanceId id, Releases releases, Deferring deferring, BooleanSupplier drained) {
+  LeaseDecisions(
+      InstanceId id,
+      Releases releases,
+      Deferring deferring,
+      BooleanSupplier drained,
+      Duration retryMax) {
     this.id = id;
     this.releases = releases;
     this.deferring = deferring;
     this.drained = drained;
+    this.retryMax = retryMax;
   }
 
   /** Decides a request for a lease. */
@@ -265,7 +274,7 @@ final class LeaseDecisions {
           false,
           "%s %s is quarantined: %s".formatted(id.component(), bundle.version(), bundle.detail()));
     }
-    if (bundle.failures() > 0 && nowEpochMs < bundle.retryAtEpochMs()) {
+    if (bundle.failures() > 0 && StoredWait.lasts(bundle.retryAtEpochMs(), nowEpochMs, retryMax)) {
       return refuseLoad(
           !bundle.lasting(),
           "%s %s failed %d times (%s) and is tried again at %s"

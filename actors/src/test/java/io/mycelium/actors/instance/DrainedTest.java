@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,12 @@ class DrainedTest {
   private final AtomicBoolean drained = new AtomicBoolean();
   private final FakeReleases releases = new FakeReleases();
   private final LeaseDecisions leasing =
-      new LeaseDecisions(Histories.ID, releases, new Deferring(() -> 0, () -> 0), drained::get);
+      new LeaseDecisions(
+          Histories.ID,
+          releases,
+          new Deferring(() -> 0, () -> 0),
+          drained::get,
+          Duration.ofMinutes(5));
   private final PendingEvents draft = new PendingEvents(active());
 
   DrainedTest() {

@@ -9,6 +9,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,7 +39,12 @@ final class Histories {
   private final RandomGenerator random;
   private final FakeReleases releases = new FakeReleases();
   private final LeaseDecisions leasing =
-      new LeaseDecisions(ID, releases, new Deferring(() -> this.nowMs, () -> 0), () -> false);
+      new LeaseDecisions(
+          ID,
+          releases,
+          new Deferring(() -> this.nowMs, () -> 0),
+          () -> false,
+          Duration.ofMinutes(5));
   private final List<ComponentEvent> log = new ArrayList<>();
   private final Set<Lease> holders = new HashSet<>();
   private final Map<TaskId, Long> attempts = new HashMap<>();
