@@ -62,6 +62,7 @@ public final class ComponentActor
   private final Backlog backlog;
   private final LoadCauses loadCauses = new LoadCauses();
   private boolean reconciled;
+  private boolean awaitsLoss;
   private long busyAtNanos;
 
   private ComponentActor(
@@ -301,7 +302,8 @@ public final class ComponentActor
     if (!state.registered()) {
       register();
     }
-    boolean lost = state.registered() && state.lost() >= acquire.incarnation();
+    boolean lost = state.registered() && state.hasEnded(acquire.incarnation());
+    awaitsLoss |= !lost;
     String reason =
         lost
             ? "node %s is lost with incarnation %d"
@@ -459,6 +461,11 @@ public final class ComponentActor
       effects.prove(draft);
       effects.unloadIdle(draft);
       LoadDecisions.withdraw(draft, id.component(), ports.releases());
+    }
+    if (!atHome && (awaitsLoss || !draft.state().liveSlots().isEmpty())) {
+      // The reply repeats the node's last start and loss, whose messages may have been lost.
+      register();
+      awaitsLoss = false;
     }
     reconciled &= ports.hands().incarnation() <= draft.state().incarnation();
     if (draft.state().registered() && !reconciled) {

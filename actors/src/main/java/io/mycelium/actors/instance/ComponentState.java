@@ -93,7 +93,11 @@ public record ComponentState(
 
   /** Whether the incarnation under which the lease was granted has ended. */
   boolean hasEndedUnder(Lease lease) {
-    return lease.incarnation() < incarnation || lease.incarnation() <= lost;
+    return hasEnded(lease.incarnation());
+  }
+
+  boolean hasEnded(long ofIncarnation) {
+    return ofIncarnation < incarnation || ofIncarnation <= lost;
   }
 
   /** Whether a recent process-tier load of the version failed; it may be too large for one. */
