@@ -12,6 +12,9 @@ final class RunnerClient {
   private final TaskId task;
   private final ActorRef<RunnerReport> reports;
 
+  /** The attempt that this entity has started and has had no report of; 0 for none. */
+  private long unconfirmed;
+
   /**
    * The talk of one task.
    *
@@ -32,6 +35,7 @@ final class RunnerClient {
       runner.tell(new RunnerCommand.Cancel(task, running.attempt()));
       return;
     }
+    unconfirmed = running.attempt();
     Work work = running.order().body().work();
     List<Lease> all = running.leases();
     runner.tell(
@@ -47,6 +51,11 @@ final class RunnerClient {
             work.options().priority()));
   }
 
+  /** The runner has reported on the current attempt. */
+  void reported() {
+    unconfirmed = 0;
+  }
+
   /** Says what the attempt has leased beside from now on. */
   void rebound(TaskState.Running running, AttemptProgress memory) {
     ActorRef<RunnerCommand> runner = memory.runner(running.order().body());
@@ -56,7 +65,7 @@ final class RunnerClient {
     }
   }
 
-  /** Asks how the attempt is, and stops it again if that is wanted. */
+  /** Asks how the attempt is, and repeats a start or a stop that may have been lost. */
   void watch(TaskState.Running running, AttemptProgress memory) {
     ActorRef<RunnerCommand> runner = memory.runner(running.order().body());
     if (runner == null) {
@@ -64,6 +73,9 @@ final class RunnerClient {
     }
     if (running.cancelling()) {
       runner.tell(new RunnerCommand.Cancel(task, running.attempt()));
+    } else if (unconfirmed == running.attempt()) {
+      startOrStop(running, memory);
+      return;
     }
     runner.tell(new RunnerCommand.Watch(task, running.attempt(), reports));
   }
