@@ -365,6 +365,7 @@ public final class ComponentActor
                 effects.renewed(renew, after);
               } else {
                 effects.lost(renew.lease(), after, "the lease has ended");
+                effects.stopAttempt(renew.lease());
               }
             });
   }

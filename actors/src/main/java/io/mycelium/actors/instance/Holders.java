@@ -14,6 +14,7 @@ public interface Holders {
   /**
    * Tells the task that the leased version drains, or that the rules take another and one works
    * beside it. Whether that will do only the task knows; who does not listen keeps what it has.
+   * Also sent when only the runner renews the lease, so that a task that has ended releases it.
    */
   default void outdated(Lease lease) {}
 }

@@ -33,6 +33,7 @@ final class InstanceEffects {
   private final Replacing replacing;
   private final Deferring deferring;
   private final Timestamps<Lease> heard = new Timestamps<>();
+  private final Timestamps<Lease> heardHolder = new Timestamps<>();
   private final Timestamps<Long> idle = new Timestamps<>();
   private final Timestamps<Long> working = new Timestamps<>();
 
@@ -73,11 +74,23 @@ final class InstanceEffects {
   void renewed(ComponentCommand.Renew renew, ComponentState state) {
     Lease lease = renew.lease();
     heard(lease);
+    long now = ports.nanos().getAsLong();
     if (renew.range() != null) {
+      heardHolder.mark(lease, now);
       replacing.asked(lease, renew.range());
     }
-    if (replacing.isOutdated(state, lease, this::ask)) {
+    // A runner also renews the lease of an attempt that its task has given up unnoticed.
+    if (replacing.isOutdated(state, lease, this::ask)
+        || heardHolder.nanos(lease, now) > settings.leaseTtl().toNanos()) {
       ports.holders().outdated(lease);
+    }
+  }
+
+  /** Stops an attempt that runs without its lease. */
+  void stopAttempt(Lease lease) {
+    ActorRef<RunnerCommand> runner = runners.get(lease.generation());
+    if (runner != null) {
+      runner.tell(new RunnerCommand.Cancel(lease.task(), lease.attempt()));
     }
   }
 
@@ -298,6 +311,7 @@ final class InstanceEffects {
     long now = ports.nanos().getAsLong();
     List<Lease> live = draft.state().leases();
     heard.retain(live, now);
+    heardHolder.retain(live, now);
     for (Lease lease : live) {
       long silent = heard.nanos(lease, now);
       if (silent > settings.leaseTtl().toNanos() && !renewalWaits.test(lease)) {

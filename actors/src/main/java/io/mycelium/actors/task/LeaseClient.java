@@ -154,6 +154,14 @@ final class LeaseClient {
         .forEach(lease -> release(lease, cause));
   }
 
+  /** Gives a lease back if its attempt is over; the first release may have been lost. */
+  void releaseIfOver(TaskState state, Lease lease, Cause cause) {
+    if (state instanceof TaskState.Known known
+        && lease.attempt() <= known.attempt() - (known instanceof TaskState.Attempting ? 1 : 0)) {
+      release(lease, cause);
+    }
+  }
+
   /** Gives a lease back. */
   void release(Lease lease, Cause cause) {
     tell(lease, new ComponentCommand.Release(lease, cause.withCommand("release")));
