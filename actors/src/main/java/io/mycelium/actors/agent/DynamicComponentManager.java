@@ -22,14 +22,10 @@ import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.api.ComponentId;
-import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.memory.SlotKey;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,6 +45,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * restart.
  */
 public final class DynamicComponentManager {
+  /** An instance that was stopped with a slot must run again, or nothing unloads the slot. */
+  private static final Duration WAKE_EVERY = Duration.ofMinutes(1);
+
   /**
    * What the manager works with.
    *
@@ -95,6 +94,8 @@ public final class DynamicComponentManager {
 
   private record RollCallDue() implements Message {}
 
+  private record WakeDue() implements Message {}
+
   private record RunnerStarted(SlotKey key, ActorRef<RunnerCommand> runner) implements Message {}
 
   private record AttemptFailed(Wanted wanted, TaskRunner.FailedAttempt failed) implements Message {}
@@ -107,13 +108,7 @@ public final class DynamicComponentManager {
 
   private record Removing(Removals.Step step) implements Message {}
 
-  private record Inventoried(AgentCommand.Inventory order, Present present) implements Message {}
-
-  /** What the disk knows of a component. */
-  private record Present(
-      List<AgentReport.Holding> holdings,
-      Set<Digest> roots,
-      Optional<AgentReport.EndedNode> ended) {}
+  private record Inventoried(AgentCommand.Inventory order, OnDisk found) implements Message {}
 
   private record InventoryFailed(AgentCommand.Inventory order, String reason) implements Message {}
 
@@ -155,6 +150,7 @@ public final class DynamicComponentManager {
         new StartupReconciler(() -> inTurn.run(settings.bundles()::components), settings.stocked());
     timers.startTimerWithFixedDelay(new MemoryDue(), settings.memory().settings().every());
     timers.startSingleTimer(new RollCallDue(), StartupReconciler.EVERY);
+    timers.startTimerWithFixedDelay(new WakeDue(), WAKE_EVERY);
   }
 
   /**
@@ -181,6 +177,7 @@ public final class DynamicComponentManager {
             case NotLoaded notLoaded -> onNotLoaded(notLoaded);
             case Loaded loaded -> onLoaded(loaded);
             case MemoryDue() -> gate.look();
+            case WakeDue() -> slots.forEach((key, _) -> settings.stocked().accept(key.component()));
             case RollCallDue due -> {
               timers.startSingleTimer(due, StartupReconciler.EVERY);
               if (rollCall.call(writers.keySet())) {
@@ -197,15 +194,8 @@ public final class DynamicComponentManager {
               gate.tryWaiting();
             }
             case Removing(Removals.Step step) -> removals.on(step);
-            case Inventoried(AgentCommand.Inventory order, Present present) -> {
-              present.ended().ifPresent(order.replyTo()::tell);
-              slots.reportMayDefer(order.component(), order.replyTo());
-              order
-                  .replyTo()
-                  .tell(
-                      new AgentReport.InventoryIs(
-                          slots.working(order.component()), present.holdings(), present.roots()));
-            }
+            case Inventoried(AgentCommand.Inventory order, OnDisk found) ->
+                found.report(order, slots);
             // What is not known is not reported as absent; the instance asks again.
             case InventoryFailed(AgentCommand.Inventory order, String reason) ->
                 context.getLog().warn("inventory of {} failed: {}", order.component(), reason);
@@ -235,19 +225,18 @@ public final class DynamicComponentManager {
       case AgentCommand.Inventory inventory ->
           pipe(
               inTurn.run(
-                  () ->
-                      new Present(
-                          settings.bundles().holdings(inventory.component()),
-                          settings.bundles().roots(),
-                          settings.lastEnd().take(inventory.component()))),
+                  () -> OnDisk.of(inventory.component(), settings.bundles(), settings.lastEnd())),
               present -> new Inventoried(inventory, present),
               failure -> new InventoryFailed(inventory, FetchReports.text(failure)));
     }
   }
 
   private void onEnsure(AgentCommand.Ensure order) {
-    removals.callOff(order.component(), order.version(), order.root());
     SlotKey key = new SlotKey(order.component(), order.generation());
+    if (slots.repeatFailure(key, order.replyTo())) {
+      return;
+    }
+    removals.callOff(order.component(), order.version(), order.root());
     HeldSlot known = slots.get(key);
     if (known == null) {
       Wanted wanted =
@@ -334,11 +323,8 @@ public final class DynamicComponentManager {
   }
 
   private void onFailed(SlotKey key, AgentReport report) {
-    HeldSlot slot = slots.remove(key);
     memory.gone(key);
-    if (slot != null) {
-      slot.replyTo.tell(report);
-    }
+    slots.fail(key, report);
   }
 
   private void onNotLoaded(NotLoaded message) {
@@ -355,8 +341,7 @@ public final class DynamicComponentManager {
       onFailed(key, report);
       return;
     }
-    slots.remove(key);
-    slot.replyTo.tell(report);
+    slots.fail(key, report);
     if (error.stalled()) {
       // That is held against it already.
       slot.replyTo = context.getSystem().ignoreRef();
@@ -375,13 +360,11 @@ public final class DynamicComponentManager {
     if (slot.runnerActor != null) {
       slot.runnerActor.tell(new TaskRunner.Finish());
     }
-    if (slot.runner == null) {
-      onFailed(key, new AgentReport.LoadFailed(key.generation(), Stage.LOAD, reason, true));
-      return;
-    }
-    slots.remove(key);
-    memory.gone(key);
-    slot.replyTo.tell(new AgentReport.Died(key.generation(), reason));
+    onFailed(
+        key,
+        slot.runner == null
+            ? new AgentReport.LoadFailed(key.generation(), Stage.LOAD, reason, true)
+            : new AgentReport.Died(key.generation(), reason));
   }
 
   private void onLoaded(Loaded message) {
@@ -443,7 +426,10 @@ public final class DynamicComponentManager {
     SlotKey key = new SlotKey(order.component(), order.generation());
     HeldSlot slot = slots.get(key);
     if (slot != null) {
+      slot.replyTo = order.replyTo();
       memory.held(key, slot, order.leases(), nanos.getAsLong());
+    } else {
+      slots.repeatFailure(key, order.replyTo());
     }
   }
 

@@ -8,8 +8,8 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * A command from a {@link ComponentActor} to the node agent. It may be repeated after a recovery;
- * the agent then continues the work, or repeats its report, for the newest {@code replyTo}.
+ * A command from a {@link ComponentActor} to the node agent. It may be repeated at any time; the
+ * agent then continues the work, or repeats its report, for the newest {@code replyTo}.
  */
 public sealed interface AgentCommand {
   /** The component that the command concerns. */
@@ -65,8 +65,8 @@ public sealed interface AgentCommand {
       implements AgentCommand {}
 
   /**
-   * Updates the number of leases on a generation; a leased slot is not evicted. There is no report,
-   * and an unknown generation has no leases.
+   * Updates the number of leases on a generation; a leased slot is not evicted. The only report is
+   * the repeated one of a slot that has died.
    */
   record Hold(
       ComponentId component,

@@ -392,10 +392,10 @@ public final class ComponentActor
 
   /** Off its node, the entity only waits: the node repeats this until the entity is back. */
   private Decision<ComponentEvent, ComponentState> stocked(ComponentState state) {
-    if (state.registered()) {
-      askForInventory();
-    } else {
+    if (!state.registered()) {
       register();
+    } else if (!reconciled) {
+      askForInventory();
     }
     return Decision.none();
   }
@@ -458,6 +458,7 @@ public final class ComponentActor
   private Decision<ComponentEvent, ComponentState> sweep(PendingEvents draft) {
     effects.expireSilent(draft, backlog::renews);
     if (atHome && reconciled) {
+      effects.repeatOrders(draft.state());
       effects.replace(draft, release -> leasing.prepare(draft, release, ports.clock().millis()));
       effects.prove(draft);
       effects.unloadIdle(draft);

@@ -53,7 +53,7 @@ public sealed interface ComponentCommand extends WireMessage
   /** A probe from the {@code NodeActor}; the instance answers by registering or unregistering. */
   record StillHere() implements Request {}
 
-  /** The node found bundles of the component at startup and has not heard from the instance. */
+  /** Wakes the instance: its node has a slot of the component, or found bundles at startup. */
   record Stocked() implements Request {}
 
   /** The node cannot list this instance. */

@@ -8,6 +8,7 @@ import io.mycelium.actors.instance.ComponentEvent.LeaseVoided;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Isolation;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * What it keeps is lost with the process and comes back from the inventory and from renewals.
  */
 final class InstanceEffects {
+  /** How often the orders for live slots are repeated, since they or their reports may be lost. */
+  private static final Duration REPEAT_EVERY = Duration.ofSeconds(10);
+
   private final InstanceId id;
   private final ComponentSettings settings;
   private final ComponentPorts ports;
@@ -36,6 +40,7 @@ final class InstanceEffects {
   private final Timestamps<Lease> heardHolder = new Timestamps<>();
   private final Timestamps<Long> idle = new Timestamps<>();
   private final Timestamps<Long> working = new Timestamps<>();
+  private final Timestamps<Long> ordered = new Timestamps<>();
 
   InstanceEffects(
       InstanceId id,
@@ -358,24 +363,39 @@ final class InstanceEffects {
 
   /** Gives the open orders again, and lets go what is there without anybody answering for it. */
   void driveAgain(ComponentState state, Set<Long> loaded, List<AgentReport.Holding> holdings) {
-    for (Slot slot : state.liveSlots()) {
-      if (slot.phase() == Slot.Phase.LOADING) {
-        ensure(
-            new ComponentEvent.LoadStarted(
-                slot.version(), slot.generation(), slot.root(), slot.logIndex()),
-            state);
-      } else if (slot.phase() == Slot.Phase.UNLOADING) {
-        unload(slot.generation());
-      } else {
-        hold(slot.generation(), state);
-      }
-    }
+    state.liveSlots().forEach(slot -> order(slot, state));
     Preheating.open(state).forEach(bundle -> fetch(bundle.version(), bundle.root()));
     Reconciling.orphans(state, loaded).forEach(this::unload);
     holdings.stream()
         .filter(holding -> state.bundle(holding.version()).isEmpty())
         .forEach(forgotten -> remove(forgotten.version(), forgotten.root()));
     redriveRemoval(state);
+  }
+
+  /** Repeats the order of each live slot whose time has come. */
+  void repeatOrders(ComponentState state) {
+    long now = ports.nanos().getAsLong();
+    List<Slot> live = state.liveSlots();
+    ordered.retain(live.stream().map(Slot::generation).toList(), now);
+    for (Slot slot : live) {
+      if (ordered.nanos(slot.generation(), now) >= REPEAT_EVERY.toNanos()) {
+        ordered.mark(slot.generation(), now);
+        order(slot, state);
+      }
+    }
+  }
+
+  private void order(Slot slot, ComponentState state) {
+    if (slot.phase() == Slot.Phase.LOADING) {
+      ensure(
+          new ComponentEvent.LoadStarted(
+              slot.version(), slot.generation(), slot.root(), slot.logIndex()),
+          state);
+    } else if (slot.phase() == Slot.Phase.UNLOADING) {
+      unload(slot.generation());
+    } else {
+      hold(slot.generation(), state);
+    }
   }
 
   private void redriveRemoval(ComponentState state) {

@@ -85,6 +85,15 @@ final class IsolationDecisions {
       AgentReport.Died report,
       long nowEpochMs,
       IntFunction<Duration> retryAfter) {
+    if (draft
+        .state()
+        .slot(report.generation())
+        .filter(slot -> slot.phase() == Slot.Phase.LOADING)
+        .isPresent()) {
+      // The report of the load was lost.
+      var _ = LoadDecisions.loaded(draft, report.generation(), 0, 0);
+    }
+
     draft
         .state()
         .slot(report.generation())

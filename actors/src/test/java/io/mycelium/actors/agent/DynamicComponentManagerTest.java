@@ -69,6 +69,8 @@ class DynamicComponentManagerTest extends ManagerFixture {
     bundles.failure = null;
     bundles.cached = true;
     ensure(1, 1);
+    brain.expectMessage(new AgentReport.LoadFailed(1, AgentReport.Stage.FETCH, "no source", true));
+    ensure(2, 1);
     brain.expectMessageClass(AgentReport.Loaded.class);
   }
 

@@ -7,6 +7,7 @@ import io.mycelium.api.Version;
 import io.mycelium.distribution.Digest;
 import io.mycelium.runtime.memory.SlotKey;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ public final class SlotTable {
   private static final int MAX_KNOWN = 1_024;
 
   private final Map<SlotKey, Version> known = new LinkedHashMap<>();
+  private final Map<SlotKey, AgentReport> failures = new HashMap<>();
   private final BundleUses uses;
 
   public SlotTable(BundleUses uses) {
@@ -36,8 +38,10 @@ public final class SlotTable {
   public void put(SlotKey key, HeldSlot slot) {
     uses.begin(slot.wanted.root());
     known.put(key, slot.wanted.version());
-    if (known.size() > MAX_KNOWN) {
-      known.remove(known.keySet().iterator().next());
+    while (known.size() > MAX_KNOWN) {
+      SlotKey oldest = known.keySet().iterator().next();
+      known.remove(oldest);
+      failures.remove(oldest);
     }
     HeldSlot before = slots.put(key, slot);
     if (before != null) {
@@ -51,6 +55,25 @@ public final class SlotTable {
       uses.end(removed.wanted.root());
     }
     return removed;
+  }
+
+  /** Removes a slot that has failed or died, and reports that. */
+  public void fail(SlotKey key, AgentReport report) {
+    HeldSlot slot = remove(key);
+    if (slot != null) {
+      known.put(key, slot.wanted.version());
+      failures.put(key, report);
+      slot.replyTo.tell(report);
+    }
+  }
+
+  /** Repeats the report of a slot's failure, which may have been lost; false if there is none. */
+  public boolean repeatFailure(SlotKey key, ActorRef<AgentReport> to) {
+    AgentReport failure = failures.get(key);
+    if (failure != null) {
+      to.tell(failure);
+    }
+    return failure != null;
   }
 
   /** Which version a slot is or was made of; null if there was none of late. */
