@@ -97,7 +97,8 @@ record FleetThroughput(
         run, data.resolveSibling(""), EmptyBundle.COMPONENT, EmptyBundle.in(home).folder());
   }
 
-  private static void task(HttpConnection connection, String login, String id) {
+  /** Submits an empty task, and waits for its success. */
+  static void task(HttpConnection connection, String login, String id) {
     long begun = System.nanoTime();
     Map<String, String> task =
         Map.of("id", id, "component", EmptyBundle.COMPONENT, "operation", EmptyBundle.OPERATION);

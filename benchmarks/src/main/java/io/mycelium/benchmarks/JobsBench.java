@@ -1,11 +1,9 @@
 package io.mycelium.benchmarks;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.output.ProgressLines;
 import io.mycelium.cli.startup.EmptyBundle;
 import io.mycelium.cli.startup.RunFailedException;
 import io.mycelium.cli.startup.TemporaryFleet;
-import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.client.JobClient;
 import io.mycelium.fleet.routes.JobsApi;
@@ -20,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -98,7 +95,9 @@ final class JobsBench implements Callable<Integer> {
       singles.add(
           load.count(
                   "single tasks",
-                  (connection, name, number) -> single(connection, token, name + "-" + number),
+                  (connection, name, number) ->
+                      FleetThroughput.task(
+                          connection, "Authorization: Bearer " + token, name + "-" + number),
                   items)
               .rate());
     }
@@ -132,19 +131,5 @@ final class JobsBench implements Callable<Integer> {
       progress.accept("job %s: %d of %d".formatted(name, job.succeeded(), items));
     }
     return items * 1e9 / (System.nanoTime() - begun);
-  }
-
-  private static void single(HttpConnection connection, String token, String id) {
-    String task =
-        Json.write(
-            Map.of(
-                "id", id, "component", EmptyBundle.COMPONENT, "operation", EmptyBundle.OPERATION));
-    JsonNode answer =
-        Json.readObject(
-            connection.request("/v1/tasks?wait=30s", task, "Authorization: Bearer " + token),
-            "the answer");
-    if (!answer.at("/facts/state").asText().equals("succeeded")) {
-      throw new RunFailedException("a task did not succeed: " + answer);
-    }
   }
 }
