@@ -3,15 +3,22 @@ package io.mycelium.cli.task;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.routes.JobsApi;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.FileSystems;
 import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The files that match a glob, by their paths from {@code base}, the part without wildcards. */
@@ -40,8 +47,6 @@ record FileGlob(Path base, List<String> names) {
           e);
     } catch (IOException e) {
       throw LocalInputs.unreadable(base, e);
-    } catch (UncheckedIOException e) {
-      throw LocalInputs.unreadable(base, e.getCause());
     }
     if (names.isEmpty()) {
       throw new RefusedException(
@@ -61,20 +66,60 @@ record FileGlob(Path base, List<String> names) {
     PathMatcher matcher =
         base.getFileSystem().getPathMatcher("glob:" + pattern.replace("**/", "{**/,}"));
     int depth = pattern.contains("**") ? Integer.MAX_VALUE : pattern.split("/", -1).length;
-    try (Stream<Path> files =
-        Files.find(base, depth, (_, is) -> !is.isDirectory(), FileVisitOption.FOLLOW_LINKS)) {
-      return files
-          .map(base::relativize)
-          .filter(matcher::matches)
-          .map(Path::toString)
-          .filter(name -> hiddenParts(name) <= hiddenParts(pattern))
-          .limit(JobsApi.MAX_FILES + 1L)
-          .sorted()
-          .toList();
-    }
+    int lastPart = pattern.lastIndexOf('/') + 1;
+    Predicate<Path> shown = visible(pattern);
+    Predicate<Path> entered =
+        pattern.indexOf("**", lastPart) < 0 ? visible(pattern.substring(0, lastPart)) : shown;
+    List<String> names = new ArrayList<>();
+    Files.walkFileTree(
+        base,
+        Set.of(FileVisitOption.FOLLOW_LINKS),
+        depth,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes is) {
+            return entered.test(base.relativize(folder))
+                ? FileVisitResult.CONTINUE
+                : FileVisitResult.SKIP_SUBTREE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes is) {
+            Path name = base.relativize(file);
+            if (!is.isDirectory() && matcher.matches(name) && shown.test(name)) {
+              names.add(name.toString());
+            }
+            return names.size() > JobsApi.MAX_FILES
+                ? FileVisitResult.TERMINATE
+                : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+            if (shown.test(base.relativize(file))) {
+              throw e;
+            }
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return names.stream().sorted().toList();
   }
 
-  private static long hiddenParts(String path) {
-    return Stream.of(path.split("/")).filter(part -> part.startsWith(".")).count();
+  /** Whether the hidden parts of a path match those of the pattern, in their order. */
+  private static Predicate<Path> visible(String pattern) {
+    List<PathMatcher> named =
+        hiddenParts(pattern).stream()
+            .map(part -> FileSystems.getDefault().getPathMatcher("glob:" + part))
+            .toList();
+    return path -> {
+      List<String> parts = hiddenParts(path.toString());
+      return parts.size() <= named.size()
+          && IntStream.range(0, parts.size())
+              .allMatch(at -> named.get(at).matches(Path.of(parts.get(at))));
+    };
+  }
+
+  private static List<String> hiddenParts(String path) {
+    return Stream.of(path.split("/")).filter(part -> part.startsWith(".")).toList();
   }
 }

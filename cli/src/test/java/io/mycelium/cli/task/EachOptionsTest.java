@@ -70,4 +70,17 @@ final class EachOptionsTest {
     assertThatThrownBy(() -> outputs.below("../a")).hasMessageContaining("relative path");
     assertThatThrownBy(() -> outputs.below("link/a")).hasMessageContaining("is a link");
   }
+
+  @Test
+  void glob_entersOnlyTheHiddenFoldersThatItNames(@TempDir Path folder) throws IOException {
+    for (String name : List.of(".env", "a/.env", ".git/.env", ".git/b", "a/.ci/b")) {
+      Files.createDirectories(folder.resolve(name).resolveSibling(""));
+      Files.createFile(folder.resolve(name));
+    }
+    Files.createSymbolicLink(folder.resolve(".git/loop"), folder);
+
+    assertThat(FileGlob.of(folder + "/**/.env").names()).containsExactly(".env", "a/.env");
+    assertThat(FileGlob.of(folder + "/**/.*").names()).containsExactly(".env", "a/.env");
+    assertThat(FileGlob.of(folder + "/**/.ci/*").names()).containsExactly("a/.ci/b");
+  }
 }
