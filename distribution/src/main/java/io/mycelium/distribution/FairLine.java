@@ -7,10 +7,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,8 @@ public final class FairLine<T> {
 
   /** Whether the oldest item was last skipped, so that its turn goes to the next oldest. */
   private boolean oldestSkipped;
+
+  private @Nullable T blocker;
 
   /** Adds an item; one that is in the line keeps its place. Arrival orders equal times. */
   public void add(T item, int priority, long sinceMs) {
@@ -69,6 +73,21 @@ public final class FairLine<T> {
     return places.size();
   }
 
+  /** The item that did not fit in the last search by weight, and held back those behind it. */
+  public Optional<T> blocker() {
+    return Optional.ofNullable(blocker).filter(places::containsKey);
+  }
+
+  /** The next turns of items without weights; lazy and without a search if priorities are equal. */
+  public Stream<T> next(int count) {
+    if (count <= 0 || places.isEmpty()) {
+      return Stream.empty();
+    }
+    return byPriority.first().priority() == byPriority.last().priority()
+        ? byAge.stream().limit(count).map(Place::item)
+        : next(count, 0, _ -> 0).stream();
+  }
+
   /** The items of the next turns: at most {@code count}, as far as their weights fit the room. */
   public List<T> next(int count, long room, ToLongFunction<T> weight) {
     return next(count, room, weight, _ -> false);
@@ -76,6 +95,7 @@ public final class FairLine<T> {
 
   /** The same, but skips the items that do not fit and are {@code skippable}. */
   public List<T> next(int count, long room, ToLongFunction<T> weight, Predicate<T> skippable) {
+    blocker = null;
     if (count <= 0 || places.isEmpty()) {
       return new ArrayList<>();
     }
@@ -96,6 +116,7 @@ public final class FairLine<T> {
       } else if (left > 0 && seen.size() - turns.size() < MAX_SKIPPED && skippable.test(item)) {
         oldestSkipped |= item.equals(byAge.first().item());
       } else {
+        blocker = item;
         break;
       }
       seen.add(item);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -50,5 +51,25 @@ class FairLineTest {
     }
     List<String> predicted = line.next(999, 0, _ -> 0);
     assertThat(Stream.generate(this::take).limit(500).toList()).isEqualTo(predicted);
+  }
+
+  @Test
+  void next_ofEqualPriorities_looksUpNoItem() {
+    record Counted(int number, AtomicInteger lookUps) {
+      @Override
+      public int hashCode() {
+        lookUps.incrementAndGet();
+        return number;
+      }
+    }
+    AtomicInteger lookUps = new AtomicInteger();
+    FairLine<Counted> plain = new FairLine<>();
+    for (int i = 0; i < 10; i++) {
+      plain.add(new Counted(i, lookUps), 0, -i);
+    }
+    lookUps.set(0);
+
+    assertThat(plain.next(3).map(Counted::number)).containsExactly(9, 8, 7);
+    assertThat(lookUps).hasValue(0);
   }
 }

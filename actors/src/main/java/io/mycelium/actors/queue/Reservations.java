@@ -1,7 +1,9 @@
 package io.mycelium.actors.queue;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The holders of processors, and which of them were there before each waiter. Not thread-safe. */
 public final class Reservations<T> {
@@ -33,6 +35,13 @@ public final class Reservations<T> {
   public void release(T item) {
     Held ended = held.remove(item);
     total -= ended == null ? 0 : ended.milliCpus();
+  }
+
+  /** The holder that has had its processors for the longest time. */
+  public Optional<T> oldest() {
+    return held.entrySet().stream()
+        .min(Comparator.comparingLong(each -> each.getValue().number()))
+        .map(Map.Entry::getKey);
   }
 
   /** The thousandths of processors that are reserved. */

@@ -66,7 +66,7 @@ final class QueueClient {
     if (submission instanceof Submission.New(var events)
         && TaskDecisions.fold(state, events) instanceof TaskState.Waiting waiting) {
       return queue
-          .refusal(inputBytes(waiting), waiting.isDeferred())
+          .refusal(task, inputBytes(waiting), waiting.isDeferred())
           .map(this::refused)
           .orElse(submission);
     }
@@ -95,6 +95,11 @@ final class QueueClient {
     queue.waits(
         task,
         new TaskQueue.Waiter(inputBytes(waiting), waiting.order().options(), sinceMs, full, wake));
+  }
+
+  /** The tasks that this one waits behind for processors, in words. */
+  List<String> blockers() {
+    return queue.blockers(task);
   }
 
   /** Gives up the task's place. */

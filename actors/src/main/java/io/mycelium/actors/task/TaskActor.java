@@ -225,7 +225,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
 
   private TaskReply described(TaskState state) {
     return state instanceof TaskState.Known known
-        ? TaskDescriptions.describe(known, memory, past, queue.view(), ports.clock().instant())
+        ? TaskDescriptions.describe(known, memory, past, queue, ports.clock().instant())
         : new TaskReply.Unknown(task);
   }
 

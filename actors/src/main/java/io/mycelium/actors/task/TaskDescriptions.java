@@ -6,6 +6,7 @@ import io.mycelium.api.TaskId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Tells how a task is, and why it does not run. */
 final class TaskDescriptions {
@@ -15,10 +16,15 @@ final class TaskDescriptions {
   private TaskDescriptions() {}
 
   static Description describe(
-      TaskState.Known state, AttemptProgress memory, TaskPast past, FleetView view, Instant now) {
+      TaskState.Known state,
+      AttemptProgress memory,
+      TaskPast past,
+      QueueClient queue,
+      Instant now) {
     TaskId task = state.order().task();
     return switch (state) {
-      case TaskState.Waiting waiting -> waiting(waiting, view, now).with(waiting, "", past.facts());
+      case TaskState.Waiting waiting ->
+          waiting(waiting, queue, now).with(waiting, "", past.facts());
       case TaskState.Attempting current ->
           new Description(
                   task,
@@ -78,10 +84,10 @@ final class TaskDescriptions {
     };
   }
 
-  private static Description waiting(TaskState.Waiting waiting, FleetView view, Instant now) {
+  private static Description waiting(TaskState.Waiting waiting, QueueClient queue, Instant now) {
     List<Placement.NotHere> nodes = List.of();
     String detail =
-        switch (TaskDecisions.placement(waiting, view)) {
+        switch (TaskDecisions.placement(waiting, queue.view())) {
           case Placement.Here here -> "will be placed on " + here.node().shortForm();
           case Placement.NoRelease(String text) -> text;
           case Placement.Nowhere nowhere -> {
@@ -89,7 +95,8 @@ final class TaskDescriptions {
             nodes = refused.subList(0, Math.min(MAX_NODES, refused.size()));
             if (!nowhere.full().isEmpty()) {
               yield "queued: every eligible node is "
-                  + Placement.whyFull(waiting.order().options());
+                  + Placement.whyFull(waiting.order().options())
+                  + queue.blockers().stream().map("; "::concat).collect(Collectors.joining());
             }
             yield refused.isEmpty()
                 ? "no node is known"

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * processors, in theirs. Thread-safe.
  */
 public final class TaskQueue {
+  /** The beginning of the ids of the items of jobs. */
+  public static final String ITEM_PREFIX = "job.";
+
   private final QueueLimits limits;
   private final DoubleSupplier share;
   private final Map<TaskId, Demand> placed = new HashMap<>();
@@ -37,6 +41,8 @@ public final class TaskQueue {
   private final Set<TaskId> orderSensitive = new HashSet<>();
   private final SharedWaits sharedWaits = new SharedWaits();
   private long inputBytes;
+  private int items;
+  private long itemBytes;
 
   /** An instance, or without a component the processors of the node. */
   record PoolId(NodeId node, @Nullable ComponentId component) {}
@@ -73,7 +79,15 @@ public final class TaskQueue {
   }
 
   /** Why one more task may not wait; empty if it may. */
-  synchronized Optional<String> refusal(int moreInputBytes, boolean deferred) {
+  synchronized Optional<String> refusal(TaskId task, int moreInputBytes, boolean deferred) {
+    // Jobs refill the queue, so they must leave room within the half for deferred tasks too.
+    if (isItem(task) && items > 0) {
+      Optional<String> exceeded =
+          limits.exceededBy(4 * (items + 1), 4 * (itemBytes + moreInputBytes));
+      if (exceeded.isPresent()) {
+        return Optional.of(exceeded.get() + ", and a quarter of that for the items of jobs");
+      }
+    }
     if (deferred) {
       return limits
           .exceededBy(2 * (waiting.size() + 1), 2 * (inputBytes + moreInputBytes))
@@ -96,7 +110,7 @@ public final class TaskQueue {
     unplace(task);
     dequeue(task, waiter.full());
     waiting.put(task, waiter);
-    inputBytes += waiter.inputBytes();
+    countWaiter(task, waiter, 1);
     if (waiter.options().priority() != 0 || waiter.options().milliCpus() > 0) {
       orderSensitive.add(task);
     }
@@ -145,8 +159,41 @@ public final class TaskQueue {
         isInstance
             || (pool.line.size() == 0
                 && pool.cpus.total() + demand.milliCpus() <= demand.offeredMilliCpus());
-    boolean hasRoom = (hasCpus && pool.line.size() < room(pool)) || next(pool).contains(task);
+    boolean hasRoom =
+        (hasCpus && pool.line.size() < room(pool))
+            || (waiting.containsKey(task) && next(demand).anyMatch(task::equals));
     return new FleetView.Usage(tasks, isInstance && pool.tasks > 0, hasRoom);
+  }
+
+  /** The tasks that keep this one from the processors of one of its nodes, in words. */
+  synchronized List<String> blockers(TaskId task) {
+    return Optional.ofNullable(waiting.get(task)).stream()
+        .flatMap(waiter -> waiter.full().stream())
+        .limit(1)
+        .map(this::pool)
+        .flatMap(
+            pool ->
+                Stream.of(
+                    pool.cpus.oldest().map(holder -> "task " + holder + " holds CPUs"),
+                    pool.line
+                        .blocker()
+                        .filter(first -> !first.equals(task))
+                        .map(first -> "task " + first + " is next")))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static boolean isItem(TaskId task) {
+    return task.value().startsWith(ITEM_PREFIX);
+  }
+
+  private void countWaiter(TaskId task, Waiter waiter, int change) {
+    long bytes = (long) change * waiter.inputBytes();
+    inputBytes += bytes;
+    if (isItem(task)) {
+      items += change;
+      itemBytes += bytes;
+    }
   }
 
   private Pool pool(Demand demand) {
@@ -161,23 +208,26 @@ public final class TaskQueue {
     return Math.max(1, (int) (RunnerCommand.MAX_RUNNING * share.getAsDouble())) - pool.tasks;
   }
 
-  private List<TaskId> next(Pool pool) {
-    return pool.line.next(
-        room(pool),
-        pool.offeredMilliCpus - pool.cpus.total(),
-        task -> waiter(task).options().milliCpus(),
-        task ->
-            pool.cpus.before(task) + waiter(task).options().milliCpus() > pool.offeredMilliCpus);
+  private Stream<TaskId> next(Demand demand) {
+    Pool pool = pool(demand);
+    if (demand.milliCpus() == 0) {
+      return pool.line.next(room(pool));
+    }
+    return pool
+        .line
+        .next(
+            room(pool),
+            pool.offeredMilliCpus - pool.cpus.total(),
+            task -> waiter(task).options().milliCpus(),
+            task ->
+                pool.cpus.before(task) + waiter(task).options().milliCpus() > pool.offeredMilliCpus)
+        .stream();
   }
 
   /** Wakes the tasks whose turn it is, and forgets a pool that is not used. */
   private void changed(Demand demand) {
     Pool pool = pool(demand);
-    for (TaskId task : next(pool)) {
-      if (woken.add(task)) {
-        waiter(task).wake().run();
-      }
-    }
+    next(demand).filter(woken::add).forEach(task -> waiter(task).wake().run());
     if (pool.tasks == 0 && pool.line.size() == 0) {
       pools.remove(demand.pool());
     }
@@ -205,7 +255,7 @@ public final class TaskQueue {
     }
     woken.remove(task);
     orderSensitive.remove(task);
-    inputBytes -= waiter.inputBytes();
+    countWaiter(task, waiter, -1);
     for (Demand demand : waiter.full()) {
       if (!kept.contains(demand)) {
         pool(demand).line.remove(task);

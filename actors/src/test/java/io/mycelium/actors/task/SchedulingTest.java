@@ -9,12 +9,14 @@ import io.mycelium.actors.event.Audited;
 import io.mycelium.actors.event.AuditedKit;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.HybridTime;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.api.TaskId;
 import java.time.Instant;
@@ -220,5 +222,48 @@ class SchedulingTest {
     assertThat(entities.sent()).hasSize(1);
     entities.sent().getFirst().answer().complete(new TaskReply.Unknown(TASK));
     assertThat(replies).allMatch(CompletableFuture::isDone);
+  }
+
+  @Test
+  void retry_prefersANodeThatHasNotFailed() {
+    submit(Tasks.with("retries=1"));
+    failAttempt(1);
+    var holder =
+        new FleetView.NodeFacts(
+            Tasks.node(1),
+            1,
+            NodeKind.RHIZOMORPH,
+            "north",
+            Tasks.facts(Tasks.node(1)).capacity(),
+            _ -> true,
+            true,
+            false);
+    fleet.set(Tasks.fleet(List.of(holder, Tasks.facts(Tasks.node(2))), Tasks.SEARCH));
+
+    assertThat(after(1).node()).isEqualTo(Tasks.node(2));
+  }
+
+  @Test
+  void waitingTask_keepsItsAge_throughLaterEvents() {
+    fleet.set(Tasks.fleetOf(0));
+    var submitted =
+        task.<TaskReply>runCommand(to -> new TaskCommand.Submit(Tasks.search(), CAUSE, to));
+    Envelope first = submitted.event();
+    TaskPast past = new TaskPast();
+
+    past.applied(first, submitted.state().state());
+    past.applied(
+        Envelope.seal(
+            new Envelope.Content(
+                first.persistenceId(),
+                2,
+                first.payload(),
+                new HybridTime(first.time().wallMs() + 9, 0),
+                1,
+                CAUSE,
+                first.digest())),
+        submitted.state().state());
+
+    assertThat(past.waitingSinceMs()).isEqualTo(first.time().wallMs());
   }
 }

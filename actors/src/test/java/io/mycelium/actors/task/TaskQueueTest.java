@@ -155,6 +155,8 @@ class TaskQueueTest {
     client("first").leave();
     submit("late", Tasks.with("cpus=0.5"));
     assertThat(place("late")).isInstanceOf(TaskState.Waiting.class);
+    assertThat(client("late").blockers())
+        .containsExactly("task small holds CPUs", "task large is next");
     client("small").leave();
     assertThat(place("large")).isInstanceOf(TaskState.Placed.class);
     client("large").leave();
@@ -191,5 +193,18 @@ class TaskQueueTest {
     assertThat(submit("a", Tasks.with("after=x"))).isInstanceOf(Submission.New.class);
     assertThat(((Submission.Refused) submit("b", Tasks.with("after=x"))).text()).contains("half");
     assertThat(submit("plain")).isInstanceOf(Submission.New.class);
+  }
+
+  @Test
+  void itemsOfJobs_fillOnlyAQuarterOfTheQueue() {
+    view = Tasks.fleetOf(0);
+    queue = Tasks.queue(8);
+    submit("job.a.1");
+
+    assertThat(submit("job.b.1")).isInstanceOf(Submission.New.class);
+    assertThat(submit("job.a.2")).asString().contains("QUEUE_FULL", "a quarter");
+    assertThat(submit("deferred", Tasks.with("after=x"))).isInstanceOf(Submission.New.class);
+    client("job.a.1").leave();
+    assertThat(submit("job.a.2")).isInstanceOf(Submission.New.class);
   }
 }
