@@ -242,7 +242,15 @@ public final class TasksApi {
               ? Objects.requireNonNullElse(input, new byte[0])
               : Json.write(inputJson).getBytes(StandardCharsets.UTF_8);
       Map<String, String> texts = new HashMap<>();
-      options.forEach((name, value) -> texts.put(name, option(value)));
+      options.forEach(
+          (name, value) -> {
+            if (value.isNull() || value.valueStream().anyMatch(JsonNode::isNull)) {
+              throw new ApiException(
+                  ApiError.INVALID,
+                  "option %s has the value null; give a value, or leave it out".formatted(name));
+            }
+            texts.put(name, option(value));
+          });
       if (node != null
           && !node.isEmpty()
           && !texts.computeIfAbsent("node", _ -> node).equals(node)) {

@@ -113,4 +113,16 @@ final class TaskBodiesTest {
     assertThat(TaskBodies.of(task).work().options())
         .isEqualTo(new Scheduling(2, 0, null, List.of(), 500, List.of("disk=ssd", "rack=7")));
   }
+
+  @Test
+  void option_withNull_isRefused() {
+    for (String option : List.of("'after': null", "'after': [null]", "'where': {'disk': null}")) {
+      byte[] json =
+          ("{'id': 't', 'component': 'c', 'operation': 'o', 'options': {" + option + "}}")
+              .replace('\'', '"')
+              .getBytes(StandardCharsets.UTF_8);
+      assertThatThrownBy(() -> TasksApi.SUBMIT_TASK.request().read(json).submission(), "%s", option)
+          .hasMessageContaining("null");
+    }
+  }
 }
