@@ -1,5 +1,6 @@
 package io.mycelium.actors.job;
 
+import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.api.TaskId;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -31,9 +32,14 @@ public record JobName(String value) {
     return Integer.parseInt(task.value().substring(task.value().lastIndexOf('.') + 1)) - 1;
   }
 
+  /** The beginning of the ids of its tasks. */
+  public String taskPrefix() {
+    return TaskQueue.ITEM_PREFIX + value + ".";
+  }
+
   /** The task of an item. */
   public TaskId task(int item) {
-    return new TaskId("job." + value + "." + (item + 1));
+    return new TaskId(taskPrefix() + (item + 1));
   }
 
   @Override

@@ -192,7 +192,7 @@ public final class ScheduleActor
             .map(Launch::reason)
             .findFirst()
             .orElse("");
-    List<ScheduleEvent> events = ScheduleDecisions.step(name, state, seen, now());
+    List<ScheduleEvent> events = ScheduleDecisions.step(name, state, seen, now(), ports.restored());
     return Decision.<ScheduleEvent, ScheduleState>persistAll(events)
         .thenRun(after -> tickAfter(events.isEmpty() ? untilNextRound(after) : Duration.ZERO));
   }

@@ -52,9 +52,14 @@ final class ScheduleDecisions {
    * The next step: the ends of runs, or else the fate of the next due time.
    *
    * @param seen the present status of the active runs
+   * @param restored the time of the last restore, up to which the journal may lack runs
    */
   static List<ScheduleEvent> step(
-      ScheduleName name, ScheduleState state, Map<String, Launch> seen, Instant now) {
+      ScheduleName name,
+      ScheduleState state,
+      Map<String, Launch> seen,
+      Instant now,
+      Instant restored) {
     List<ScheduleEvent> ends = new ArrayList<>();
     for (String run : state.runs().open()) {
       Launch launch = seen.getOrDefault(run, Launch.OPEN);
@@ -72,6 +77,15 @@ final class ScheduleDecisions {
       return List.of(new ScheduleEvent.Rewound(now.minus(MAX_LATENESS)));
     }
     Instant due = state.rule().times().after(state.through());
+    // A restore that was stamped by a clock far ahead must not silence the schedule either.
+    if (!due.isAfter(restored) && !restored.isAfter(now)) {
+      return List.of(
+          new ScheduleEvent.RunsSkipped(
+              name.run(due),
+              restored,
+              "it may have run after the backup, like any other up to the restore at %s; 'mycelium schedule trigger %s' adds a run"
+                  .formatted(restored, name)));
+    }
     // A run that does not answer may have ended, and is no reason to skip the next.
     boolean unsure =
         state.rule().overlap() == ScheduleRule.Overlap.SKIP

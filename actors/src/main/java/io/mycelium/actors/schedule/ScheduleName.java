@@ -32,6 +32,14 @@ public record ScheduleName(String value) {
     return id.matches() ? Optional.of(new ScheduleName(id.group(1))) : Optional.empty();
   }
 
+  /** The due time in the id of a run that was not triggered. */
+  public static Optional<Instant> dueOf(String run) {
+    Matcher id = RUN.matcher(run);
+    return id.matches() && run.endsWith("Z")
+        ? Optional.of(DUE.parse(id.group(2), Instant::from))
+        : Optional.empty();
+  }
+
   /** The id of the run that is due at a time. */
   public String run(Instant due) {
     return value + "." + DUE.format(due);

@@ -160,6 +160,14 @@ public sealed interface Placement {
             releases.whyNone(need.component(), need.range()).map(why -> "; " + why).orElse(""));
   }
 
+  /** Whether a refusal is {@link #noRelease} for a component of the task, not for a provider. */
+  static boolean lacksRelease(NetworkTask body, String refusal) {
+    return body.loads().stream()
+        .anyMatch(
+            need ->
+                refusal.startsWith("component %s has no release in ".formatted(need.component())));
+  }
+
   private static Optional<Placement> best(
       TaskId task, Work work, List<Loads.Fit> fit, FleetView view, Set<NodeId> lostOn) {
     Set<String> lostIn =

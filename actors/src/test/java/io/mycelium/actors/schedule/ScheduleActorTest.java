@@ -48,7 +48,8 @@ final class ScheduleActorTest {
               return new CompletableFuture<>();
             },
             InstantSource.system(),
-            () -> now);
+            () -> now,
+            Instant.EPOCH);
     EventSourcedBehaviorTestKit<ScheduleCommand, Envelope, Audited<ScheduleState>> kit =
         AuditedKit.run(
             ACTORS,

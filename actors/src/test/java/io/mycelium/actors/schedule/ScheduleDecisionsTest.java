@@ -23,6 +23,7 @@ final class ScheduleDecisionsTest {
 
   private final List<String> due = new ArrayList<>();
   private ScheduleState state = ScheduleState.EMPTY;
+  private Instant restored = Instant.EPOCH;
 
   private static Instant minute(long minute) {
     return Instant.parse("2027-01-01T00:00:00Z").plus(Duration.ofMinutes(minute));
@@ -59,7 +60,8 @@ final class ScheduleDecisionsTest {
                 NAME,
                 state,
                 state.active().stream().collect(Collectors.toMap(run -> run, _ -> status)),
-                minute(now));
+                minute(now),
+                restored);
         apply(events);
       } while (!events.isEmpty());
     }
@@ -122,5 +124,20 @@ final class ScheduleDecisionsTest {
     at(DONE, 130, 180);
 
     assertThat(due).isEqualTo(runs(3));
+  }
+
+  @Test
+  void restore_skipsTheTimesBeforeIt_butNotThoseOfALaterOutage() {
+    add(Overlap.SKIP, Missed.ONCE);
+    restored = minute(121);
+    at(DONE, 121);
+    assertThat(state.runs().past())
+        .singleElement()
+        .asString()
+        .contains("skipped", "restore", "schedule trigger hourly");
+    at(DONE, 270);
+    restored = minute(600_000);
+    at(DONE, 300);
+    assertThat(due).isEqualTo(runs(4, 5));
   }
 }

@@ -39,6 +39,16 @@ public record CheckpointFile(Instant restored, long namesLength, List<Signed> ke
     new CheckpointFile(time, 0, List.of()).write(node);
   }
 
+  /** When a node's journal was last restored; the epoch for never, or if its file is damaged. */
+  public static Instant restoreOf(Path node) {
+    try {
+      return read(node).restored();
+    } catch (IOException e) {
+      // The node raises an alarm for the file.
+      return Instant.EPOCH;
+    }
+  }
+
   /** The files in which a node keeps its checkpoints. */
   public static List<Path> filesOf(Path node) {
     return List.of(node.resolve(NAME), node.resolve(EventNames.NAME));

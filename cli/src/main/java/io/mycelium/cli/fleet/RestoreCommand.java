@@ -39,6 +39,9 @@ import picocli.CommandLine.Spec;
     description = "Restores a backup into a new fleet directory; start the fleet with 'up'.",
     mixinStandardHelpOptions = true)
 public final class RestoreCommand implements Callable<Integer> {
+  private static final String REPEATED_WORK =
+      "; tasks, jobs and runs that were open at the backup run again, and schedules skip their times up to now";
+
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
@@ -76,7 +79,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private String restore(Consumer<String> status) {
     Path data = fleet.data();
     if (journalOnly) {
-      return restoreJournal(data, status);
+      return restoreJournal(data, status) + REPEATED_WORK;
     }
     if (journal != null) {
       // A malformed address or a missing driver is refused before the long part.
@@ -84,7 +87,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     String restored = FleetRestore.into(file.toAbsolutePath().normalize(), data, status);
     if (journal == null) {
-      return restored;
+      return restored + REPEATED_WORK;
     }
     CassandraSettings keyspace;
     try {
@@ -105,7 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
             .formatted(restored, keyspace);
       }
       var _ = JournalMigration.run(data, keyspace, status);
-      return "%s, with its journal at %s".formatted(restored, journal);
+      return "%s, with its journal at %s".formatted(restored, journal) + REPEATED_WORK;
     } catch (IOException e) {
       throw notRestored(data, e);
     } catch (WardenException e) {

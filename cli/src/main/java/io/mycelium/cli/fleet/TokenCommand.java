@@ -123,7 +123,10 @@ public final class TokenCommand implements Runnable {
           "'%s' is revoked on this machine only, since %s; it works on the others until a node runs here again, so repeat the command on a machine whose node runs"
               .formatted(name, unshared.get()));
     }
-    return done(output, new Resource(name, Map.of("revoked", true)), "revoked " + name);
+    return done(
+        output,
+        new Resource(name, Map.of("revoked", true)),
+        "revoked %s; any jobs and schedules of it start no further tasks".formatted(name));
   }
 
   private int done(OutputOptions output, Resource resource, String sentence) {

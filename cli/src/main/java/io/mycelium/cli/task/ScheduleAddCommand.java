@@ -12,6 +12,7 @@ import io.mycelium.fleet.api.TaskSubmission;
 import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.client.FileTransfers;
 import io.mycelium.fleet.client.ScheduleClient;
+import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.Ticker;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.fleet.routes.SchedulesApi.ScheduleBody;
@@ -151,6 +152,10 @@ final class ScheduleAddCommand implements Callable<Integer> {
                         operation,
                         input,
                         options)));
+    if (task.options().containsKey("at") || task.options().containsKey("after")) {
+      throw new RefusedException(
+          "a schedule takes no --at or --after, because its cron line says when it runs; leave them out");
+    }
     LocalInputs files = LocalInputs.of(paths);
     return TaskTemplate.of(
         task.withFiles(

@@ -2,12 +2,10 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.extension.Extensions;
-import io.mycelium.actors.node.NodeActor;
-import io.mycelium.actors.node.NodeCommand;
-import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Placement;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
@@ -53,7 +51,6 @@ final class ActorFleetCommands implements FleetCommands {
   private final ResidentOrders residents;
   private final TaskAdmission admission;
   private final SubmissionPace pace;
-  private final InputFiles inputs;
   private final TaskPrerequisites prerequisites;
   private final NeededResidents needed;
   private final NodeDrains drains;
@@ -78,7 +75,6 @@ final class ActorFleetCommands implements FleetCommands {
     this.residents = residents;
     this.admission = admission;
     this.pace = pace;
-    this.inputs = inputs;
     this.prerequisites = new TaskPrerequisites(asking, inputs);
     this.needed =
         new NeededResidents(
@@ -133,13 +129,8 @@ final class ActorFleetCommands implements FleetCommands {
       TaskId task, NetworkTask body, Cause cause, Principal who, UnaryOperator<TaskReply> finish) {
     CountDownLatch never = new CountDownLatch(1);
     try {
-      NodeId node = body.work().requirements().node();
-      if (node != null && !exists(node)) {
-        return refused(
-            Outcome.Reason.INVALID,
-            "there is no node '%s'; 'mycelium get nodes' lists them".formatted(node.shortForm()));
-      }
-      Optional<Outcome> denied = admit(task, body, who);
+      Optional<Outcome> denied =
+          prerequisites.refusalOfNode(body.work()).or(() -> admit(task, body, who));
       if (denied.isPresent()) {
         return denied.get();
       }
@@ -168,7 +159,12 @@ final class ActorFleetCommands implements FleetCommands {
     return admission
         .refusal(task, body, who)
         // A repeated submission is answered by its task, also after its files have expired.
-        .or(() -> prerequisites.refusal(task, body.work()).filter(_ -> describe(task).isEmpty()))
+        .or(
+            () ->
+                prerequisites
+                    .refusalOfId(task)
+                    .or(() -> prerequisites.refusal(task, body.work()))
+                    .filter(_ -> describe(task).isEmpty()))
         .or(() -> addResidents(body, who));
   }
 
@@ -197,7 +193,9 @@ final class ActorFleetCommands implements FleetCommands {
                 known.phase() == TaskReply.Phase.FAILED
                     || known.phase() == TaskReply.Phase.CANCELLED)
         .map(TaskReply.Description::body)
-        .flatMap(body -> inputs.refusal(body.work().files()).or(() -> addResidents(body, who)));
+        .flatMap(
+            body ->
+                prerequisites.refusalOfRetry(task, body.work()).or(() -> addResidents(body, who)));
   }
 
   /** Resubmits a repeated request for any version with the pre-release that the task stored. */
@@ -218,7 +216,7 @@ final class ActorFleetCommands implements FleetCommands {
     return reply;
   }
 
-  private static boolean isOnePreRelease(VersionRange range) {
+  static boolean isOnePreRelease(VersionRange range) {
     Version lower = range.lower();
     return lower != null && !lower.isRelease() && lower.equals(range.upper());
   }
@@ -240,12 +238,7 @@ final class ActorFleetCommands implements FleetCommands {
     return reply instanceof TaskReply.Refused refused
         && isUnreleased(reply)
         && isReleasedHere(body)
-        && body.loads().stream()
-            .anyMatch(
-                need ->
-                    refused
-                        .text()
-                        .startsWith("component %s has no release in ".formatted(need.component())));
+        && Placement.lacksRelease(body, refused.text());
   }
 
   private static Outcome behind(TaskId task) {
@@ -390,11 +383,5 @@ final class ActorFleetCommands implements FleetCommands {
   @Override
   public Outcome move(TaskId task, NodeId from, Principal who) {
     return drains.move(task, from, who);
-  }
-
-  private boolean exists(NodeId node) {
-    NodeDescription known =
-        asking.untilAnswered(NodeActor.KEY, node.value(), NodeCommand.Describe::new);
-    return known.state().incarnation() > 0;
   }
 }

@@ -46,6 +46,10 @@ final class EntityClient {
     this.journalAnswers = journalAnswers;
   }
 
+  EntityNames names(EntityTypeKey<?> key) {
+    return new EntityNames(journal, key);
+  }
+
   /** One question. */
   <M, R> CompletableFuture<R> once(
       EntityTypeKey<M> key, String id, Function<ActorRef<R>, M> question) {

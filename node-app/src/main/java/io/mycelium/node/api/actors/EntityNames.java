@@ -27,8 +27,12 @@ record EntityNames(JournalReader journal, EntityTypeKey<?> key) {
     return names(after -> journal.openIds(prefix(), after, PAGE));
   }
 
+  List<String> startingWith(String start) {
+    return names(after -> journal.persistenceIds(prefix() + start, after, PAGE));
+  }
+
   List<String> all() {
-    return names(after -> journal.persistenceIds(prefix(), after, PAGE));
+    return startingWith("");
   }
 
   private List<String> names(Function<String, List<String>> pageAfter) {
@@ -44,7 +48,7 @@ record EntityNames(JournalReader journal, EntityTypeKey<?> key) {
                 .toList());
   }
 
-  private String prefix() {
+  String prefix() {
     return key.name() + PersistenceId.DefaultSeparator();
   }
 }

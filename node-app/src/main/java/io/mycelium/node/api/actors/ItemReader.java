@@ -45,9 +45,8 @@ final class ItemReader {
     throw new IllegalStateException("the job has no item " + item);
   }
 
-  /** Passes on the input files of the template, then page by page those of the wanted items. */
+  /** Passes on the input files of the wanted items, page by page. */
   void files(JobPlan plan, IntPredicate wanted, Consumer<List<TaskFile>> action) {
-    action.accept(plan.template().work().files());
     int before = 0;
     for (JobPlan.Page page : plan.pages()) {
       if (page.files() > 0) {

@@ -5,11 +5,9 @@ import io.mycelium.actors.extension.Extensions;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.actors.job.JobPlan;
 import io.mycelium.actors.job.Submitter;
-import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.version.ComponentVersionRegistry;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.file.FileStoreException;
@@ -22,7 +20,6 @@ import io.mycelium.persistence.JournalReader;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
-import org.jspecify.annotations.Nullable;
 
 /** Checks a plan as a single task is checked. Calls block, and throw their refusals. */
 record JobAdmission(
@@ -40,7 +37,7 @@ record JobAdmission(
   JobPlan admit(TaskId first, JobPlan plan, Submitter by, IntPredicate wanted) {
     JobPlan allowed = allowed(first, plan, by);
     NetworkTask template = allowed.template();
-    requireNode(template.work().requirements().node());
+    prerequisites.refusalOfNode(template.work()).ifPresent(Outcome::orThrow);
 
     prerequisites.refusal(first, template.work()).ifPresent(Outcome::orThrow);
     new ItemReader(journal).files(plan, wanted, this::keep);
@@ -89,14 +86,6 @@ record JobAdmission(
     VersionRange range =
         ComponentVersionRegistry.of(registry().log()).rangeForTask(need.component(), need.range());
     return registry().resolve(need.component(), range).map(_ -> range);
-  }
-
-  private void requireNode(@Nullable NodeId node) {
-    if (node != null && !new EntityNames(journal, NodeActor.KEY).has(node.value())) {
-      throw new ApiException(
-          ApiError.INVALID,
-          "there is no node '%s'; 'mycelium get nodes' lists them".formatted(node.shortForm()));
-    }
   }
 
   private void keep(List<TaskFile> inputs) {

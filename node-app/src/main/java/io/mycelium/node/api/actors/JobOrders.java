@@ -8,6 +8,10 @@ import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.api.TaskId;
+import io.mycelium.api.VersionRange;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ListPage;
@@ -41,14 +45,39 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implem
       throw new IllegalArgumentException("the job has no items; give 'items' or 'pages'");
     }
     JobPlan asked = plans.plan(job, by);
-    Optional<JobReply.Description> same =
-        jobs.find(name).filter(known -> known.state().plan().equals(asked));
-    if (same.isPresent()) {
-      return jobs.shown(name, same.get());
+    Optional<JobReply.Description> known = jobs.find(name);
+    if (known.isPresent()) {
+      JobPlan again = repeated(asked, known.get().state().plan());
+      return order(name, replyTo -> new JobCommand.Submit(again, by, replyTo));
     }
+    requireFreeIds(name);
     jobs.requireRoom();
     JobPlan plan = admission.admit(name.task(0), asked, by, _ -> true);
     return order(name, replyTo -> new JobCommand.Submit(plan, by, replyTo));
+  }
+
+  /** A repeated request for any version means the pre-release that the job has stored. */
+  private static JobPlan repeated(JobPlan asked, JobPlan stored) {
+    NetworkTask.Need need = asked.template().loads().getFirst();
+    VersionRange range = stored.template().loads().getFirst().range();
+    return need.range().equals(VersionRange.ANY) && ActorFleetCommands.isOnePreRelease(range)
+        ? new JobPlan(
+            new NetworkTask.RunComponent(need.component(), range, asked.template().work()),
+            asked.pages(),
+            asked.parallel())
+        : asked;
+  }
+
+  private void requireFreeIds(JobName name) {
+    for (String task : jobs.asking().names(TaskActor.KEY).startingWith(name.taskPrefix())) {
+      // A concurrent request may have submitted the job meanwhile.
+      if (JobName.ofTask(new TaskId(task)).equals(Optional.of(name))
+          && !jobs.names().has(name.value())) {
+        throw new ApiException(
+            ApiError.CONFLICT,
+            "task %s exists, and has an id of job %s; choose another name".formatted(task, name));
+      }
+    }
   }
 
   @Override
@@ -60,9 +89,15 @@ record JobOrders(JobPlans plans, JobAdmission admission, JobQueries jobs) implem
   @Override
   public Resource retry(JobName name, Submitter by) {
     JobState job = jobs.require(name);
-    var _ =
-        admission.admit(
-            name.task(0), job.plan(), by, item -> job.statusOf(item) != JobState.Status.SUCCEEDED);
+    // The entity refuses any other job.
+    if (!job.isOpen() && job.status() != JobState.Status.SUCCEEDED) {
+      var _ =
+          admission.admit(
+              name.task(0),
+              job.plan(),
+              by,
+              item -> job.statusOf(item) != JobState.Status.SUCCEEDED);
+    }
     return order(name, replyTo -> new JobCommand.Retry(by, replyTo));
   }
 

@@ -22,9 +22,13 @@ import io.mycelium.fleet.routes.JobsApi.JobBody;
 import io.mycelium.fleet.routes.JobsApi.JobItem;
 import io.mycelium.fleet.routes.JobsApi.TaskTemplate;
 import io.mycelium.persistence.JournalReader;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Stores pages of items, and makes plans from requests. Calls block, and throw their refusals. */
 record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate) {
@@ -84,15 +88,40 @@ record JobPlans(EntityClient asking, JournalReader journal, VersionGate gate) {
         job.items().isEmpty()
             ? job.pages().stream().map(Digest::new).toList()
             : List.of(store(job.items(), by));
-    List<JobPlan.Page> pages = digests.stream().map(digest -> checked(digest, template)).toList();
+    IntStream.Builder hashes = IntStream.builder();
+    List<JobPlan.Page> pages =
+        digests.stream().map(digest -> checked(digest, template, hashes)).toList();
+    requireDistinctNames(digests, hashes.build().sorted().toArray());
     requireAtMost(
         JobsApi.MAX_FILES, pages.stream().mapToInt(JobPlan.Page::files).sum(), "input files");
     return new JobPlan(template, pages, parallel);
   }
 
-  private JobPlan.Page checked(Digest digest, NetworkTask template) {
+  /** Compares only the names whose hash codes repeat, since a million would not fit into memory. */
+  private void requireDistinctNames(List<Digest> pages, int[] sortedHashes) {
+    int[] repeated =
+        IntStream.range(1, sortedHashes.length)
+            .filter(at -> sortedHashes[at] == sortedHashes[at - 1])
+            .map(at -> sortedHashes[at])
+            .toArray();
+    if (repeated.length == 0) {
+      return;
+    }
+    Set<String> seen = new HashSet<>();
+    for (Digest page : pages) {
+      for (ItemPage.Item item : new ItemReader(journal).page(page)) {
+        if (Arrays.binarySearch(repeated, item.name().hashCode()) >= 0 && !seen.add(item.name())) {
+          throw new IllegalArgumentException(
+              "the item name '%s' is given twice; choose another name".formatted(item.name()));
+        }
+      }
+    }
+  }
+
+  private JobPlan.Page checked(Digest digest, NetworkTask template, IntConsumer hashes) {
     List<ItemPage.Item> items = new ItemReader(journal).page(digest);
     items.forEach(item -> naming(item.name(), () -> item.task(template)));
+    items.forEach(item -> hashes.accept(item.name().hashCode()));
     return new JobPlan.Page(
         digest, items.size(), items.stream().mapToInt(item -> item.files().size()).sum());
   }

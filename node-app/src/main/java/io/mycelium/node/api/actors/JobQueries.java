@@ -20,18 +20,24 @@ import io.mycelium.persistence.JournalReader;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows jobs and their items. Calls block, and may throw {@code UnavailableException}. */
-record JobQueries(EntityClient asking, JournalReader journal) {
+record JobQueries(EntityClient asking, JournalReader journal, JobIndex index) {
   private static final int ASKED_AT_ONCE = 8;
   private static final int LISTED_ITEMS = 500;
   private static final int MAX_OPEN_JOBS = 1_000;
 
   /** The most jobs that the filters of one page reject before it ends with a cursor. */
   private static final int MAX_PASSED = 200;
+
+  JobQueries(EntityClient asking, JournalReader journal) {
+    this(asking, journal, new JobIndex(asking.names(JobActor.KEY)));
+  }
 
   EntityNames names() {
     return new EntityNames(journal, JobActor.KEY);
@@ -72,11 +78,20 @@ record JobQueries(EntityClient asking, JournalReader journal) {
     return find(name).map(job -> shown(name, job));
   }
 
-  /** Jobs in the order of their names. Only as many entities are asked as the page needs. */
+  /** Jobs in the order of their times. Only as many entities are asked as the page needs. */
   ListPage page(ListQuery query) {
-    List<String> names =
-        query.state().matches("running|cancelling") ? names().open() : names().all();
-    int direction = query.newestFirst() ? -1 : 1;
+    List<String> all = EntityClient.reading(index::oldestFirst);
+    List<String> names = query.newestFirst() ? all.reversed() : all;
+    int start = names.indexOf(query.cursor()) + 1;
+    if (start == 0 && !query.cursor().isEmpty()) {
+      throw new IllegalArgumentException(
+          "cursor '%s' is not in the list of jobs; start again without a cursor"
+              .formatted(query.cursor()));
+    }
+    Predicate<String> mayPass =
+        query.state().matches("running|cancelling")
+            ? Set.copyOf(names().open())::contains
+            : _ -> true;
     ListQuery filters =
         new ListQuery(
             query.state(),
@@ -89,15 +104,7 @@ record JobQueries(EntityClient asking, JournalReader journal) {
             "");
     long most = query.limit() == 0 ? Long.MAX_VALUE : (long) query.limit() + MAX_PASSED;
     List<String> candidates =
-        (query.newestFirst() ? names.reversed() : names)
-            .stream()
-                .filter(query::finds)
-                .filter(
-                    name ->
-                        query.cursor().isEmpty()
-                            || Integer.signum(name.compareTo(query.cursor())) == direction)
-                .limit(most)
-                .toList();
+        names.stream().skip(start).filter(query::finds).filter(mayPass).limit(most).toList();
     List<Resource> found =
         candidates.stream()
             .map(JobName::new)

@@ -11,6 +11,7 @@ import io.mycelium.actors.job.Launch;
 import io.mycelium.actors.job.Submitter;
 import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Placement;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
@@ -22,12 +23,15 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Submits the items of jobs and the runs of schedules. Calls block, and may be repeated. */
-record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
+record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, JobOwners owners) {
+  private static final String BY_SCHEDULE = "schedule";
+
   /** The policy of this moment judges each item. */
   Launch item(JobName name, JobState job, int item, ItemReader reader) {
     TaskId task = name.task(item);
     Cause cause = job.submitter().cause("job");
     try {
+      owners.require(job.submitter(), ApiError.UNAVAILABLE, "cancel the job and retry it");
       NetworkTask body = reader.item(job.plan(), item).task(job.plan().template());
       admission.requireAllowed(task, body, job.submitter());
       TaskReply reply = ask(task, replyTo -> new TaskCommand.Submit(body, cause, replyTo));
@@ -60,7 +64,7 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
   Optional<Launch> status(String run) {
     return jobs.find(new JobName(run))
         .map(job -> jobStatus(job.state()))
-        .or(() -> taskStatus(new TaskId(run)));
+        .or(() -> taskStatus(new TaskId(run)).filter(_ -> !isForeign(run)));
   }
 
   /** The id of the only or first task of a run. */
@@ -70,14 +74,19 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
 
   private Launch start(ScheduleState schedule, String run) {
     Submitter by = new Submitter(schedule.owner().name(), schedule.owner().role(), run);
+    owners.require(by, ApiError.FORBIDDEN, "add the schedule with --replace");
     TaskId first = firstTask(schedule.rule().plan(), run);
     // The nodes keep a schedule's files, and one that is lost fails only its own task.
     JobPlan plan = admission.allowed(first, schedule.rule().plan(), by);
     if (plan.pages().isEmpty()) {
+      if (isForeign(run)) {
+        return Launch.failed(
+            "its id belongs to a task that is older than the schedule; trigger another run");
+      }
       return launch(
           ask(
               first,
-              replyTo -> new TaskCommand.Submit(plan.template(), by.cause("schedule"), replyTo)),
+              replyTo -> new TaskCommand.Submit(plan.template(), by.cause(BY_SCHEDULE), replyTo)),
           plan.template());
     }
     jobs.requireRoom();
@@ -85,6 +94,14 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
         asking.<JobCommand, JobReply>untilAnswered(
             JobActor.KEY, run, replyTo -> new JobCommand.Submit(plan, by, replyTo));
     return Launch.OPEN;
+  }
+
+  private boolean isForeign(String run) {
+    return asking
+        .names(TaskActor.KEY)
+        .first(run)
+        .filter(event -> !event.cause().command().equals(BY_SCHEDULE))
+        .isPresent();
   }
 
   private Launch launch(TaskReply reply, NetworkTask body) {
@@ -101,9 +118,7 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs) {
 
   /** Whether the task's node lacks a release that this node knows, and not a provider. */
   private boolean isBehind(NetworkTask body, String refusal) {
-    return admission.released(body).equals(body)
-        && refusal.startsWith(
-            "component %s has no release in ".formatted(body.loads().getFirst().component()));
+    return admission.released(body).equals(body) && Placement.lacksRelease(body, refusal);
   }
 
   private static Launch refused(ApiException refusal) {

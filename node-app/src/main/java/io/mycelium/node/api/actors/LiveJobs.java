@@ -19,6 +19,7 @@ import io.mycelium.node.api.ScheduleControl;
 import io.mycelium.persistence.JournalReader;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Makes the ports of jobs and schedules, for the API and for their entities. */
@@ -49,7 +50,8 @@ public final class LiveJobs {
             files,
             journal);
     this.plans = new JobPlans(asking, journal, gate);
-    this.launches = new Launches(asking, admission, new JobQueries(asking, journal));
+    this.launches =
+        new Launches(asking, admission, new JobQueries(asking, journal), new JobOwners(asking));
     this.schedules = new ScheduleQueries(asking, journal, InstantSource.system());
   }
 
@@ -75,15 +77,12 @@ public final class LiveJobs {
   }
 
   /** Starts the entities of open jobs and of schedules, which a failover has stopped. Blocks. */
-  public void wake() {
-    launches
-        .jobs()
-        .names()
-        .open()
+  public void wake(Predicate<String> share) {
+    launches.jobs().names().open().stream()
+        .filter(share)
         .forEach(name -> parts.entities().tell(JobActor.KEY, name, new JobCommand.Wake()));
-    schedules
-        .names()
-        .open()
+    schedules.names().open().stream()
+        .filter(share)
         .forEach(
             name -> parts.entities().tell(ScheduleActor.KEY, name, new ScheduleCommand.Wake()));
   }

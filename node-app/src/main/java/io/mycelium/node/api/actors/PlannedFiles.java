@@ -62,6 +62,7 @@ public final class PlannedFiles {
                   outputs(new JobName(name), job, add);
                 });
       }
+      plans.forEach(plan -> add.accept(plan.template().work().files()));
       plans.forEach(plan -> new ItemReader(journal).files(plan, _ -> true, add));
       return Optional.of(digests);
     } catch (UnavailableException | JournalUnavailableException e) {

@@ -1,11 +1,19 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.job.JobActor;
+import io.mycelium.actors.job.JobName;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeCommand;
+import io.mycelium.actors.node.NodeDescription;
+import io.mycelium.actors.schedule.ScheduleActor;
+import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.task.PredecessorDecisions;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.Work;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.fleet.api.Outcome;
@@ -32,11 +40,48 @@ record TaskPrerequisites(EntityClient asking, InputFiles inputs, RecentPass vers
     return versions
         .refusal(() -> inputs.gate().refusal(what, SINCE))
         .map(Outcome.class::cast)
-        .or(() -> refusalOfInputs(task, work));
+        .or(() -> refusalOfInputs(task, work, false));
+  }
+
+  /** The same for a retry, whose work has the files of the predecessors that it has heard of. */
+  Optional<Outcome> refusalOfRetry(TaskId task, Work work) {
+    return refusalOfInputs(task, work, true);
+  }
+
+  /** Refuses an id that a schedule or a job would take for its own task. */
+  Optional<Outcome> refusalOfId(TaskId task) {
+    return ScheduleName.ofRun(task.value())
+        .filter(name -> asking.names(ScheduleActor.KEY).has(name.value()))
+        .map(name -> "the runs of schedule " + name)
+        .or(
+            () ->
+                JobName.ofTask(task)
+                    .filter(name -> asking.names(JobActor.KEY).has(name.value()))
+                    .map(name -> "the items of job " + name))
+        .flatMap(
+            owner ->
+                refused(
+                    Outcome.Reason.CONFLICT,
+                    "task id '%s' is reserved for %s; choose another id".formatted(task, owner)));
+  }
+
+  /** Refuses work that is bound to a node which has never started. */
+  Optional<Outcome> refusalOfNode(Work work) {
+    NodeId node = work.requirements().node();
+    if (node == null) {
+      return Optional.empty();
+    }
+    NodeDescription known =
+        asking.untilAnswered(NodeActor.KEY, node.value(), NodeCommand.Describe::new);
+    return known.state().incarnation() > 0
+        ? Optional.empty()
+        : refused(
+            Outcome.Reason.INVALID,
+            "there is no node '%s'; 'mycelium get nodes' lists them".formatted(node.shortForm()));
   }
 
   /** A predecessor must exist before its dependant does, which rules out cycles. */
-  private Optional<Outcome> refusalOfInputs(TaskId task, Work work) {
+  private Optional<Outcome> refusalOfInputs(TaskId task, Work work, boolean again) {
     Work known = work;
     for (TaskId id : work.options().after()) {
       if (id.equals(task)) {
@@ -52,7 +97,9 @@ record TaskPrerequisites(EntityClient asking, InputFiles inputs, RecentPass vers
             "option after: there is no task '%s'; submit it first, or take a whole id from 'mycelium get tasks'"
                 .formatted(id));
       }
-      if (predecessor.phase() == TaskReply.Phase.SUCCEEDED) {
+      // An archive takes a predecessor only after its dependants have stored its outputs.
+      if (predecessor.phase() == TaskReply.Phase.SUCCEEDED
+          && !(again && predecessor.past() == null)) {
         try {
           List<TaskFile> added = PredecessorDecisions.inputs(known, predecessor);
           known = known.withFiles(Stream.concat(known.files().stream(), added.stream()).toList());

@@ -1,0 +1,75 @@
+package io.mycelium.node.api.actors;
+
+import io.mycelium.actors.job.Submitter;
+import io.mycelium.actors.token.TokenActor;
+import io.mycelium.actors.token.TokenCommand;
+import io.mycelium.actors.token.TokenReply;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.fleet.api.ApiError;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.api.Principal;
+import io.mycelium.fleet.api.Role;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Checks that the owner of a job or a schedule still has a token. Thread-safe. */
+final class JobOwners {
+  /** A token that was created in a machine's directory reaches the fleet within this time. */
+  private static final Duration MERGE_LIMIT = Duration.ofSeconds(3);
+
+  private final EntityClient asking;
+  private final Map<Principal, RecentPass> passes = new ConcurrentHashMap<>();
+  private final Set<Principal> awaited = ConcurrentHashMap.newKeySet();
+
+  JobOwners(EntityClient asking) {
+    this.asking = asking;
+  }
+
+  /** Throws this error unless a token has the owner's name and at least its role. Blocks. */
+  void require(Submitter by, ApiError error, String remedy) {
+    Principal owner = new Principal(by.name(), Role.valueOf(by.role()));
+    // Principals like machine:node-1 are no named tokens.
+    if (!by.name().contains(":")
+        && passes
+            .computeIfAbsent(owner, _ -> new RecentPass(System::nanoTime))
+            .refusal(() -> Optional.of(owner).filter(this::isRevoked))
+            .isPresent()) {
+      throw new ApiException(
+          error,
+          "the token '%s' is revoked; create it again with the role %s, or %s"
+              .formatted(by.name(), ScheduleQueries.text(owner.role()), remedy));
+    }
+  }
+
+  private boolean isRevoked(Principal owner) {
+    if (hasToken(owner)) {
+      awaited.remove(owner);
+      return false;
+    }
+    if (awaited.contains(owner)) {
+      return true;
+    }
+    Deadline.pauseUnlessInterrupted(MERGE_LIMIT);
+    awaited.add(owner);
+    return !hasToken(owner);
+  }
+
+  private boolean hasToken(Principal owner) {
+    return asking.<TokenCommand, TokenReply>untilAnswered(
+                TokenActor.KEY,
+                TokenActor.ID,
+                replyTo ->
+                    new TokenCommand.Merge(
+                        List.of(), List.of(), -1, TokenActor.FROM_DIRECTORY, replyTo))
+            instanceof TokenReply.Current current
+        && current.tokens().stream()
+            .anyMatch(
+                token ->
+                    token.name().equals(owner.name())
+                        && Role.valueOf(token.role()).compareTo(owner.role()) >= 0);
+  }
+}
