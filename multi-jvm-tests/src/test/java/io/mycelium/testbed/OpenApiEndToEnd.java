@@ -148,8 +148,9 @@ final class OpenApiEndToEnd {
             "1",
             "port",
             IdleService.freePort()));
-    fleet.verbs().done("wait", "service", "web", "--for", "healthy=1");
+    fleet.verbs().done("wait", "service", "web", "--for", "state=running");
     call("listServices");
+    call("listPrometheusTargets");
     Stream.of("get", "explain", "remove").forEach(verb -> call(verb + "Service", "web"));
   }
 

@@ -1,6 +1,5 @@
 package io.mycelium.actors.instance;
 
-import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.health.Health;

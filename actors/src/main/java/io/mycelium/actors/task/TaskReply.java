@@ -1,6 +1,5 @@
 package io.mycelium.actors.task;
 
-import io.mycelium.actors.event.Added;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;

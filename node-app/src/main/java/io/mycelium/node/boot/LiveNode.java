@@ -103,7 +103,8 @@ final class LiveNode implements AutoCloseable {
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files().routes());
     ServiceOrders services =
-        new ServiceOrders(parts, new RuleChecks(parts, api), _ -> Optional.empty());
+        new ServiceOrders(parts, new RuleChecks(parts, api), features.address()::whyTaken);
+    routes.add(features.address().discovery());
     routes.addAll(
         NamedNodeRoutes.over(
             ServiceWiring.start(context, services), setup.names(), (_, _) -> Map.of()));

@@ -29,6 +29,7 @@ import io.mycelium.node.metrics.TaskMetrics;
 import io.mycelium.node.metrics.TimedSlots;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.plugin.SystemStore;
+import io.mycelium.runtime.health.AttemptPorts;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.InstantSource;
 import java.util.List;
@@ -53,6 +54,7 @@ final class NodeFeatures implements AutoCloseable {
   private final PeerWiring peers;
   private final DownloadWiring downloads;
   private final ContextWiring ports;
+  private final AddressWiring address;
   private final SecurityWiring security;
   private final LogWiring logs;
   private final JournalProbe probe;
@@ -75,6 +77,7 @@ final class NodeFeatures implements AutoCloseable {
     this.dataPlane = new DataPlane(context, setup, cache.cache(), files.shared());
     this.peers = new PeerWiring(context, endpoints, cache.cache(), dataPlane, signer);
     this.ports = new ContextWiring(context, setup, agent.line(), signer, dataPlane);
+    this.address = new AddressWiring(context, setup, ports, AttemptPorts::of);
     this.security = new SecurityWiring(context, setup, agent.line(), ports);
     this.downloads = new DownloadWiring(context, cache.cache(), setup.source());
     this.probe = new JournalProbe(SystemStore.of(context.system()).reader(), System::nanoTime);
@@ -115,6 +118,7 @@ final class NodeFeatures implements AutoCloseable {
     runtime.start();
     logs.start(files.attempts());
     security.start(runtime::memory);
+    address.start();
     return started;
   }
 
@@ -169,6 +173,7 @@ final class NodeFeatures implements AutoCloseable {
                 NodeMetrics.ofSlots(memory.slots()),
                 List.of(NodeMetrics.leakedLoaders(runtime.leaked()), probe.metric()),
                 proof.metrics(),
+                address.metrics(),
                 downloads.budgets())
             .flatMap(List::stream)
             .toList();
@@ -207,6 +212,11 @@ final class NodeFeatures implements AutoCloseable {
     return ports;
   }
 
+  /** The ports of services. */
+  AddressWiring address() {
+    return address;
+  }
+
   /** The logs of attempts. */
   LogWiring logs() {
     return logs;
@@ -239,6 +249,7 @@ final class NodeFeatures implements AutoCloseable {
 
   @Override
   public void close() {
+    address.close();
     CompletableFuture<Void> programsEnd = runtime.endPrograms();
     CompletableFuture<Void> k3sEnd =
         CompletableFuture.runAsync(ports.kubernetes().runtime()::close, Thread::startVirtualThread);

@@ -350,7 +350,7 @@ final class ActorFleetCommands implements FleetCommands {
   public Outcome addResident(ResidentOrder order, Principal who) {
     return admission
         .refusal(order, who)
-        .or(() -> RuleChecks.ofBatch(order.batch(), inputs.gate()))
+        .or(() -> RuleChecks.ofBatch(order.batch(), prerequisites.inputs().gate()))
         .orElseGet(() -> residents.add(order, cause(who, "add-resident")));
   }
 
