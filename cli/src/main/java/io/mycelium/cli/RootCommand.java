@@ -38,6 +38,7 @@ import io.mycelium.cli.release.ReleaseCommand;
 import io.mycelium.cli.release.ReleaseWitnessCommand;
 import io.mycelium.cli.release.RolloutCommand;
 import io.mycelium.cli.resident.ResidentVerbsCommand;
+import io.mycelium.cli.resident.ServiceVerbsCommand;
 import io.mycelium.cli.secret.SecretCommand;
 import io.mycelium.cli.security.CertificateCommand;
 import io.mycelium.cli.security.PolicyCommand;
@@ -102,6 +103,7 @@ public final class RootCommand implements Callable<Integer> {
           JobVerbsCommand.class,
           ScheduleVerbsCommand.class,
           ResidentVerbsCommand.class,
+          ServiceVerbsCommand.class,
           SecretCommand.class,
           PolicyCommand.class,
           CertificateCommand.class,

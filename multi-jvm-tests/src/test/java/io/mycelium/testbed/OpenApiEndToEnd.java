@@ -63,6 +63,7 @@ final class OpenApiEndToEnd {
     releases(node);
     files();
     jobs();
+    services();
     reads(node);
     others(node);
 
@@ -130,6 +131,27 @@ final class OpenApiEndToEnd {
         .forEach(verb -> call(verb + "Schedule", "yearly"));
     call("listSchedules");
     call("removeSchedule", "yearly");
+  }
+
+  private void services() throws IOException {
+    IdleService.publish(fleet);
+    send(
+        "addService",
+        Map.of(
+            "name",
+            "web",
+            "component",
+            IdleService.COMPONENT,
+            "operation",
+            "serve",
+            "replicas",
+            "1",
+            "port",
+            IdleService.freePort()));
+    fleet.verbs().done("wait", "service", "web", "--for", "state=running");
+    call("listServices");
+    call("listPrometheusTargets");
+    Stream.of("get", "explain", "remove").forEach(verb -> call(verb + "Service", "web"));
   }
 
   private void files() {

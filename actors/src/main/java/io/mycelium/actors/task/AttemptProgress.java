@@ -5,6 +5,7 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.api.ComponentId;
+import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class AttemptProgress {
   private String detail = "";
   private String status = "";
   private double fraction;
+  private @Nullable Health health;
 
   AttemptProgress(long attempt, long nowNanos) {
     this.attempt = attempt;
@@ -146,12 +148,17 @@ final class AttemptProgress {
   boolean progress(RunnerReport.Progress report, long nowNanos) {
     progress(report.fraction(), report.message());
     status = report.status();
+    health = report.health();
     boolean started = queued && !report.queued();
     queued = report.queued();
     if (started) {
       sinceNanos = nowNanos;
     }
     return started;
+  }
+
+  @Nullable Health health() {
+    return health;
   }
 
   String status() {

@@ -5,6 +5,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.runtime.health.Health;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public sealed interface TaskReply extends WireMessage {
    * @param logs the stored logs of ended attempts
    * @param version the release that an ended task ran last; null if it did not run
    * @param past null if the task is archived, and from a node of an earlier build
+   * @param health of the running attempt; null without a health check, or until the node reports
    */
   record Description(
       TaskId task,
@@ -54,7 +56,8 @@ public sealed interface TaskReply extends WireMessage {
       List<TaskFile> outputs,
       List<TaskEvent.LogKept> logs,
       @Nullable Version version,
-      @Nullable Past past)
+      @Nullable Past past,
+      @Nullable Health health)
       implements TaskReply {
     /** Copies the lists, and supplies the fields that a node of an earlier build omits. */
     public Description {
@@ -63,6 +66,44 @@ public sealed interface TaskReply extends WireMessage {
       status = Objects.requireNonNullElse(status, "");
       outputs = List.copyOf(Objects.requireNonNullElse(outputs, List.of()));
       logs = List.copyOf(Objects.requireNonNullElse(logs, List.of()));
+    }
+
+    /** A description without health. */
+    public Description(
+        TaskId task,
+        NetworkTask body,
+        Phase phase,
+        long attempt,
+        @Nullable NodeId node,
+        String detail,
+        double fraction,
+        List<Placement.NotHere> nodes,
+        List<String> log,
+        long linesBefore,
+        byte @Nullable [] result,
+        String status,
+        List<TaskFile> outputs,
+        List<TaskEvent.LogKept> logs,
+        @Nullable Version version,
+        @Nullable Past past) {
+      this(
+          task,
+          body,
+          phase,
+          attempt,
+          node,
+          detail,
+          fraction,
+          nodes,
+          log,
+          linesBefore,
+          result,
+          status,
+          outputs,
+          logs,
+          version,
+          past,
+          null);
     }
 
     /** A description without a status and files. */
@@ -104,6 +145,11 @@ public sealed interface TaskReply extends WireMessage {
 
     /** The same with a status, a past, and the files and the release that the state has. */
     public Description with(TaskState.Known state, String status, @Nullable Past past) {
+      return with(state, status, past, null);
+    }
+
+    Description with(
+        TaskState.Known state, String status, @Nullable Past past, @Nullable Health health) {
       TaskState.Ended ended = state instanceof TaskState.Ended end ? end : null;
       return new Description(
           task,
@@ -121,7 +167,8 @@ public sealed interface TaskReply extends WireMessage {
           ended == null ? List.of() : ended.outputs(),
           state.order().logs(),
           ended == null ? null : ended.version(),
-          past);
+          past,
+          health);
     }
   }
 

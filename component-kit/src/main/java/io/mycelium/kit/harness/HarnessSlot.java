@@ -10,6 +10,7 @@ import io.mycelium.runtime.RunningTask;
 import io.mycelium.runtime.TaskInvocation;
 import io.mycelium.runtime.TaskOutcome;
 import io.mycelium.runtime.UnloadOutcome;
+import io.mycelium.runtime.health.AttemptPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -83,18 +84,20 @@ public final class HarnessSlot {
     AttemptFolders folders = new AttemptFolders(attempts.resolve(id));
     stage(files, folders);
     HarnessTask.Reports reports = new HarnessTask.Reports();
-    return new HarnessTask(
-        "task %s '%s' of %s".formatted(id, operation, name()),
-        reports,
-        folders,
+    int port = AttemptPorts.take(new TaskId(id));
+    RunningTask running =
         run(
             new TaskInvocation(
-                new TaskId(id),
-                1,
-                operation,
-                json.getBytes(StandardCharsets.UTF_8),
-                reports,
-                folders)));
+                    new TaskId(id),
+                    1,
+                    operation,
+                    json.getBytes(StandardCharsets.UTF_8),
+                    reports,
+                    folders)
+                .on(port));
+    var _ = running.outcome().thenRun(() -> AttemptPorts.release(port));
+    return new HarnessTask(
+        "task %s '%s' of %s".formatted(id, operation, name()), reports, folders, running, port);
   }
 
   private static void stage(Map<String, byte[]> files, AttemptFolders folders) {

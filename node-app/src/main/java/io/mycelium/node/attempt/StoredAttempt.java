@@ -6,6 +6,7 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.runtime.AttemptFolders;
 import io.mycelium.runtime.TaskOutcome;
+import io.mycelium.runtime.health.Health;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,6 +141,11 @@ final class StoredAttempt implements SlotTasks.Running, SlotTasks.Listener {
   @Override
   public void status(String json) {
     runner.status(json);
+  }
+
+  @Override
+  public void health(Health health) {
+    runner.health(health);
   }
 
   @Override

@@ -26,6 +26,8 @@ import io.mycelium.machine.settings.NodeSettings;
 import io.mycelium.node.api.FleetApi;
 import io.mycelium.node.api.actors.LiveFleet;
 import io.mycelium.node.api.actors.LiveJobs;
+import io.mycelium.node.api.actors.RuleChecks;
+import io.mycelium.node.api.actors.ServiceOrders;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.NamedNodeRoutes;
 import io.mycelium.node.api.http.PolicyRoutes;
@@ -100,6 +102,12 @@ final class LiveNode implements AutoCloseable {
             dashboard.start(journal, proof, parts.tasks()), setup.names(), (_, _) -> Map.of()));
     routes.addAll(PolicyRoutes.over(security.policy()));
     routes.addAll(features.files().routes());
+    ServiceOrders services =
+        new ServiceOrders(parts, new RuleChecks(parts, api), features.address()::whyTaken);
+    routes.add(features.address().discovery());
+    routes.addAll(
+        NamedNodeRoutes.over(
+            ServiceWiring.start(context, services), setup.names(), (_, _) -> Map.of()));
     LiveJobs jobs = new LiveJobs(parts, api, features.files().store(), this::started);
     routes.addAll(
         NamedNodeRoutes.over(

@@ -18,6 +18,7 @@ import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.schedule.ScheduleName;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.task.TaskActor;
@@ -83,6 +84,7 @@ final class ActorFleetQueries implements FleetQueries {
    * @param residents all residents
    * @param jobs all jobs
    * @param schedules all schedules
+   * @param services all services
    * @param times when statements were appended to the release log
    * @param readiness whether this node takes requests
    * @param metrics this node's metrics
@@ -101,6 +103,7 @@ final class ActorFleetQueries implements FleetQueries {
       ResidentOrders residents,
       JobQueries jobs,
       ScheduleQueries schedules,
+      ServiceQueries services,
       StatementTimes times,
       Supplier<Readiness> readiness,
       Supplier<MetricSnapshots> metrics,
@@ -128,6 +131,7 @@ final class ActorFleetQueries implements FleetQueries {
       case RESIDENTS -> sources.residents().list();
       case JOBS -> sources.jobs().page(ListQuery.ALL).items();
       case SCHEDULES -> sources.schedules().list();
+      case SERVICES -> sources.services().list();
       case KEYS -> KeyView.keys(sources.registry().verified());
       case SWARMS -> sources.swarms().all().stream().map(SwarmView::of).toList();
       case UPDATES -> updates();
@@ -185,6 +189,7 @@ final class ActorFleetQueries implements FleetQueries {
       case RESIDENTS -> sources.residents().describe(new ResidentName(name));
       case JOBS -> sources.jobs().describe(new JobName(name));
       case SCHEDULES -> sources.schedules().describe(new ScheduleName(name));
+      case SERVICES -> sources.services().describe(new ServiceName(name));
       case NODES ->
           named(kind, name).map(node -> CapabilityView.with(node, sources.spores().capabilities()));
       case RELEASES, STATEMENTS, KEYS, SWARMS, UPDATES -> named(kind, name);
