@@ -157,10 +157,12 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskCommand.AwaitEnd(var replyTo) -> awaitEnd(state, replyTo);
       case TaskCommand.LeaseLost lost ->
           leases.isOurs(lost.lease()) ? leaseLost(state, lost) : Decision.none();
-      case TaskCommand.LeaseOutdated(Lease lease) ->
-          Rebinding.isHeld(state, lease)
-              ? carry(state, Rebinding.selected(state, queue.view()))
-              : Decision.none();
+      case TaskCommand.LeaseOutdated(Lease lease) -> {
+        leases.releaseIfOver(state, lease, origin);
+        yield Rebinding.isHeld(state, lease)
+            ? carry(state, Rebinding.selected(state, queue.view()))
+            : Decision.none();
+      }
       case TaskCommand.FromInstance(LeaseReply reply) -> fromInstance(state, reply);
       case TaskCommand.FromRunner(RunnerReport report) -> fromRunner(state, report);
       case TaskCommand.TryPlace() ->
@@ -371,6 +373,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
           ? Decision.none()
           : Decision.persistAll(stale);
     }
+    runner.reported();
     switch (report) {
       case RunnerReport.Progress progress -> {
         boolean healthChanged = !Objects.equals(memory.health(), progress.health());
@@ -449,6 +452,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
         runner.rebound(running, memory);
       }
     } else if (after instanceof TaskState.Running running) {
+      memory.lost().retain(running.leases());
       memory.phaseStarted(ports.nanos().getAsLong());
       runner.startOrStop(running, memory);
     }
