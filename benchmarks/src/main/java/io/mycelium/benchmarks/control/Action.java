@@ -37,6 +37,8 @@ enum Action {
   RETRIED_JOB(Subject.COMPONENT, 1),
   SCHEDULE(Subject.COMPONENT, 1),
   RESIDENT(Subject.COMPONENT, 1),
+  SERVICE(Subject.COMPONENT, 2),
+  CONNECT(Subject.COMPONENT, 3),
   PUBLISH(Subject.COMPONENT, 1),
   DRAIN(Subject.NODE, 1),
   PROMOTE(Subject.NODE, 1);

@@ -32,8 +32,7 @@ final class ChildSimulation {
                 "-cp",
                 overlay + File.pathSeparator + CLASS_PATH,
                 Mycelium.class.getName(),
-                "simulate",
-                "--no-shrink"));
+                "simulate"));
     command.addAll(List.of(options));
     Process child =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();

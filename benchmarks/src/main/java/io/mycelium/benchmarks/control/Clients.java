@@ -2,6 +2,7 @@ package io.mycelium.benchmarks.control;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +21,9 @@ final class Clients {
 
   /** The entities that owe an answer. */
   final List<String> unanswered = new ArrayList<>();
+
+  /** The open connections to each service, on every member. */
+  final Map<String, Integer> connections = new HashMap<>();
 
   private final World world;
 

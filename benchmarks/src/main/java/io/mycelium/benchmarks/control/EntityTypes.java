@@ -29,6 +29,9 @@ import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleCommand;
 import io.mycelium.actors.schedule.ScheduleName;
 import io.mycelium.actors.schedule.SchedulePorts;
+import io.mycelium.actors.service.ServiceActor;
+import io.mycelium.actors.service.ServiceCommand;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
@@ -38,6 +41,7 @@ import io.mycelium.actors.task.TaskSettings;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -128,6 +132,10 @@ final class EntityTypes {
         ResidentActor.KEY,
         new ResidentCommand.Stop(),
         (id, shard) -> ResidentActor.create(new ResidentName(id), residents, shard));
+    add(
+        ServiceCommand.KEY,
+        new ServiceCommand.Stop(),
+        (id, shard) -> ServiceActor.create(new ServiceName(id), residents, shard));
     SimulatedLaunches launches = new SimulatedLaunches(process);
     JobPorts jobs =
         new JobPorts(
@@ -139,7 +147,8 @@ final class EntityTypes {
         JobActor.KEY,
         new JobCommand.Stop(),
         (id, shard) -> JobActor.create(new JobName(id), jobs, shard));
-    SchedulePorts schedules = new SchedulePorts(process, launches::run, clock, clock);
+    SchedulePorts schedules =
+        new SchedulePorts(process, launches::run, clock, clock, Instant.EPOCH);
     add(
         ScheduleActor.KEY,
         new ScheduleCommand.Stop(),

@@ -4,17 +4,22 @@ import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.Slot;
 import io.mycelium.actors.node.NodeState;
 import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.actors.resident.Selector;
 import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.service.Replica;
+import io.mycelium.actors.service.ServiceState;
 import io.mycelium.actors.witness.WitnessSet;
+import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The states that a fleet must reach once faults stop. The checks read only the journal and the
@@ -30,12 +35,13 @@ final class Liveness {
     this.journal = world.journal;
   }
 
-  /** Why the fleet does not work as it should while residents and schedules exist. */
+  /** Why the fleet does not work as it should while its endless work exists. */
   static Optional<Violation> notWhole(World world) {
     Liveness check = new Liveness(world);
     check.nodes();
     world.cluster.members.forEach(check::references);
     world.journal.residents.states.forEach(check::resident);
+    world.journal.services.states.forEach(check::service);
     world.journal.schedules.states.forEach(check::schedule);
     world.clients.acknowledged.keySet().stream()
         .filter(world.journal.tasks.open::contains)
@@ -44,7 +50,7 @@ final class Liveness {
     return check.open.stream().findFirst();
   }
 
-  /** Why the fleet is not idle after the end of all residents and schedules. */
+  /** Why the fleet is not idle after the end of all residents, services and schedules. */
   static Optional<Violation> notIdle(World world) {
     Liveness check = new Liveness(world);
     world.journal.tasks.open.forEach(check::openTask);
@@ -117,7 +123,7 @@ final class Liveness {
     for (NodeProcess node : world.cluster.ready()) {
       long wanted =
           onAll || journal.nodes.of(node.machine.id.value()).kind().isSclerotium() ? 1 : 0;
-      long running = copies(name, node);
+      long running = tasks("resident." + name, node).count();
       require(
           running == wanted,
           "WHOLE",
@@ -125,11 +131,35 @@ final class Liveness {
     }
   }
 
-  private static long copies(String name, NodeProcess node) {
+  private void service(String name, ServiceState state) {
+    List<TaskId> healthy =
+        state.in(Replica.Stage.HEALTHY).stream().map(Replica::task).sorted().toList();
+    List<TaskId> running =
+        world.cluster.ready().stream()
+            .flatMap(node -> tasks("service." + name, node))
+            .sorted()
+            .toList();
+    require(
+        healthy.size() == Objects.requireNonNull(state.rule()).scaling().min()
+            && running.equals(healthy),
+        "WHOLE",
+        "service %s has the endpoints %s, and runs %s".formatted(name, healthy, running));
+    world
+        .cluster
+        .ready()
+        .forEach(
+            node ->
+                require(
+                    node.routing.endpoints(name).equals(healthy),
+                    "WHOLE",
+                    "%s has outdated endpoints of %s".formatted(node.machine.name, name)));
+  }
+
+  private static Stream<TaskId> tasks(String owner, NodeProcess node) {
     return node.slots
         .running()
-        .filter(attempt -> attempt.task().value().contains("." + name + "."))
-        .count();
+        .map(LeaseHolder::task)
+        .filter(task -> task.value().startsWith(owner + "."));
   }
 
   private void schedule(String name, ScheduleState state) {
@@ -156,6 +186,7 @@ final class Liveness {
   }
 
   private void workloads() {
+    require(journal.services.open.isEmpty(), "WORK_ENDS", journal.services.open + " still serve");
     require(journal.jobs.open.isEmpty(), "WORK_ENDS", journal.jobs.open + " stay open");
     require(
         journal.residents.open.isEmpty(), "WORK_ENDS", journal.residents.open + " are not removed");

@@ -32,6 +32,7 @@ import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.role.RoleReporter;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleCommand;
+import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.OpenTasks;
@@ -133,6 +134,7 @@ final class NodeBoot implements AgentPort {
           followStanding(started.incarnation());
           startWakers();
           startReporter();
+          process.routing.start();
         });
   }
 
@@ -185,6 +187,7 @@ final class NodeBoot implements AgentPort {
     process.spawn(
         TaskWaker.create(machine.id, process, open, _ -> process.view.membership(), SECOND));
     wake(ResidentActor.KEY, journal.residents.open, new ResidentCommand.Wake());
+    wake(ServiceCommand.KEY, journal.services.open, new ServiceCommand.Wake());
     wake(JobActor.KEY, journal.jobs.open, new JobCommand.Wake());
     wake(ScheduleActor.KEY, journal.schedules.open, new ScheduleCommand.Wake());
   }

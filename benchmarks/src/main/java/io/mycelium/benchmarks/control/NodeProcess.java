@@ -31,6 +31,7 @@ final class NodeProcess implements Entities {
   final int uid;
   final SimulatedSlots slots;
   final SimulatedView view;
+  final SimulatedRouting routing;
   final AtomicLong incarnation = new AtomicLong();
   final AnsweringTime storeTime = new AnsweringTime(this::nanos);
   final Map<String, EntityTypes.Type<?>> types = new HashMap<>();
@@ -53,6 +54,7 @@ final class NodeProcess implements Entities {
     this.machine = machine;
     this.uid = uid;
     this.slots = new SimulatedSlots(this);
+    this.routing = new SimulatedRouting(this);
     this.view = new SimulatedView(this);
     this.originNanos = world.time.nanos();
     this.heardAtMs = world.time.millis();

@@ -54,7 +54,8 @@ enum PlantedBug {
     for (PlantedBug bug : values()) {
       Path classes = Files.createDirectories(checkout.resolve("benchmarks/target/planted/" + bug));
       bug.compile(checkout, classes);
-      List<String> output = ChildSimulation.run(classes, "--seed=" + seed, "--minutes=" + minutes);
+      List<String> output =
+          ChildSimulation.run(classes, "--no-shrink", "--seed=" + seed, "--minutes=" + minutes);
       boolean isFound = output.stream().anyMatch(line -> line.contains(" breaks "));
       found += isFound ? 1 : 0;
       print.accept(bug + (isFound ? ": found" : ": NOT FOUND"));

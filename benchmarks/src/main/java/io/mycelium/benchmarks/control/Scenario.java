@@ -28,19 +28,19 @@ record Scenario(long seed, int nodes, List<Step> steps) {
       ComponentCommand.Lost LeaseReply.* LeaseReply.Granted TaskCommand.* TaskCommand.Submit
       TaskCommand.Cancel TaskCommand.Lease* TaskReply.* Node* NodeCommand.Start NodeCommand.Lost
       NodeCommand.ChangeKind Fleet* FleetCommand.NodeJoined FleetCommand.Member* RoleReply.*
-      Job* Schedule* Resident*
-      """);
+      Job* Schedule* Resident* ServiceCommand.* ServiceRouting.*
+          """);
 
   private static final List<String> EVENTS =
       words(
           """
       * task.* task.submitted task.placed task.running task.succeeded task.cancel*
       task.attempt-* component.* component.lease-* component.load-* component.slot-*
-      component.unload-* node.* fleet.* fleet.witnesses-* job.* schedule.* resident.*
+      component.unload-* node.* fleet.* fleet.witnesses-* job.* schedule.* resident.* service.*
       """);
 
   private static final List<String> ENTITIES =
-      words("* Task* Component* Node* Fleet* Job* Schedule* Resident*");
+      words("* Task* Component* Node* Fleet* Job* Schedule* Resident* Service*");
 
   /** The scenario of a seed. It omits some kinds of steps, because one kind can mask another. */
   static Scenario of(long seed) {

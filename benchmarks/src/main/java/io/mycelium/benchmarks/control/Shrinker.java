@@ -14,6 +14,7 @@ final class Shrinker {
   /** A run that needs each of its steps to fail; {@code progress} hears how many are left. */
   static Simulation.Result shrink(Simulation.Result failed, IntConsumer progress) {
     Shrinker shrinker = new Shrinker(failed);
+    shrinker.tryWithout(shrinker.steps());
     for (Action action : Action.values()) {
       shrinker.tryWithout(
           shrinker.steps().stream().filter(step -> step.action() == action).toList());

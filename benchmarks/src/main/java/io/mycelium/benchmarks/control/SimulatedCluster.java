@@ -39,6 +39,7 @@ final class SimulatedCluster {
           members.stream()
               .filter(NodeProcess::runs)
               .forEach(member -> member.afterMs(0, member.view::gossip));
+          processes.forEach(process -> process.routing.updateListing());
           world.sharding.rebalance();
         });
   }

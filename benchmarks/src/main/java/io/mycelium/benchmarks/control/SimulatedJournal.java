@@ -23,6 +23,9 @@ import io.mycelium.actors.resident.ResidentState;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleEvent;
 import io.mycelium.actors.schedule.ScheduleState;
+import io.mycelium.actors.service.ServiceActor;
+import io.mycelium.actors.service.ServiceEvent;
+import io.mycelium.actors.service.ServiceState;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.task.TaskState;
@@ -56,6 +59,8 @@ final class SimulatedJournal {
   final Replay<JobEvent, JobState> jobs = new Replay<>(JobActor.EVENTS, JobState.EMPTY);
   final Replay<ScheduleEvent, ScheduleState> schedules =
       new Replay<>(ScheduleActor.EVENTS, ScheduleState.EMPTY);
+  final Replay<ServiceEvent, ServiceState> services =
+      new Replay<>(ServiceActor.EVENTS, ServiceState.EMPTY);
   final List<LoggedEvent> log = new ArrayList<>();
 
   private final Map<String, Replay<?, ?>> replays =
@@ -73,7 +78,9 @@ final class SimulatedJournal {
           "Job",
           jobs,
           "Schedule",
-          schedules);
+          schedules,
+          "Service",
+          services);
   private final Map<String, List<Envelope>> events = new HashMap<>();
   private final World world;
 

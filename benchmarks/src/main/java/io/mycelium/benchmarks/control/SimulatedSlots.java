@@ -5,6 +5,7 @@ import io.mycelium.actors.agent.runner.SlotTasks;
 import io.mycelium.actors.agent.slot.SlotException;
 import io.mycelium.actors.agent.slot.Slots;
 import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.runtime.health.Health;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  */
 final class SimulatedSlots implements Slots {
   static final String ENDLESS = "serve";
+  static final int PORT = 8080;
 
   final List<LoadedSlot> loaded = new ArrayList<>();
   private final NodeProcess process;
@@ -75,6 +77,9 @@ final class SimulatedSlots implements Slots {
       attempts.put(holder, listener);
       if (!loaded.contains(this)) {
         failAll();
+      } else if (holder.task().value().startsWith("service.")) {
+        listener.health(new Health(PORT, false, "it starts"));
+        process.afterMs(1_000, () -> listener.health(new Health(PORT, true, "")));
       } else if (!operation.equals(ENDLESS)) {
         boolean fails = operation.startsWith("fail") && holder.attempt() <= 2;
         process.afterMs(

@@ -22,6 +22,10 @@ import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleCommand;
 import io.mycelium.actors.schedule.ScheduleReply;
 import io.mycelium.actors.schedule.ScheduleRule;
+import io.mycelium.actors.service.Scaling;
+import io.mycelium.actors.service.ServiceCommand;
+import io.mycelium.actors.service.ServiceReply;
+import io.mycelium.actors.service.ServiceRule;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskActor;
@@ -118,6 +122,11 @@ final class Workload {
                       () -> job(id, to -> new JobCommand.Cancel(USER, to), _ -> retryJob(id))));
       case SCHEDULE -> addSchedule(id, step, brief);
       case RESIDENT -> addResident(step, endless);
+      case SERVICE -> addService(step, endless);
+      case CONNECT -> {
+        clients.connections.merge(step.subject(), step.number(), Integer::sum);
+        atEnd(step, () -> clients.connections.merge(step.subject(), -step.number(), Integer::sum));
+      }
       case PUBLISH -> world.releases.publish(step.subject());
       case DRAIN -> drain(step);
       case PROMOTE ->
@@ -142,6 +151,10 @@ final class Workload {
 
   /** Ends the work that would go on forever. */
   void finish() {
+    for (String name : world.journal.services.open) {
+      clients.<ServiceCommand, ServiceReply>ask(
+          ServiceCommand.KEY, name, to -> new ServiceCommand.Remove(CAUSE, to), _ -> {});
+    }
     for (String name : world.journal.residents.open) {
       clients.<ResidentCommand, ResidentReply>ask(
           ResidentActor.KEY, name, to -> new ResidentCommand.Remove(CAUSE, to), _ -> {});
@@ -215,6 +228,24 @@ final class Workload {
         ResidentActor.KEY,
         step.subject(),
         to -> new ResidentCommand.Add(rule, true, CAUSE, to),
+        _ -> {});
+  }
+
+  private void addService(Step step, Work work) {
+    ResidentRule replicas =
+        new ResidentRule(
+            new ComponentId(step.subject()),
+            VersionRange.ANY,
+            work.withInput(new byte[step.number() % 2]),
+            Selector.parse("all", NodeId::new));
+    Duration wait = Duration.ofSeconds(10);
+    ServiceRule rule =
+        new ServiceRule(
+            replicas, new Scaling(step.number() % 3, 4, 3, wait), SimulatedSlots.PORT, wait);
+    clients.<ServiceCommand, ServiceReply>ask(
+        ServiceCommand.KEY,
+        step.subject(),
+        to -> new ServiceCommand.Add(rule, true, CAUSE, to),
         _ -> {});
   }
 

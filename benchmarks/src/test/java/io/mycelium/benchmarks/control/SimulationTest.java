@@ -1,0 +1,88 @@
+package io.mycelium.benchmarks.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Fixed seeds, and the scenarios of the bugs that were mended. */
+@Tag("slow")
+final class SimulationTest {
+  private static final int SEEDS = 120;
+
+  static List<Path> scenarios() throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("src/test/resources/scenarios"))) {
+      return files.sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("scenarios")
+  void scenario_ofAMendedBug_breaksNoInvariant(Path file) throws IOException {
+    Simulation.Result result = Simulation.run(Scenario.parse(Files.readString(file)));
+    assertThat(result.violation()).isEmpty();
+    assertThat(result.faults()).isNotEmpty();
+  }
+
+  @Test
+  void fixedSeeds_withEveryKindOfFault_breakNoInvariant() {
+    Set<Action> injected = EnumSet.noneOf(Action.class);
+    Iterator<Simulation.Result> runs = Simulation.runsFrom(1, 4);
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      Simulation.Result result = runs.next();
+      assertThat(result.violation()).as("./mycelium simulate --seed %d", seed).isEmpty();
+      injected.addAll(result.faults().keySet());
+    }
+    assertThat(injected)
+        .containsExactlyElementsOf(Stream.of(Action.values()).filter(Action::isFault).toList());
+  }
+
+  @Test
+  void seeds_inAnotherJvm_replayExactly(@TempDir Path empty) throws Exception {
+    String output = String.join("\n", ChildSimulation.run(empty, "--seed=1", "--minutes=0.15"));
+    Matcher summary = Pattern.compile("seeds 1 to (\\d+): .*(fingerprint \\w+)").matcher(output);
+    assertThat(summary.find()).as(output).isTrue();
+
+    Totals here = new Totals(1);
+    while (here.nextSeed() <= Long.parseLong(summary.group(1))) {
+      here.add(Simulation.run(Scenario.of(here.nextSeed())));
+    }
+    assertThat(here.toString()).endsWith(summary.group(2));
+  }
+
+  @Test
+  void plantedBug_isFoundAndShrunkToAScenarioThatReplays(@TempDir Path classes) throws Exception {
+    PlantedBug.SKIPPED_RELEASE.compile(Path.of(".."), classes);
+    List<String> output = ChildSimulation.run(classes, "--seed=1");
+    assertThat(output.getFirst()).startsWith("seed 1 breaks FLAWLESS");
+    assertThat(output).anyMatch(line -> line.contains("component.lease-granted"));
+
+    String printed =
+        output.stream().dropWhile(line -> !line.startsWith("#")).collect(Collectors.joining("\n"));
+    assertThat(Scenario.parse(printed).steps()).isEmpty();
+    Path file = Files.writeString(classes.resolve("scenario.txt"), printed);
+    assertThat(ChildSimulation.run(classes, "--replay=" + file))
+        .isEqualTo(output.subList(2, output.size()));
+  }
+
+  @Test
+  void plantedBugs_stillFitTheSources(@TempDir Path classes) throws IOException {
+    for (PlantedBug bug : PlantedBug.values()) {
+      bug.compile(Path.of(".."), classes);
+    }
+  }
+}
