@@ -146,10 +146,11 @@ final class ReplicasEndToEnd {
         folder.resolve("component.yaml"),
         """
         component: agent
+        env: {PORT: 9100}
         operations:
           serve:
             command: [sh, -c, 'touch $MYCELIUM_STATE/well; exec sleep 1d']
-            health: {command: [test, -e, $MYCELIUM_STATE/well], interval: 200ms}
+            health: {command: [test, $PORT, -eq, 9100, -a, -e, $MYCELIUM_STATE/well], interval: 200ms}
           harm: {command: [rm, $MYCELIUM_STATE/well]}
         """);
     done("publish " + folder);
@@ -161,6 +162,7 @@ final class ReplicasEndToEnd {
     done("wait task resident.agent.2 --for state=running");
     assertThat(done("audit why resident agent")).contains("3 health checks in a row have failed");
     done("resident remove agent");
+assertThat(refused("service add fixed --component agent --operation serve --port " + IdleService.freePort())).contains("sets PORT to 9100");
   }
 
   @Test

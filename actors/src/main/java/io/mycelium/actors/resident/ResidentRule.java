@@ -1,5 +1,6 @@
 package io.mycelium.actors.resident;
 
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.task.NetworkTask;
 import io.mycelium.actors.task.Work;
@@ -53,7 +54,10 @@ public record ResidentRule(
   }
 
   /** The body of the task on one node. The exact version keeps the instance from updating it. */
-  public NetworkTask task(NodeId node, Version version) {
+  NetworkTask task(NodeId node, Version version) { return task(node, version, Scheduling.NONE); }
+
+/** The same with scheduling options. */
+public NetworkTask task(NodeId node, Version version, Scheduling options) {
     Work.Requirements wanted = work.requirements();
     return new NetworkTask.RunComponent(
         component,
@@ -64,6 +68,6 @@ public record ResidentRule(
             new Work.Requirements(
                 wanted.memoryBytes(), null, node, List.of(), wanted.capabilities()),
             work.onCutOff(),
-            work.timeLimit()));
+            work.timeLimit()).with(options));
   }
 }

@@ -1,5 +1,7 @@
 package io.mycelium.actors.service;
 
+import io.mycelium.api.NodeId;
+import java.util.List;
 import io.mycelium.actors.resident.Observation;
 import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.runtime.health.Health;
@@ -8,8 +10,11 @@ import java.util.Optional;
 
 /** The next event of one replica, by what its task and the members report. A pure function. */
 record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation situation) {
-  /** A replica that waits this long for room on its node has failed there. */
+  /** A replica that waits this long for room on its node tries another. */
   static final Duration ROOM_LIMIT = Duration.ofSeconds(20);
+
+/** The same for the download and the load of its bundle. */
+private static final Duration LOAD_LIMIT = Duration.ofMinutes(2);
 
   /** A replica that was healthy this long starts the count of failures anew. */
   private static final Duration RESET_AFTER = Duration.ofMinutes(1);
@@ -28,7 +33,7 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
   private Optional<ServiceEvent> unwanted(Replica replica) {
     return state.removing()
         ? stop(replica, ServiceDecisions.REMOVAL)
-        : situation.outdated(state, replica).flatMap(why -> stop(replica, why));
+        : situation.outdated(state, replica).flatMap(why -> situation.isReachable(replica) ? stop(replica, why) : lost(replica, why));
   }
 
   private Optional<ServiceEvent> starting(Replica replica, Observation seen) {
@@ -39,29 +44,33 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
     if (health != null && seen.isHealthy()) {
       return Optional.of(new ServiceEvent.Healthy(replica.task(), seen.attempt(), health.port()));
     }
+if (seen.attempt() > 1) { return fail(replica, "its first attempt was lost; 'describe task %s' says why".formatted(replica.task())); }
     if (!seen.hasLasted(ROOM_LIMIT, situation.times().now())) {
       return Optional.empty();
     }
     if (seen.isRunning() && health == null) {
-      return fail(
-          replica,
-          seen,
+      return fail(replica,
           "the operation has no port in this version; declare a health check for it");
     }
-    // The task limits its download, and the node the time until the first check passes.
-    return seen.phase() == Phase.SUBMITTED || (health != null && health.port() == 0)
-        ? fail(replica, seen, seen.problem())
-        : Optional.empty();
-  }
+// The node limits the time from the start to the first check that passes.
+boolean waits = seen.isRunning() ? health != null && health.port() == 0 : seen.phase() == Phase.SUBMITTED || seen.hasLasted(LOAD_LIMIT, situation.times().now());
+return waits && hasUntriedNode(replica) ? Optional.of(new ServiceEvent.Failed(replica.task(), count(replica), true, seen.problem())) : Optional.empty();
+}
+
+/** Without one, a successor would only lose the replica's place in the queue. */
+private boolean hasUntriedNode(Replica replica) {
+ List<NodeId> tried = failures(replica).map(Revisions.Failures::nodes).orElse(List.of());
+ return situation.nodes().values().stream().filter(node -> !node.node().equals(replica.node()) && !tried.contains(node.node())).anyMatch(node -> situation.obstacle(state, node).isEmpty());
+}
 
   private Optional<ServiceEvent> healthy(Replica replica, Observation seen) {
     if (seen.hasEnded() || seen.phase() == Phase.CANCELLING) {
       return ended(replica, seen);
     }
     if (!seen.isRunning() || seen.attempt() != replica.attempt()) {
-      return stop(replica, "its attempt was lost");
+      return lost(replica, "its attempt was lost");
     }
-    return seen.isHealthy() ? Optional.empty() : fail(replica, seen, seen.problem());
+    return seen.isHealthy() ? Optional.empty() : fail(replica, seen.problem());
   }
 
   private Optional<ServiceEvent> draining(Replica replica) {
@@ -79,26 +88,29 @@ record ReplicaDecisions(ServiceRule rule, ServiceState state, ServiceSituation s
 
   private Optional<ServiceEvent> ended(Replica replica, Observation end) {
     if (end.phase() == Phase.SUCCEEDED) {
-      return fail(
-          replica, end, "the operation returned, but a service's should run until it is cancelled");
+      return fail(replica, "the operation returned, but a service's should run until it is cancelled");
     }
     return end.phase() == Phase.FAILED
-        ? fail(replica, end, end.detail())
+        ? fail(replica, end.detail())
         : stop(replica, "its task was cancelled");
   }
 
-  private Optional<ServiceEvent> fail(Replica replica, Observation seen, String reason) {
-    int before =
-        situation
-            .failures(state)
-            .filter(
-                last ->
-                    last.revision().equals(replica.revision())
-                        && seen.ran().compareTo(RESET_AFTER) < 0)
-            .map(Revisions.Failures::count)
-            .orElse(0);
-    return Optional.of(new ServiceEvent.Failed(replica.task(), before + 1, reason));
-  }
+/** A new revision may be what has ended its node. */
+private Optional<ServiceEvent> lost(Replica replica, String reason) {
+ return state.revisions().isProven(replica.revision()) ? stop(replica, reason) : fail(replica, reason);
+}
+
+private Optional<ServiceEvent> fail(Replica replica, String reason) {
+ return Optional.of(new ServiceEvent.Failed(replica.task(), count(replica), false, reason));
+}
+
+private int count(Replica replica) {
+ return situation.of(replica).filter(seen -> seen.ran().compareTo(RESET_AFTER) >= 0).isPresent() ? 1 : failures(replica).map(Revisions.Failures::count).orElse(0) + 1;
+}
+
+private Optional<Revisions.Failures> failures(Replica replica) {
+ return situation.failures(state).filter(last -> last.revision().equals(replica.revision()));
+}
 
   private static Optional<ServiceEvent> stop(Replica replica, String reason) {
     return Optional.of(new ServiceEvent.Stopping(replica.task(), reason));

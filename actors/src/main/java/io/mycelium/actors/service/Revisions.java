@@ -29,10 +29,11 @@ public record Revisions(
   /**
    * The failures in a row of one revision.
    *
+   * @param faults those of them in which the replica did more than wait
    * @param nodes where a replica did not become healthy, the latest last
    * @param reason of the last failure
    */
-  public record Failures(Revision revision, int count, List<NodeId> nodes, String reason) {}
+  public record Failures(Revision revision, int count, int faults, List<NodeId> nodes, String reason) {}
 
   /** After a new rule; {@code unused} is a number that no template has had. */
   Revisions ruleSet(@Nullable ServiceRule last, ServiceRule next, long unused) {
@@ -46,9 +47,11 @@ public record Revisions(
     return new Revisions(number, proven, null, null, false);
   }
 
-  Revisions failed(Replica replica, int count, String reason) {
+  Revisions failed(Replica replica, ServiceEvent.Failed event) {
+Failures last = event.failures() > 1 ? failing : null;
+int faults = (last == null ? 0 : last.faults()) + (event.waited() ? 0 : 1);
     List<NodeId> nodes =
-        new ArrayList<>(count > 1 && failing != null ? failing.nodes() : List.of());
+        new ArrayList<>(last == null ? List.of() : last.nodes());
     if (replica.stage() == Replica.Stage.STARTING) {
       nodes.remove(replica.node());
       nodes.add(replica.node());
@@ -56,7 +59,7 @@ public record Revisions(
     return new Revisions(
         template,
         proven,
-        new Failures(replica.revision(), count, List.copyOf(nodes), reason),
+        new Failures(replica.revision(), event.failures(), faults, List.copyOf(nodes), event.reason()),
         rejected,
         false);
   }
@@ -78,6 +81,8 @@ public record Revisions(
             template, new Proven(all.getFirst(), rule.tasks()), failing, rejected, replaced)
         : this;
   }
+
+boolean isProven(Revision revision) { return proven != null && proven.revision().equals(revision); }
 
   boolean isRejected(Revision revision) {
     return rejected != null && rejected.revision().equals(revision);

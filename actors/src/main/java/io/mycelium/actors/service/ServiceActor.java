@@ -1,5 +1,6 @@
 package io.mycelium.actors.service;
 
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -34,6 +36,9 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
   public static final EventCodec<ServiceEvent> EVENTS = EventCodec.of(ServiceEvent.class);
 
   static final EventCodec<ServiceState> STATES = EventCodec.of(ServiceState.class);
+
+/** A replica must not wait behind the tasks of a job. */
+private static final Scheduling URGENT = new Scheduling(0, Scheduling.MAX_PRIORITY, null, List.of(), 0, List.of());
 
   private final ServiceName name;
   private final ResidentPorts ports;
@@ -203,7 +208,7 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
                     state
                         .template(each.revision())
                         .filter(_ -> each.stage() == Replica.Stage.STARTING)
-                        .map(rule -> rule.task(each.node(), each.revision().version()))
+                        .map(rule -> rule.task(each.node(), each.revision().version(), URGENT))
                         .orElse(null)))
         .toList();
   }
@@ -219,7 +224,12 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
     ServiceSituation situation =
         new ServiceSituation(
             view.nodes().stream()
-                .collect(Collectors.toMap(FleetView.NodeFacts::node, node -> node)),
+                .collect(
+                    Collectors.toMap(
+                        FleetView.NodeFacts::node,
+                        node -> node,
+                        (first, _) -> first,
+                        TreeMap::new)),
             Optional.ofNullable(state.rule()).map(ServiceRule::tasks).map(targets).orElse(Map.of()),
             state.fallback().map(targets).orElse(Map.of()),
             tasks.observations(),

@@ -84,7 +84,7 @@ final class ServiceDecisions {
     situation
         .failures(state)
         .filter(
-            last -> last.count() >= ROLLBACK_AFTER && !last.revision().equals(proven.revision()))
+            last -> last.faults() >= ROLLBACK_AFTER && !last.revision().equals(proven.revision()))
         .filter(
             last ->
                 !state.revisions().isRejected(last.revision())
@@ -164,7 +164,7 @@ final class ServiceDecisions {
     Spread spread = new Spread(current());
     NodeFacts node =
         situation.nodes().values().stream()
-            .filter(each -> situation.obstacle(each).isEmpty() && suits.test(each))
+            .filter(each -> situation.obstacle(state, each).isEmpty() && suits.test(each))
             .min(
                 Comparator.comparingInt(this::failedAt)
                     .thenComparingInt(each -> spread.load(each.zone(), each.node()))

@@ -47,9 +47,10 @@ public sealed interface ServiceEvent {
    * A replica has failed, and is cancelled unless it has ended.
    *
    * @param failures the failures in a row of its revision
+   * @param waited whether it only waited for its node, which says nothing about its revision
    */
   @EventType(name = "service.replica-failed")
-  record Failed(TaskId task, int failures, String reason) implements OfReplica {}
+  record Failed(TaskId task, int failures, boolean waited, String reason) implements OfReplica {}
 
   /** A replica's task has ended. */
   @EventType(name = "service.replica-ended")

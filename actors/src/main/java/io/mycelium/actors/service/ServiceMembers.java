@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Sends a service's table to the members until they confirm it, and keeps their reports. */
@@ -31,7 +32,7 @@ final class ServiceMembers {
   }
 
   void listed(List<ActorRef<ServiceRouting>> reachable) {
-    members = Set.copyOf(reachable);
+    members = new TreeSet<>(reachable);
     heard.keySet().retainAll(members);
   }
 

@@ -92,7 +92,7 @@ final class ServiceActorTest {
             new ServiceEvent.Started(FIRST, node(1), "north", one, 7, "needed"),
             new ServiceEvent.Healthy(FIRST, 1, 4000),
             new ServiceEvent.Started(second, node(1), "north", two, 8, "update"),
-            new ServiceEvent.Failed(second, 2, "boom"),
+            new ServiceEvent.Failed(second, 2, false, "boom"),
             new ServiceEvent.RolledBack(two, one, "boom"),
             new ServiceEvent.Ended(second),
             new ServiceEvent.RemovalRequested(),

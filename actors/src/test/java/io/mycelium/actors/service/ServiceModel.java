@@ -1,5 +1,6 @@
 package io.mycelium.actors.service;
 
+import org.jspecify.annotations.Nullable;
 import static io.mycelium.actors.resident.Residents.ONE;
 import static io.mycelium.actors.resident.Residents.member;
 import static io.mycelium.actors.resident.Residents.node;
@@ -34,6 +35,7 @@ final class ServiceModel {
   final Map<NodeId, NodeFacts> nodes = new TreeMap<>();
   final List<ServiceEvent> events = new ArrayList<>();
   Version newest = ONE;
+boolean isYanked;
   Function<Replica, Phase> starts = _ -> Phase.RUNNING;
   int connections;
   List<TaskId> inUse = List.of();
@@ -138,16 +140,16 @@ final class ServiceModel {
     times.advance(state, connections, now);
     return new ServiceSituation(
         nodes,
-        targets(Optional.ofNullable(state.rule()).map(ServiceRule::tasks)),
-        targets(state.fallback()),
+        targets(Optional.ofNullable(state.rule()).map(ServiceRule::tasks), isYanked ? null : newest),
+        targets(state.fallback(), newest),
         seen,
         reports,
         7,
         times);
   }
 
-  private Map<NodeId, Target> targets(Optional<ResidentRule> rule) {
-    FleetView view = new FleetView(List.copyOf(nodes.values()), new Residents.Log(7, newest));
+  private Map<NodeId, Target> targets(Optional<ResidentRule> rule, @Nullable Version release) {
+    FleetView view = new FleetView(List.copyOf(nodes.values()), new Residents.Log(7, release));
     return rule.map(is -> Target.of(is, is.range(), view, true)).orElse(Map.of());
   }
 }

@@ -43,7 +43,7 @@ public final class CheckedAttempt implements RunningTask {
   }
 
   /**
-   * Starts an attempt in a slot, and returns at once.
+   * Starts an attempt in a slot, and returns at once. It gets a port unless it has one.
    *
    * @param listener is told each change of the attempt's health
    * @throws RejectedExecutionException if the slot refuses the attempt, or no port is free
@@ -53,7 +53,7 @@ public final class CheckedAttempt implements RunningTask {
       TaskInvocation invocation,
       HealthCheck check,
       Consumer<Health> listener) {
-    TaskInvocation attempt = invocation.on(AttemptPorts.take(invocation.task()));
+    TaskInvocation attempt = invocation.on(AttemptPorts.take(invocation.task(), invocation.port()));
     CheckedAttempt checked;
     try {
       checked =

@@ -10,6 +10,7 @@ import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.bundle.Declaration;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.fleet.api.Outcome;
 import io.mycelium.fleet.api.Principal;
 import io.mycelium.fleet.api.ResourceKind;
@@ -77,9 +78,13 @@ public final class RuleChecks {
                   operation,
                   String.join(", ", release.operations().keySet())));
     }
+Program program = release.extras().program();
+if (program != null && program.fixedPort() != 0) {
+ throw new IllegalArgumentException("%s %s sets PORT to %d, but each replica needs its own; remove PORT from 'env', and publish again".formatted(release.component(), release.version(), program.fixedPort()));
+}
     if (!release.healthChecks().containsKey(operation)) {
       String remedy =
-          release.extras().program() == null
+          program == null
               ? "add \"health\": [{\"for\": \"%s\", \"tcp\": true}] to extension.json, listen on task.port()"
                   .formatted(operation)
               : "add 'health: {tcp: true}' to it in component.yaml, listen on $PORT";

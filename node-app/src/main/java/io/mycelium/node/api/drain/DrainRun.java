@@ -1,5 +1,6 @@
 package io.mycelium.node.api.drain;
 
+import io.mycelium.actors.service.ServiceName;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.resident.ResidentName;
@@ -128,11 +129,13 @@ final class DrainRun implements StepTasks.Observer {
 
   /** Returns the tasks that are still on the node when the time is over. */
   private List<String> moveTasks(List<String> keepers) {
-    Duration end =
-        fleet.clock().now().plus(order.untilEmpty() ? order.timeout() : DrainWork.MOVE_PATIENCE);
+    Duration begun = fleet.clock().now();
     for (List<Resource> open = open(keepers); !open.isEmpty(); open = open(keepers)) {
       requireWanted();
-      if (fleet.clock().now().compareTo(end) > 0) {
+      // A replica stays until its successor is healthy and its connections have ended.
+boolean waits = order.untilEmpty() || open.stream().anyMatch(task -> ServiceName.ofTask(new TaskId(task.name())).isPresent());
+Duration end = begun.plus(waits ? order.timeout() : DrainWork.MOVE_PATIENCE);
+if (fleet.clock().now().compareTo(end) > 0) {
         return open.stream().map(Resource::name).toList();
       }
       say("moving %d tasks".formatted(open.size()));
