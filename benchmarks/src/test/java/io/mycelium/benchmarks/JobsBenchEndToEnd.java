@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class JobsBenchEndToEnd {
   @Test
   void jobs_comparesAJobWithSingleTasks(@TempDir Path temp) throws Exception {
-    assertThat(new BenchRun(temp).rows("jobs --items 50 --rounds 1"))
+    assertThat(new BenchRun(temp).rows("jobs --items 50"))
         .extracting(Row::metric)
         .contains("items of a job", "single tasks", "time per item, by a single task");
   }
