@@ -8,15 +8,18 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskReply.Phase;
+import io.mycelium.actors.task.Withdrawal;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,10 @@ public final class OwnedTasks {
   private final Cause cause;
   private final ActorRef<TaskReply> replyTo;
   private final Map<TaskId, Observation> observations = new HashMap<>();
+
+  /** The tasks withdrawn in this round; release 0.1.0 answers each withdrawal with Unknown. */
+  private final Set<TaskId> withdrawn = new HashSet<>();
+
   private long round;
 
   /** The owner passes the answers that arrive at {@code replyTo} to {@link #answered}. */
@@ -76,6 +83,7 @@ public final class OwnedTasks {
   /** Repeats what may have been lost, and asks the tasks how they are. */
   public void poll(List<Owned> tasks, Duration now) {
     round++;
+    withdrawn.clear();
     for (Owned each : tasks) {
       Observation seen = observations.get(each.task());
       if (seen != null && seen.hasEnded()) {
@@ -128,8 +136,8 @@ public final class OwnedTasks {
       case TaskReply.Unknown _ -> {
         if (owned.body() != null) {
           tell(task, new TaskCommand.Submit(owned.body(), cause, replyTo));
-        } else {
-          observe(task, Observation.of(Phase.CANCELLED, 0, "it was never submitted", null, now));
+        } else if (withdrawn.add(task)) {
+          tell(task, new TaskCommand.Cancel(Withdrawal.of(cause), replyTo));
         }
       }
     }

@@ -236,7 +236,8 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     return state instanceof TaskState.Open open
         ? carry(state, TaskDecisions.cancel(open, command.cause().principal()))
             .thenReply(command.replyTo()::tell, this::accepted)
-        : Decision.reply(command.replyTo()::tell, TaskDescriptions.notOpen(task, state));
+        : carry(state, Withdrawal.events(task, state, command.cause()))
+            .thenReply(command.replyTo()::tell, after -> TaskDescriptions.notOpen(task, after));
   }
 
   private Decision<TaskEvent, TaskState> fromInstance(TaskState state, LeaseReply reply) {

@@ -29,7 +29,7 @@ record Scenario(long seed, int nodes, List<Step> steps) {
       TaskCommand.Cancel TaskCommand.Lease* TaskReply.* Node* NodeCommand.Start NodeCommand.Lost
       NodeCommand.ChangeKind Fleet* FleetCommand.NodeJoined FleetCommand.Member* RoleReply.*
       Job* Schedule* Resident* ServiceCommand.* ServiceRouting.*
-          """);
+      """);
 
   private static final List<String> EVENTS =
       words(
