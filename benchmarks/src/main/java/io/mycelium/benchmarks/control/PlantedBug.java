@@ -75,8 +75,9 @@ enum PlantedBug {
       throw new IllegalStateException(
           "%s no longer has '%s'; update %s".formatted(source, right, this));
     }
-    Path copy =
-        Files.writeString(classes.resolve(original.getFileName()), text.replace(right, wrong));
+    // The program's class path lacks the annotations.
+    String edited = text.replace(right, wrong).replaceAll("import org.jspecify.*|@Nullable ", "");
+    Path copy = Files.writeString(classes.resolve(original.getFileName()), edited);
     if (ToolProvider.getSystemJavaCompiler()
             .run(
                 null,

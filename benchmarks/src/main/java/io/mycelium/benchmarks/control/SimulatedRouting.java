@@ -7,8 +7,8 @@ import io.mycelium.api.TaskId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
@@ -61,7 +61,7 @@ final class SimulatedRouting {
   }
 
   List<TaskId> endpoints(String service) {
-    return Stream.ofNullable(tables.get(service))
+    return Optional.ofNullable(tables.get(service)).stream()
         .flatMap(table -> table.endpoints().stream())
         .map(ServiceRouting.Endpoint::task)
         .sorted()

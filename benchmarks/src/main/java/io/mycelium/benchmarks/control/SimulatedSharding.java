@@ -75,6 +75,9 @@ final class SimulatedSharding {
   }
 
   private Shard allocate(String type, String id, NodeProcess host) {
+    if (hosts().size() < world.cluster.members.size()) {
+      balancedFor = List.of();
+    }
     Shard shard = new Shard(type, id, host);
     shards.put(type + "|" + id, shard);
     return shard;
