@@ -86,6 +86,7 @@ public final class JobActor extends AuditedEntity<JobCommand, JobEvent, JobState
 
   @Override
   protected void recovered(JobState state) {
+    tasks.reset();
     tasks.repeat(state);
   }
 

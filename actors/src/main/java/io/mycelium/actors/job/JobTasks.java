@@ -39,6 +39,13 @@ final class JobTasks {
     this.wake = wake;
   }
 
+  /** Forgets all answers: another writer may have retried the job while this one restarted. */
+  void reset() {
+    launching.clear();
+    known.clear();
+    followed.clear();
+  }
+
   Map<Integer, Launch> known() {
     return Collections.unmodifiableMap(known);
   }
