@@ -39,7 +39,7 @@ final class Liveness {
   static Optional<Violation> notWhole(World world) {
     Liveness check = new Liveness(world);
     check.nodes();
-    world.cluster.members.forEach(check::references);
+
     world.journal.residents.states.forEach(check::resident);
     world.journal.services.states.forEach(check::service);
     world.journal.schedules.states.forEach(check::schedule);
@@ -47,6 +47,8 @@ final class Liveness {
         .filter(world.journal.tasks.open::contains)
         .forEach(check::openTask);
     check.requests();
+    // Last, because the agent's reading lags and would hide a lasting violation.
+    world.cluster.members.forEach(check::references);
     return check.open.stream().findFirst();
   }
 
