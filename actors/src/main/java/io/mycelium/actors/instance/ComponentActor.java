@@ -63,6 +63,7 @@ public final class ComponentActor
   private final Backlog backlog;
   private final LoadCauses loadCauses = new LoadCauses();
   private boolean reconciled;
+  private boolean awaitsLoss;
   private long busyAtNanos;
 
   private ComponentActor(
@@ -79,7 +80,12 @@ public final class ComponentActor
     this.shard = shard;
     Deferring deferring = new Deferring(ports.clock()::millis, ports.nanos());
     this.leasing =
-        new LeaseDecisions(id, ports.releases(), deferring, () -> ports.drains().holds(id.node()));
+        new LeaseDecisions(
+            id,
+            ports.releases(),
+            deferring,
+            () -> ports.drains().holds(id.node()),
+            settings.retryMax());
     this.backlog = new Backlog(ports.nanos());
     this.early = new EarlyRequests(id.component());
     this.effects =
@@ -297,7 +303,8 @@ public final class ComponentActor
     if (!state.registered()) {
       register();
     }
-    boolean lost = state.registered() && state.lost() >= acquire.incarnation();
+    boolean lost = state.registered() && state.hasEnded(acquire.incarnation());
+    awaitsLoss |= !lost;
     String reason =
         lost
             ? "node %s is lost with incarnation %d"
@@ -359,6 +366,7 @@ public final class ComponentActor
                 effects.renewed(renew, after);
               } else {
                 effects.lost(renew.lease(), after, "the lease has ended");
+                effects.stopAttempt(renew.lease());
               }
             });
   }
@@ -385,10 +393,10 @@ public final class ComponentActor
 
   /** Off its node, the entity only waits: the node repeats this until the entity is back. */
   private Decision<ComponentEvent, ComponentState> stocked(ComponentState state) {
-    if (state.registered()) {
-      askForInventory();
-    } else {
+    if (!state.registered()) {
       register();
+    } else if (!reconciled) {
+      askForInventory();
     }
     return Decision.none();
   }
@@ -451,10 +459,16 @@ public final class ComponentActor
   private Decision<ComponentEvent, ComponentState> sweep(PendingEvents draft) {
     effects.expireSilent(draft, backlog::renews);
     if (atHome && reconciled) {
+      effects.repeatOrders(draft.state());
       effects.replace(draft, release -> leasing.prepare(draft, release, ports.clock().millis()));
       effects.prove(draft);
       effects.unloadIdle(draft);
       LoadDecisions.withdraw(draft, id.component(), ports.releases());
+    }
+    if (!atHome && (awaitsLoss || !draft.state().liveSlots().isEmpty())) {
+      // The reply repeats the node's last start and loss, whose messages may have been lost.
+      register();
+      awaitsLoss = false;
     }
     reconciled &= ports.hands().incarnation() <= draft.state().incarnation();
     if (draft.state().registered() && !reconciled) {
