@@ -1,5 +1,6 @@
 package io.mycelium.node.address;
 
+import io.mycelium.api.NodeId;
 import io.mycelium.actors.service.ServiceRouting.Endpoint;
 import io.mycelium.actors.service.ServiceRouting.Table;
 import io.mycelium.api.TaskId;
@@ -63,13 +64,22 @@ final class Balancer {
     notifyAll();
   }
 
-  boolean isListed(Upstream upstream) {
-    return listed.contains(upstream.endpoint());
-  }
+/** Whether the replica should get further requests. */
+boolean isUsable(Endpoint endpoint) { return listed.contains(endpoint) && members.isReachable(endpoint.node()); }
+
+/** For each usable replica, its connections beyond an even share and one more. */
+synchronized Map<TaskId, Integer> surplus() {
+Map<TaskId, Integer> counts = new HashMap<>();
+listed.stream().filter(each -> isUsable(each) && !isAvoided(each)).forEach(each -> counts.put(each.task(), open.getOrDefault(each.task(), 0)));
+int total = counts.values().stream().mapToInt(Integer::intValue).sum();
+counts.replaceAll((_, count) -> count - Math.ceilDiv(total, counts.size()) - 1);
+return counts;
+}
 
   /** Whether the replica's node has left the fleet, possibly without closing its connections. */
   boolean isLost(Upstream upstream) {
-    return !isListed(upstream) && !members.has(upstream.endpoint().node());
+    NodeId node = upstream.endpoint().node();
+return !node.equals(members.self()) && !members.has(node);
   }
 
   synchronized List<TaskId> inUse() {

@@ -1,5 +1,7 @@
 package io.mycelium.node.address;
 
+import io.mycelium.api.TaskId;
+import java.util.Map;
 import io.mycelium.node.address.Balancer.Upstream;
 import io.mycelium.runtime.stream.Link;
 import java.io.IOException;
@@ -11,12 +13,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes the bytes of one client to a replica and back, with a thread and one chunk for each
- * direction. Between two HTTP requests it detaches from a replica that has left the table, and the
+ * direction. Between two HTTP requests it detaches from a replica that is unusable or crowded, and the
  * next request goes to another.
  */
 final class ClientConnection {
   /** A client that no replica sends to any more is closed after so many ticks without a byte. */
-  static final int MAX_QUIET_TICKS = 30;
+private static final int MAX_QUIET_TICKS = 30;
+
+/** The same for a replica whose client has closed its direction, and may be gone. */
+private static final int MAX_ANSWER_TICKS = 600;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -32,7 +37,10 @@ final class ClientConnection {
   /** Whether the client's thread connects or writes to the replica, or has finished. */
   private boolean sending = true;
 
-  private boolean sendFailed;
+private boolean clientFinished;
+private boolean sendFailed;
+private boolean crowded;
+private volatile boolean stopping;
   private int quietTicks;
 
   ClientConnection(Link client, Balancer balancer) {
@@ -65,8 +73,8 @@ final class ClientConnection {
     while (true) {
       Optional<byte[]> chunk = client.read();
       Upstream to = beginSending(chunk);
-      if (chunk.isEmpty()) {
-        return to == null || Links.pass(chunk, to.link());
+if (chunk.isEmpty() || (to == null && stopping)) {
+ return to == null || Links.pass(chunk, to.link());
       }
       boolean passed = Links.pass(chunk, (to == null ? attach() : to).link());
       sent(passed);
@@ -81,7 +89,8 @@ final class ClientConnection {
     var _ = responses.join();
     Upstream next = balancer.connect();
     synchronized (this) {
-      upstream = next;
+upstream = next;
+crowded = false;
     }
     responses =
         CompletableFuture.supplyAsync(() -> passResponses(next), Thread::startVirtualThread);
@@ -124,14 +133,15 @@ final class ClientConnection {
   private synchronized @Nullable Upstream beginSending(Optional<byte[]> chunk) {
     sending = true;
     quietTicks = 0;
-    chunk.ifPresent(http::fromClient);
+clientFinished = chunk.isEmpty();
+chunk.ifPresent(http::fromClient);
     return upstream;
   }
 
   private synchronized void sent(boolean passed) {
     sending = false;
     sendFailed = !passed;
-    detachIfUnlisted();
+    detachIfDue();
   }
 
   /** Returns whether the chunk is for the client. */
@@ -141,14 +151,14 @@ final class ClientConnection {
     }
     quietTicks = 0;
     chunk.ifPresentOrElse(http::fromReplica, http::stopFollowing);
-    detachIfUnlisted();
+    detachIfDue();
     return true;
   }
 
-  /** Leaves a replica that is no longer in the table, if no request can be harmed by that. */
-  synchronized void detachIfUnlisted() {
+  /** Leaves the replica if there is a reason, and no request can be harmed by that. */
+  synchronized void detachIfDue() {
     Upstream old = upstream;
-    if (old != null && !sending && http.isBetweenRequests() && !balancer.isListed(old)) {
+    if (old != null && !sending && http.isBetweenRequests() && (crowded || stopping || !balancer.isUsable(old.endpoint()))) {
       upstream = null;
       Thread.startVirtualThread(
           () -> {
@@ -158,17 +168,30 @@ final class ClientConnection {
     }
   }
 
-  /** Ends the connection if nothing else would; to be called once a second. */
-  synchronized void tick() {
-    if (upstream != null && balancer.isLost(upstream)) {
-      abort();
-    } else if (!sending && (sendFailed || responses.isDone()) && ++quietTicks >= MAX_QUIET_TICKS) {
-      if (!sendFailed) {
-        var _ = Links.pass(Optional.empty(), client);
-      }
-      abort();
-    }
-  }
+/**
+ * Ends the connection if nothing else would; to be called once a second.
+ *
+ * @param surplus how many connections should leave each replica; lowered if this one will
+ */
+synchronized void tick(Map<TaskId, Integer> surplus) {
+crowded = upstream != null && http.isKeptAlive() && surplus.merge(upstream.endpoint().task(), -1, Integer::sum) >= 0;
+detachIfDue();
+if (upstream != null && balancer.isLost(upstream)) { abort(); }
+else if (clientFinished || sendFailed) {
+ if (++quietTicks >= (sendFailed ? MAX_QUIET_TICKS : MAX_ANSWER_TICKS)) { abort(); }
+} else if (isAnswered() && ++quietTicks >= MAX_QUIET_TICKS) { closeInOrder(); }
+}
+
+/** Closes the connection once its requests are answered; to be repeated until it has ended. */
+synchronized void stop() {
+stopping = true;
+detachIfDue();
+if (isAnswered()) { closeInOrder(); }
+}
+
+private boolean isAnswered() { return !sending && responses.isDone(); }
+
+private void closeInOrder() { var _ = Links.pass(Optional.empty(), client); abort(); }
 
   /** Ends both directions, from any thread. */
   synchronized void abort() {

@@ -42,11 +42,12 @@ final class HttpExchanges {
     following = false;
   }
 
+/** Whether the connection has been kept alive after a response, and still may be. */
+boolean isKeptAlive() { return following && answered; }
+
   /** Whether there were requests, and all of them and their responses are complete. */
   boolean isBetweenRequests() {
-    return following
-        && answered
-        && unanswered.isEmpty()
+    return isKeptAlive() && unanswered.isEmpty()
         && requests.isStart()
         && responses.isStart();
   }

@@ -1,5 +1,6 @@
 package io.mycelium.node.address;
 
+import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.service.ServiceName;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
+private static final Duration IDLE_LIMIT = ReplicaLinks.KEPT_FOR.multipliedBy(2);
 
   private final Function<TaskId, OptionalInt> ports;
   private final Semaphore permits;
@@ -55,14 +57,9 @@ final class LocalReplicas {
     Thread.startVirtualThread(
         () -> {
           try (peer) {
-            boolean reusable = true;
-            while (reusable) {
-              reusable =
-                  serve(
-                      peer,
-                      new TaskId(Links.readText(peer, ReplicaLinks.KEPT_FOR.multipliedBy(2))));
-            }
-          } catch (IOException | IllegalArgumentException e) {
+            String task = Links.readText(peer, IDLE_LIMIT);
+while (true) { task = serve(peer, new TaskId(task)); }
+} catch (IOException | IllegalArgumentException e) {
             LOG.debug("a link from {} ended: {}", from.shortForm(), e.toString());
           } finally {
             peers.remove(peer);
@@ -71,22 +68,26 @@ final class LocalReplicas {
         });
   }
 
-  /** Returns whether the link can carry another connection. */
-  private boolean serve(Link peer, TaskId task) throws IOException {
+  /** Serves one connection, and returns the task that the peer names next. */
+  private String serve(Link peer, TaskId task) throws IOException {
     Link replica;
     try {
       replica = connect(task);
     } catch (IOException e) {
       peer.write(("refused: " + e.getMessage()).getBytes(UTF_8));
-      return true;
+      return Links.readText(peer, IDLE_LIMIT);
     }
     try (replica) {
       peer.write(new byte[0]);
       Link client = new CarriedLink(peer);
       CompletableFuture<Boolean> responses =
           CompletableFuture.supplyAsync(() -> copy(replica, client), Thread::startVirtualThread);
-      boolean sent = copy(client, replica);
-      return responses.join() && sent;
+      if (!copy(client, replica)) {
+var _ = responses.join();
+throw new IOException("the connection to %s was aborted".formatted(task));
+}
+// Reading on notices a peer that closes the link while the replica is silent.
+return Links.readText(peer, IDLE_LIMIT, responses.thenRun(replica::close));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.mycelium.node.address;
 
+import io.mycelium.api.TaskId;
 import io.mycelium.node.api.Metric;
 import java.io.IOException;
 import java.net.Socket;
@@ -40,10 +41,12 @@ final class ServiceConnections {
 
   /** Serves a client on a thread of its own, or resets its connection at the limit. */
   synchronized void accept(Socket socket) {
-    if (open >= limit || !permits.tryAcquire()) {
+// Services without a replica must leave room for those that work, and for others that wake.
+boolean waitsWithMany = balancer.table().endpoints().isEmpty() && open > limit / 16;
+if (open >= limit || (waitsWithMany && permits.availablePermits() <= limit) || !permits.tryAcquire()) {
       if (Long.bitCount(++refused) == 1) {
         LOG.warn(
-            "service {} has refused {} connections at the limit of {} for a service and {} for the node; raise MYCELIUM_HEAP",
+            "service {} has refused {} connections at the limit of {} for a service and {} for the node; check its replicas, or raise MYCELIUM_HEAP",
             balancer.table().service(),
             refused,
             limit,
@@ -83,7 +86,15 @@ final class ServiceConnections {
     permits.release();
   }
 
-  void forEach(Consumer<ClientConnection> action) {
+void tick() {
+Map<TaskId, Integer> surplus = balancer.surplus();
+forEach(connection -> connection.tick(surplus));
+}
+
+/** Closes the connections whose requests are answered; returns how many are still open. */
+int stop() { forEach(ClientConnection::stop); synchronized (this) { return open; } }
+
+void forEach(Consumer<ClientConnection> action) {
     connections.forEach(action);
   }
 

@@ -1,5 +1,6 @@
 package io.mycelium.node.address;
 
+import io.mycelium.distribution.Deadline;
 import io.mycelium.actors.service.MemberReport;
 import io.mycelium.actors.service.ServiceRouting.Table;
 import io.mycelium.api.NodeId;
@@ -83,7 +84,7 @@ public final class ServicePorts implements AutoCloseable {
           Service service = services.computeIfAbsent(table.service(), _ -> create(table));
           if (table.serial() >= service.balancer().table().serial()) {
             service.balancer().use(table);
-            service.connections().forEach(ClientConnection::detachIfUnlisted);
+            service.connections().forEach(ClientConnection::detachIfDue);
             listen(service);
           }
           report(table.service());
@@ -176,7 +177,7 @@ public final class ServicePorts implements AutoCloseable {
           if (!problem.isEmpty()) {
             listen(service);
           }
-          service.connections().forEach(ClientConnection::tick);
+          service.connections().tick();
           if (service.connections().isBusy() || !problem.equals(service.listeners().problem())) {
             report(name);
           }
@@ -200,14 +201,16 @@ public final class ServicePorts implements AutoCloseable {
     var _ = control.schedule(guarded, delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Closes all ports and connections. */
+  /** Closes all ports, waits briefly for open requests, and closes all connections. */
   @Override
   public void close() {
     control.close();
-    for (Service service : services.values()) {
-      service.listeners().listenOn(0);
-      service.connections().forEach(ClientConnection::abort);
-    }
+services.values().forEach(service -> service.listeners().listenOn(0));
+Deadline deadline = Deadline.after(settings.stopLimit());
+while (services.values().stream().mapToInt(service -> service.connections().stop()).sum() > 0 && !deadline.isOver()) {
+Deadline.pauseUnlessInterrupted(Duration.ofMillis(5));
+}
+services.values().forEach(service -> service.connections().forEach(ClientConnection::abort));
     local.disconnect(_ -> true);
     addresses.forEach(Listeners::close);
   }

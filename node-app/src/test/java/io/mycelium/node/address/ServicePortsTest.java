@@ -1,5 +1,10 @@
 package io.mycelium.node.address;
 
+import java.util.HashMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -219,13 +224,13 @@ final class ServicePortsTest {
     passes(GET, client, fleet.accept(replica));
 
     fleet.members.remove(TwoMembers.THERE);
-    fleet.route();
 
     assertReset(client);
   }
 
-  @Test
-  void client_thatIgnoresTheEndOfItsReplica_isClosed() throws Exception {
+@ParameterizedTest
+@ValueSource(booleans = {false, true})
+void halfClosedConnection_thatStaysSilent_ends(boolean byClient) throws Exception {
     Endpoint replica = fleet.replica(true);
     Members view = fleet.view(TwoMembers.HERE);
     Balancer balancer =
@@ -234,12 +239,14 @@ final class ServicePortsTest {
             view,
             new ReplicaLinks(view, new LocalReplicas(_ -> OptionalInt.empty(), new Semaphore(0))),
             Duration.ofMinutes(1));
-    ClientConnection connection = new ClientConnection(MemoryLink.pair().getFirst(), balancer);
+List<Link> client = MemoryLink.pair();
+ClientConnection connection = new ClientConnection(client.getFirst(), balancer);
     Thread thread = Thread.startVirtualThread(connection::run);
 
-    fleet.accept(replica).close();
+Socket server = fleet.accept(replica);
+if (byClient) { client.getLast().finish(); } else { server.close(); }
     while (!thread.join(Duration.ofMillis(1))) {
-      connection.tick();
+      IntStream.range(0, 50).forEach(_ -> connection.tick(new HashMap<>()));
     }
 
     assertThat(balancer.inUse()).isEmpty();
@@ -275,7 +282,58 @@ final class ServicePortsTest {
     assertThat(fleet.here.whyTaken(fleet.port)).isEmpty();
   }
 
-  private static void passes(String text, Socket from, Socket to) throws IOException {
+@Test
+void keptAliveConnections_ofACrowdedReplica_leaveItForANewOne() throws Exception {
+Endpoint one = fleet.replica(false);
+Endpoint two = fleet.replica(true);
+fleet.route(one);
+BlockingQueue<Socket> detached = new LinkedBlockingQueue<>();
+for (int open = 0; open < 4; open++) {
+Socket client = fleet.connect();
+Socket server = fleet.accept(one);
+passes(GET, client, server);
+passes(HEAD + "v1", server, client);
+Thread.startVirtualThread(new FutureTask<>(() -> server.getInputStream().read() < 0 && detached.add(client)));
+}
+
+fleet.route(one, two);
+detached.take().getOutputStream().write(GET.getBytes(UTF_8));
+
+assertReads(GET, fleet.accept(two));
+assertThat(detached).isEmpty();
+}
+
+@Test
+void member_thatStops_closesItsPort_andLetsARequestFinish() throws Exception {
+Endpoint replica = fleet.replica(true);
+fleet.route(replica);
+Socket client = fleet.connect();
+Socket server = fleet.accept(replica);
+passes(GET, client, server);
+
+Thread stopping = Thread.startVirtualThread(fleet.here::close);
+fleet.awaitMetric("listening", 0);
+
+passes(HEAD + "v1", server, client);
+assertEnded(client);
+stopping.join();
+}
+
+@Test
+void services_withoutReplicas_leaveConnectionsForOthers() throws Exception {
+Semaphore permits = new Semaphore(TwoMembers.MAX_CLIENTS);
+Members view = fleet.view(TwoMembers.HERE);
+Balancer balancer = new Balancer(new Table("web", 1, 1, List.of()), view, new ReplicaLinks(view, new LocalReplicas(_ -> OptionalInt.empty(), permits)), Duration.ofMinutes(1));
+ServiceConnections waiting = new ServiceConnections(balancer, permits, TwoMembers.MAX_CLIENTS, () -> {});
+int port = fleet.replica(false).port();
+
+for (int client = 0; client < 3; client++) { waiting.accept(new Socket(TwoMembers.LOOPBACK, port)); }
+
+assertThat(waiting.takePeak()).isOne();
+balancer.use(new Table("web", 2, 0, List.of()));
+}
+
+private static void passes(String text, Socket from, Socket to) throws IOException {
     from.getOutputStream().write(text.getBytes(UTF_8));
     assertReads(text, to);
   }

@@ -66,8 +66,7 @@ final class TwoMembers implements AutoCloseable {
             "localhost",
             List.of("127.0.0.1"),
             folder.resolve(node.value()),
-            2 * MAX_CLIENTS,
-            holdLimit),
+            2 * MAX_CLIENTS, holdLimit, Duration.ofSeconds(30)),
         view(node),
         task -> running.containsKey(task) ? OptionalInt.of(running.get(task)) : OptionalInt.empty(),
         (_, report) -> reports.add(report));
@@ -159,8 +158,9 @@ final class TwoMembers implements AutoCloseable {
 
   @Override
   public void close() {
-    here.close();
+sockets.forEach(Listeners::close);
+here.tables().forEach(old -> here.use(new Table(old.service(), Long.MAX_VALUE, 0, List.of())));
+here.close();
     there.close();
-    sockets.forEach(Listeners::close);
   }
 }
