@@ -18,7 +18,12 @@ import java.util.stream.Stream;
  * @param stopLimit how long a member that stops waits for answers
  */
 public record AddressSettings(
-    String host, List<String> binds, Path locks, int maxConnections, Duration holdLimit, Duration stopLimit) {
+    String host,
+    List<String> binds,
+    Path locks,
+    int maxConnections,
+    Duration holdLimit,
+    Duration stopLimit) {
   /** About three times the buffers of a connection over TLS. */
   private static final long HEAP_BYTES_PER_CONNECTION = 240 << 10;
 
@@ -30,6 +35,7 @@ public record AddressSettings(
         tls == null ? List.of(api.host()) : Stream.of(tls.bind(), api.host()).distinct().toList(),
         locks,
         Math.clamp(heapBytes / HEAP_BYTES_PER_CONNECTION, 2, Integer.MAX_VALUE),
-        Duration.ofSeconds(60), Duration.ofSeconds(3));
+        Duration.ofSeconds(60),
+        Duration.ofSeconds(2));
   }
 }

@@ -1,8 +1,8 @@
 package io.mycelium.node.address;
 
-import io.mycelium.api.NodeId;
 import io.mycelium.actors.service.ServiceRouting.Endpoint;
 import io.mycelium.actors.service.ServiceRouting.Table;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Deadline;
 import io.mycelium.runtime.stream.Link;
@@ -64,22 +64,26 @@ final class Balancer {
     notifyAll();
   }
 
-/** Whether the replica should get further requests. */
-boolean isUsable(Endpoint endpoint) { return listed.contains(endpoint) && members.isReachable(endpoint.node()); }
+  /** Whether the replica should get further requests. */
+  boolean isUsable(Endpoint endpoint) {
+    return listed.contains(endpoint) && members.isReachable(endpoint.node());
+  }
 
-/** For each usable replica, its connections beyond an even share and one more. */
-synchronized Map<TaskId, Integer> surplus() {
-Map<TaskId, Integer> counts = new HashMap<>();
-listed.stream().filter(each -> isUsable(each) && !isAvoided(each)).forEach(each -> counts.put(each.task(), open.getOrDefault(each.task(), 0)));
-int total = counts.values().stream().mapToInt(Integer::intValue).sum();
-counts.replaceAll((_, count) -> count - Math.ceilDiv(total, counts.size()) - 1);
-return counts;
-}
+  /** For each usable replica, its connections beyond an even share and one more. */
+  synchronized Map<TaskId, Integer> surplus() {
+    Map<TaskId, Integer> counts = new HashMap<>();
+    listed.stream()
+        .filter(each -> isUsable(each) && !isAvoided(each))
+        .forEach(each -> counts.put(each.task(), open.getOrDefault(each.task(), 0)));
+    int total = counts.values().stream().mapToInt(Integer::intValue).sum();
+    counts.replaceAll((_, count) -> count - Math.ceilDiv(total, counts.size()) - 1);
+    return counts;
+  }
 
   /** Whether the replica's node has left the fleet, possibly without closing its connections. */
   boolean isLost(Upstream upstream) {
     NodeId node = upstream.endpoint().node();
-return !node.equals(members.self()) && !members.has(node);
+    return !node.equals(members.self()) && !members.has(node);
   }
 
   synchronized List<TaskId> inUse() {

@@ -1,10 +1,10 @@
 package io.mycelium.node.address;
 
 import io.mycelium.api.TaskId;
-import java.util.Map;
 import io.mycelium.node.address.Balancer.Upstream;
 import io.mycelium.runtime.stream.Link;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +13,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes the bytes of one client to a replica and back, with a thread and one chunk for each
- * direction. Between two HTTP requests it detaches from a replica that is unusable or crowded, and the
- * next request goes to another.
+ * direction. Between two HTTP requests it detaches from a replica that is unusable or crowded, and
+ * the next request goes to another.
  */
 final class ClientConnection {
   /** A client that no replica sends to any more is closed after so many ticks without a byte. */
-private static final int MAX_QUIET_TICKS = 30;
+  private static final int MAX_QUIET_TICKS = 30;
 
-/** The same for a replica whose client has closed its direction, and may be gone. */
-private static final int MAX_ANSWER_TICKS = 600;
+  /** The same for a replica whose client has closed its direction, and may be gone. */
+  private static final int MAX_ANSWER_TICKS = 600;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -37,10 +37,10 @@ private static final int MAX_ANSWER_TICKS = 600;
   /** Whether the client's thread connects or writes to the replica, or has finished. */
   private boolean sending = true;
 
-private boolean clientFinished;
-private boolean sendFailed;
-private boolean crowded;
-private volatile boolean stopping;
+  private boolean clientFinished;
+  private boolean sendFailed;
+  private boolean crowded;
+  private volatile boolean stopping;
   private int quietTicks;
 
   ClientConnection(Link client, Balancer balancer) {
@@ -73,8 +73,8 @@ private volatile boolean stopping;
     while (true) {
       Optional<byte[]> chunk = client.read();
       Upstream to = beginSending(chunk);
-if (chunk.isEmpty() || (to == null && stopping)) {
- return to == null || Links.pass(chunk, to.link());
+      if (chunk.isEmpty() || (to == null && stopping)) {
+        return to == null || Links.pass(chunk, to.link());
       }
       boolean passed = Links.pass(chunk, (to == null ? attach() : to).link());
       sent(passed);
@@ -89,8 +89,8 @@ if (chunk.isEmpty() || (to == null && stopping)) {
     var _ = responses.join();
     Upstream next = balancer.connect();
     synchronized (this) {
-upstream = next;
-crowded = false;
+      upstream = next;
+      crowded = false;
     }
     responses =
         CompletableFuture.supplyAsync(() -> passResponses(next), Thread::startVirtualThread);
@@ -133,8 +133,8 @@ crowded = false;
   private synchronized @Nullable Upstream beginSending(Optional<byte[]> chunk) {
     sending = true;
     quietTicks = 0;
-clientFinished = chunk.isEmpty();
-chunk.ifPresent(http::fromClient);
+    clientFinished = chunk.isEmpty();
+    chunk.ifPresent(http::fromClient);
     return upstream;
   }
 
@@ -158,7 +158,10 @@ chunk.ifPresent(http::fromClient);
   /** Leaves the replica if there is a reason, and no request can be harmed by that. */
   synchronized void detachIfDue() {
     Upstream old = upstream;
-    if (old != null && !sending && http.isBetweenRequests() && (crowded || stopping || !balancer.isUsable(old.endpoint()))) {
+    if (old != null
+        && !sending
+        && http.isBetweenRequests()
+        && (crowded || stopping || !balancer.isUsable(old.endpoint()))) {
       upstream = null;
       Thread.startVirtualThread(
           () -> {
@@ -168,30 +171,45 @@ chunk.ifPresent(http::fromClient);
     }
   }
 
-/**
- * Ends the connection if nothing else would; to be called once a second.
- *
- * @param surplus how many connections should leave each replica; lowered if this one will
- */
-synchronized void tick(Map<TaskId, Integer> surplus) {
-crowded = upstream != null && http.isKeptAlive() && surplus.merge(upstream.endpoint().task(), -1, Integer::sum) >= 0;
-detachIfDue();
-if (upstream != null && balancer.isLost(upstream)) { abort(); }
-else if (clientFinished || sendFailed) {
- if (++quietTicks >= (sendFailed ? MAX_QUIET_TICKS : MAX_ANSWER_TICKS)) { abort(); }
-} else if (isAnswered() && ++quietTicks >= MAX_QUIET_TICKS) { closeInOrder(); }
-}
+  /**
+   * Ends the connection if nothing else would; to be called once a second.
+   *
+   * @param surplus how many connections should leave each replica; lowered if this one will
+   */
+  synchronized void tick(Map<TaskId, Integer> surplus) {
+    crowded =
+        upstream != null
+            && http.isKeptAlive()
+            && surplus.merge(upstream.endpoint().task(), -1, Integer::sum) >= 0;
+    detachIfDue();
+    if (upstream != null && balancer.isLost(upstream)) {
+      abort();
+    } else if (clientFinished || sendFailed) {
+      if (++quietTicks >= (sendFailed ? MAX_QUIET_TICKS : MAX_ANSWER_TICKS)) {
+        abort();
+      }
+    } else if (isAnswered() && ++quietTicks >= MAX_QUIET_TICKS) {
+      closeInOrder();
+    }
+  }
 
-/** Closes the connection once its requests are answered; to be repeated until it has ended. */
-synchronized void stop() {
-stopping = true;
-detachIfDue();
-if (isAnswered()) { closeInOrder(); }
-}
+  /** Closes the connection once its requests are answered; to be repeated until it has ended. */
+  synchronized void stop() {
+    stopping = true;
+    detachIfDue();
+    if (isAnswered()) {
+      closeInOrder();
+    }
+  }
 
-private boolean isAnswered() { return !sending && responses.isDone(); }
+  private boolean isAnswered() {
+    return !sending && responses.isDone();
+  }
 
-private void closeInOrder() { var _ = Links.pass(Optional.empty(), client); abort(); }
+  private void closeInOrder() {
+    var _ = Links.pass(Optional.empty(), client);
+    abort();
+  }
 
   /** Ends both directions, from any thread. */
   synchronized void abort() {

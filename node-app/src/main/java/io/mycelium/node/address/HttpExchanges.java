@@ -42,14 +42,14 @@ final class HttpExchanges {
     following = false;
   }
 
-/** Whether the connection has been kept alive after a response, and still may be. */
-boolean isKeptAlive() { return following && answered; }
+  /** Whether the connection has been kept alive after a response, and still may be. */
+  boolean isKeptAlive() {
+    return following && answered;
+  }
 
   /** Whether there were requests, and all of them and their responses are complete. */
   boolean isBetweenRequests() {
-    return isKeptAlive() && unanswered.isEmpty()
-        && requests.isStart()
-        && responses.isStart();
+    return isKeptAlive() && unanswered.isEmpty() && requests.isStart() && responses.isStart();
   }
 
   private void follow(HttpParser parser, byte[] chunk) {

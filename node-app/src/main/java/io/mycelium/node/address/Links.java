@@ -34,18 +34,23 @@ final class Links {
 
   /** The next chunk as text; closes the link if none comes within the limit. */
   static String readText(Link link, Duration limit) throws IOException {
-return readText(link, limit, CompletableFuture.completedFuture(true));
-}
+    return readText(link, limit, CompletableFuture.completedFuture(true));
+  }
 
-/** The same with a limit that counts from {@code start}; returns no earlier than that. */
-static String readText(Link link, Duration limit, CompletableFuture<?> start) throws IOException {
-CompletableFuture<CompletableFuture<Boolean>> timer = start.thenApply(_ -> closeAfter(link, limit));
-try {
-byte[] chunk = link.read().orElseThrow(EOFException::new);
-if (!timer.join().complete(true)) { throw new IOException("no answer within " + limit); }
-return new String(chunk, UTF_8);
-} finally { var _ = timer.thenAccept(kept -> kept.complete(true)); }
-}
+  /** The same with a limit that counts from {@code start}; returns no earlier than that. */
+  static String readText(Link link, Duration limit, CompletableFuture<?> start) throws IOException {
+    CompletableFuture<CompletableFuture<Boolean>> timer =
+        start.thenApply(_ -> closeAfter(link, limit));
+    try {
+      byte[] chunk = link.read().orElseThrow(EOFException::new);
+      if (!timer.join().complete(true)) {
+        throw new IOException("no answer within " + limit);
+      }
+      return new String(chunk, UTF_8);
+    } finally {
+      var _ = timer.thenAccept(kept -> kept.complete(true));
+    }
+  }
 
   /**
    * Writes a chunk, or finishes if there is none. False if that fails, after which an answer may

@@ -1,6 +1,5 @@
 package io.mycelium.node.address;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.service.ServiceName;
@@ -8,6 +7,7 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.runtime.stream.Link;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
-private static final Duration IDLE_LIMIT = ReplicaLinks.KEPT_FOR.multipliedBy(2);
+  private static final Duration IDLE_LIMIT = ReplicaLinks.KEPT_FOR.multipliedBy(2);
 
   private final Function<TaskId, OptionalInt> ports;
   private final Semaphore permits;
@@ -58,8 +58,10 @@ private static final Duration IDLE_LIMIT = ReplicaLinks.KEPT_FOR.multipliedBy(2)
         () -> {
           try (peer) {
             String task = Links.readText(peer, IDLE_LIMIT);
-while (true) { task = serve(peer, new TaskId(task)); }
-} catch (IOException | IllegalArgumentException e) {
+            while (true) {
+              task = serve(peer, new TaskId(task));
+            }
+          } catch (IOException | IllegalArgumentException e) {
             LOG.debug("a link from {} ended: {}", from.shortForm(), e.toString());
           } finally {
             peers.remove(peer);
@@ -83,11 +85,11 @@ while (true) { task = serve(peer, new TaskId(task)); }
       CompletableFuture<Boolean> responses =
           CompletableFuture.supplyAsync(() -> copy(replica, client), Thread::startVirtualThread);
       if (!copy(client, replica)) {
-var _ = responses.join();
-throw new IOException("the connection to %s was aborted".formatted(task));
-}
-// Reading on notices a peer that closes the link while the replica is silent.
-return Links.readText(peer, IDLE_LIMIT, responses.thenRun(replica::close));
+        var _ = responses.join();
+        throw new IOException("the connection to %s was aborted".formatted(task));
+      }
+      // Reading on notices a peer that closes the link while the replica is silent.
+      return Links.readText(peer, IDLE_LIMIT, responses.thenRun(replica::close));
     }
   }
 

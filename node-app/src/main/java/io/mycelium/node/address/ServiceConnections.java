@@ -41,9 +41,11 @@ final class ServiceConnections {
 
   /** Serves a client on a thread of its own, or resets its connection at the limit. */
   synchronized void accept(Socket socket) {
-// Services without a replica must leave room for those that work, and for others that wake.
-boolean waitsWithMany = balancer.table().endpoints().isEmpty() && open > limit / 16;
-if (open >= limit || (waitsWithMany && permits.availablePermits() <= limit) || !permits.tryAcquire()) {
+    // Services without a replica must leave room for those that work, and for others that wake.
+    boolean waitsWithMany = balancer.table().endpoints().isEmpty() && open > limit / 16;
+    if (open >= limit
+        || (waitsWithMany && permits.availablePermits() <= limit)
+        || !permits.tryAcquire()) {
       if (Long.bitCount(++refused) == 1) {
         LOG.warn(
             "service {} has refused {} connections at the limit of {} for a service and {} for the node; check its replicas, or raise MYCELIUM_HEAP",
@@ -86,15 +88,20 @@ if (open >= limit || (waitsWithMany && permits.availablePermits() <= limit) || !
     permits.release();
   }
 
-void tick() {
-Map<TaskId, Integer> surplus = balancer.surplus();
-forEach(connection -> connection.tick(surplus));
-}
+  void tick() {
+    Map<TaskId, Integer> surplus = balancer.surplus();
+    forEach(connection -> connection.tick(surplus));
+  }
 
-/** Closes the connections whose requests are answered; returns how many are still open. */
-int stop() { forEach(ClientConnection::stop); synchronized (this) { return open; } }
+  /** Closes the connections whose requests are answered; returns how many are still open. */
+  int stop() {
+    forEach(ClientConnection::stop);
+    synchronized (this) {
+      return open;
+    }
+  }
 
-void forEach(Consumer<ClientConnection> action) {
+  void forEach(Consumer<ClientConnection> action) {
     connections.forEach(action);
   }
 

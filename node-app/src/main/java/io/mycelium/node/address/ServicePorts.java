@@ -1,10 +1,10 @@
 package io.mycelium.node.address;
 
-import io.mycelium.distribution.Deadline;
 import io.mycelium.actors.service.MemberReport;
 import io.mycelium.actors.service.ServiceRouting.Table;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.distribution.Deadline;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.node.api.Metric;
 import io.mycelium.runtime.stream.Link;
@@ -203,14 +203,15 @@ public final class ServicePorts implements AutoCloseable {
 
   /** Closes all ports, waits briefly for open requests, and closes all connections. */
   @Override
-  public void close() {
+  public synchronized void close() {
     control.close();
-services.values().forEach(service -> service.listeners().listenOn(0));
-Deadline deadline = Deadline.after(settings.stopLimit());
-while (services.values().stream().mapToInt(service -> service.connections().stop()).sum() > 0 && !deadline.isOver()) {
-Deadline.pauseUnlessInterrupted(Duration.ofMillis(5));
-}
-services.values().forEach(service -> service.connections().forEach(ClientConnection::abort));
+    services.values().forEach(service -> service.listeners().listenOn(0));
+    Deadline deadline = Deadline.after(settings.stopLimit());
+    while (services.values().stream().mapToInt(service -> service.connections().stop()).sum() > 0
+        && !deadline.isOver()) {
+      Deadline.pauseUnlessInterrupted(Duration.ofMillis(5));
+    }
+    services.values().forEach(service -> service.connections().forEach(ClientConnection::abort));
     local.disconnect(_ -> true);
     addresses.forEach(Listeners::close);
   }

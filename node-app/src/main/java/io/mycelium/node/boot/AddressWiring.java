@@ -14,6 +14,7 @@ import io.mycelium.node.address.PrometheusTargets;
 import io.mycelium.node.address.ServicePorts;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.http.Route;
+import org.apache.pekko.Done;
 import io.mycelium.runtime.stream.Link;
 import java.io.IOException;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -83,6 +85,14 @@ final class AddressWiring implements AutoCloseable {
     routing.complete(context.spawn("service-routing", Behaviors.receiveMessage(this::receive)));
     context.system().receptionist().tell(Receptionist.register(ServiceRouting.KEY, routing.join()));
     context.repeat(ServicePorts.REFRESH_EVERY, ServicePorts.REFRESH_EVERY, ports::refresh);
+    // Open requests to other nodes can finish only while this one is still a member.
+    CoordinatedShutdown.get(context.system())
+        .addTask(
+            CoordinatedShutdown.PhaseServiceUnbind(),
+            "close the ports of services",
+            () ->
+                CompletableFuture.runAsync(ports::close, Thread::startVirtualThread)
+                    .thenApply(_ -> Done.getInstance()));
   }
 
   private Behavior<ServiceRouting> receive(ServiceRouting message) {

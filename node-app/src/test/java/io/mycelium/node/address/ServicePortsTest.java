@@ -1,10 +1,5 @@
 package io.mycelium.node.address;
 
-import java.util.HashMap;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.stream.IntStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,10 +19,15 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -228,9 +228,9 @@ final class ServicePortsTest {
     assertReset(client);
   }
 
-@ParameterizedTest
-@ValueSource(booleans = {false, true})
-void halfClosedConnection_thatStaysSilent_ends(boolean byClient) throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void halfClosedConnection_thatStaysSilent_ends(boolean byClient) throws Exception {
     Endpoint replica = fleet.replica(true);
     Members view = fleet.view(TwoMembers.HERE);
     Balancer balancer =
@@ -239,12 +239,16 @@ void halfClosedConnection_thatStaysSilent_ends(boolean byClient) throws Exceptio
             view,
             new ReplicaLinks(view, new LocalReplicas(_ -> OptionalInt.empty(), new Semaphore(0))),
             Duration.ofMinutes(1));
-List<Link> client = MemoryLink.pair();
-ClientConnection connection = new ClientConnection(client.getFirst(), balancer);
+    List<Link> client = MemoryLink.pair();
+    ClientConnection connection = new ClientConnection(client.getFirst(), balancer);
     Thread thread = Thread.startVirtualThread(connection::run);
 
-Socket server = fleet.accept(replica);
-if (byClient) { client.getLast().finish(); } else { server.close(); }
+    Socket server = fleet.accept(replica);
+    if (byClient) {
+      client.getLast().finish();
+    } else {
+      server.close();
+    }
     while (!thread.join(Duration.ofMillis(1))) {
       IntStream.range(0, 50).forEach(_ -> connection.tick(new HashMap<>()));
     }
@@ -282,58 +286,67 @@ if (byClient) { client.getLast().finish(); } else { server.close(); }
     assertThat(fleet.here.whyTaken(fleet.port)).isEmpty();
   }
 
-@Test
-void keptAliveConnections_ofACrowdedReplica_leaveItForANewOne() throws Exception {
-Endpoint one = fleet.replica(false);
-Endpoint two = fleet.replica(true);
-fleet.route(one);
-BlockingQueue<Socket> detached = new LinkedBlockingQueue<>();
-for (int open = 0; open < 4; open++) {
-Socket client = fleet.connect();
-Socket server = fleet.accept(one);
-passes(GET, client, server);
-passes(HEAD + "v1", server, client);
-Thread.startVirtualThread(new FutureTask<>(() -> server.getInputStream().read() < 0 && detached.add(client)));
-}
+  @Test
+  void keptAliveConnections_ofACrowdedReplica_leaveItForANewOne() throws Exception {
+    Endpoint one = fleet.replica(false);
+    Endpoint two = fleet.replica(true);
+    fleet.route(one);
+    BlockingQueue<Socket> detached = new LinkedBlockingQueue<>();
+    for (int open = 0; open < 4; open++) {
+      Socket client = fleet.connect();
+      Socket server = fleet.accept(one);
+      passes(GET, client, server);
+      passes(HEAD + "v1", server, client);
+      Thread.startVirtualThread(
+          new FutureTask<>(() -> server.getInputStream().read() < 0 && detached.add(client)));
+    }
 
-fleet.route(one, two);
-detached.take().getOutputStream().write(GET.getBytes(UTF_8));
+    fleet.route(one, two);
+    detached.take().getOutputStream().write(GET.getBytes(UTF_8));
 
-assertReads(GET, fleet.accept(two));
-assertThat(detached).isEmpty();
-}
+    assertReads(GET, fleet.accept(two));
+    assertThat(detached).isEmpty();
+  }
 
-@Test
-void member_thatStops_closesItsPort_andLetsARequestFinish() throws Exception {
-Endpoint replica = fleet.replica(true);
-fleet.route(replica);
-Socket client = fleet.connect();
-Socket server = fleet.accept(replica);
-passes(GET, client, server);
+  @Test
+  void member_thatStops_closesItsPort_andLetsARequestFinish() throws Exception {
+    Endpoint replica = fleet.replica(true);
+    fleet.route(replica);
+    Socket client = fleet.connect();
+    Socket server = fleet.accept(replica);
+    passes(GET, client, server);
 
-Thread stopping = Thread.startVirtualThread(fleet.here::close);
-fleet.awaitMetric("listening", 0);
+    Thread stopping = Thread.startVirtualThread(fleet.here::close);
+    fleet.awaitMetric("listening", 0);
 
-passes(HEAD + "v1", server, client);
-assertEnded(client);
-stopping.join();
-}
+    passes(HEAD + "v1", server, client);
+    assertEnded(client);
+    stopping.join();
+  }
 
-@Test
-void services_withoutReplicas_leaveConnectionsForOthers() throws Exception {
-Semaphore permits = new Semaphore(TwoMembers.MAX_CLIENTS);
-Members view = fleet.view(TwoMembers.HERE);
-Balancer balancer = new Balancer(new Table("web", 1, 1, List.of()), view, new ReplicaLinks(view, new LocalReplicas(_ -> OptionalInt.empty(), permits)), Duration.ofMinutes(1));
-ServiceConnections waiting = new ServiceConnections(balancer, permits, TwoMembers.MAX_CLIENTS, () -> {});
-int port = fleet.replica(false).port();
+  @Test
+  void services_withoutReplicas_leaveConnectionsForOthers() throws Exception {
+    Semaphore permits = new Semaphore(TwoMembers.MAX_CLIENTS);
+    Members view = fleet.view(TwoMembers.HERE);
+    Balancer balancer =
+        new Balancer(
+            new Table("web", 1, 1, List.of()),
+            view,
+            new ReplicaLinks(view, new LocalReplicas(_ -> OptionalInt.empty(), permits)),
+            Duration.ofMinutes(1));
+    ServiceConnections waiting =
+        new ServiceConnections(balancer, permits, TwoMembers.MAX_CLIENTS, () -> {});
+    int port = fleet.replica(false).port();
 
-for (int client = 0; client < 3; client++) { waiting.accept(new Socket(TwoMembers.LOOPBACK, port)); }
+    for (int client = 0; client < 3; client++) {
+      waiting.accept(new Socket(TwoMembers.LOOPBACK, port));
+    }
 
-assertThat(waiting.takePeak()).isOne();
-balancer.use(new Table("web", 2, 0, List.of()));
-}
+    assertThat(waiting.takePeak()).isOne();
+    balancer.use(new Table("web", 2, 0, List.of()));
+  }
 
-private static void passes(String text, Socket from, Socket to) throws IOException {
+  private static void passes(String text, Socket from, Socket to) throws IOException {
     from.getOutputStream().write(text.getBytes(UTF_8));
     assertReads(text, to);
   }

@@ -66,7 +66,9 @@ final class TwoMembers implements AutoCloseable {
             "localhost",
             List.of("127.0.0.1"),
             folder.resolve(node.value()),
-            2 * MAX_CLIENTS, holdLimit, Duration.ofSeconds(30)),
+            2 * MAX_CLIENTS,
+            holdLimit,
+            Duration.ofSeconds(30)),
         view(node),
         task -> running.containsKey(task) ? OptionalInt.of(running.get(task)) : OptionalInt.empty(),
         (_, report) -> reports.add(report));
@@ -158,9 +160,9 @@ final class TwoMembers implements AutoCloseable {
 
   @Override
   public void close() {
-sockets.forEach(Listeners::close);
-here.tables().forEach(old -> here.use(new Table(old.service(), Long.MAX_VALUE, 0, List.of())));
-here.close();
+    sockets.forEach(Listeners::close);
+    here.tables().forEach(old -> here.use(new Table(old.service(), Long.MAX_VALUE, 0, List.of())));
+    here.close();
     there.close();
   }
 }
