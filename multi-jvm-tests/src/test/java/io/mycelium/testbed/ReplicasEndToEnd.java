@@ -162,7 +162,11 @@ final class ReplicasEndToEnd {
     done("wait task resident.agent.2 --for state=running");
     assertThat(done("audit why resident agent")).contains("3 health checks in a row have failed");
     done("resident remove agent");
-assertThat(refused("service add fixed --component agent --operation serve --port " + IdleService.freePort())).contains("sets PORT to 9100");
+    assertThat(
+            refused(
+                "service add fixed --component agent --operation serve --port "
+                    + IdleService.freePort()))
+        .contains("sets PORT to 9100");
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.mycelium.actors.resident;
 
-import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.event.Added;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
@@ -54,20 +54,23 @@ public record ResidentRule(
   }
 
   /** The body of the task on one node. The exact version keeps the instance from updating it. */
-  NetworkTask task(NodeId node, Version version) { return task(node, version, Scheduling.NONE); }
+  NetworkTask task(NodeId node, Version version) {
+    return task(node, version, Scheduling.NONE);
+  }
 
-/** The same with scheduling options. */
-public NetworkTask task(NodeId node, Version version, Scheduling options) {
+  /** The same with scheduling options. */
+  public NetworkTask task(NodeId node, Version version, Scheduling options) {
     Work.Requirements wanted = work.requirements();
     return new NetworkTask.RunComponent(
         component,
         VersionRange.exactly(version),
         new Work(
-            work.operation(),
-            work.input(),
-            new Work.Requirements(
-                wanted.memoryBytes(), null, node, List.of(), wanted.capabilities()),
-            work.onCutOff(),
-            work.timeLimit()).with(options));
+                work.operation(),
+                work.input(),
+                new Work.Requirements(
+                    wanted.memoryBytes(), null, node, List.of(), wanted.capabilities()),
+                work.onCutOff(),
+                work.timeLimit())
+            .with(options));
   }
 }

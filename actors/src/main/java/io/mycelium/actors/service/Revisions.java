@@ -33,7 +33,8 @@ public record Revisions(
    * @param nodes where a replica did not become healthy, the latest last
    * @param reason of the last failure
    */
-  public record Failures(Revision revision, int count, int faults, List<NodeId> nodes, String reason) {}
+  public record Failures(
+      Revision revision, int count, int faults, List<NodeId> nodes, String reason) {}
 
   /** After a new rule; {@code unused} is a number that no template has had. */
   Revisions ruleSet(@Nullable ServiceRule last, ServiceRule next, long unused) {
@@ -48,10 +49,9 @@ public record Revisions(
   }
 
   Revisions failed(Replica replica, ServiceEvent.Failed event) {
-Failures last = event.failures() > 1 ? failing : null;
-int faults = (last == null ? 0 : last.faults()) + (event.waited() ? 0 : 1);
-    List<NodeId> nodes =
-        new ArrayList<>(last == null ? List.of() : last.nodes());
+    Failures last = event.failures() > 1 ? failing : null;
+    int faults = (last == null ? 0 : last.faults()) + (event.waited() ? 0 : 1);
+    List<NodeId> nodes = new ArrayList<>(last == null ? List.of() : last.nodes());
     if (replica.stage() == Replica.Stage.STARTING) {
       nodes.remove(replica.node());
       nodes.add(replica.node());
@@ -59,7 +59,8 @@ int faults = (last == null ? 0 : last.faults()) + (event.waited() ? 0 : 1);
     return new Revisions(
         template,
         proven,
-        new Failures(replica.revision(), event.failures(), faults, List.copyOf(nodes), event.reason()),
+        new Failures(
+            replica.revision(), event.failures(), faults, List.copyOf(nodes), event.reason()),
         rejected,
         false);
   }
@@ -82,7 +83,9 @@ int faults = (last == null ? 0 : last.faults()) + (event.waited() ? 0 : 1);
         : this;
   }
 
-boolean isProven(Revision revision) { return proven != null && proven.revision().equals(revision); }
+  boolean isProven(Revision revision) {
+    return proven != null && proven.revision().equals(revision);
+  }
 
   boolean isRejected(Revision revision) {
     return rejected != null && rejected.revision().equals(revision);

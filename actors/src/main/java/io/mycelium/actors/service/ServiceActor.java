@@ -1,6 +1,5 @@
 package io.mycelium.actors.service;
 
-import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.event.AuditedEntity;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.Decision;
@@ -10,6 +9,7 @@ import io.mycelium.actors.resident.ResidentPorts;
 import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.resident.Target;
 import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.task.Scheduling;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
@@ -37,8 +37,9 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
 
   static final EventCodec<ServiceState> STATES = EventCodec.of(ServiceState.class);
 
-/** A replica must not wait behind the tasks of a job. */
-private static final Scheduling URGENT = new Scheduling(0, Scheduling.MAX_PRIORITY, null, List.of(), 0, List.of());
+  /** A replica must not wait behind the tasks of a job. */
+  private static final Scheduling URGENT =
+      new Scheduling(0, Scheduling.MAX_PRIORITY, null, List.of(), 0, List.of());
 
   private final ServiceName name;
   private final ResidentPorts ports;

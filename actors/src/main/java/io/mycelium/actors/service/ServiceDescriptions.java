@@ -22,7 +22,9 @@ record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
                 .or(this::unfinished)
                 .or(this::unconfirmed)
                 .or(this::rolledBack)
-                .orElse(new Finding(state.wanted() == 0 ? Status.IDLE : Status.RUNNING, noNode().orElse("")));
+                .orElse(
+                    new Finding(
+                        state.wanted() == 0 ? Status.IDLE : Status.RUNNING, noNode().orElse("")));
     return new ServiceReply.Description(
         name.value(),
         rule,
@@ -102,18 +104,19 @@ record ServiceDescriptions(ServiceState state, ServiceSituation situation) {
     if (!starting.isEmpty()) {
       return "waits for %s: %s".formatted(starting.getFirst().task(), reason(starting.getFirst()));
     }
-return noNode().orElse("the next replica starts soon");
-}
+    return noNode().orElse("the next replica starts soon");
+  }
 
-private Optional<String> noNode() {
+  private Optional<String> noNode() {
     List<String> obstacles =
         situation.nodes().values().stream()
             .flatMap(node -> situation.obstacle(state, node).stream())
             .toList();
     return obstacles.size() < situation.nodes().size()
         ? Optional.empty()
-        : Optional.of("no node can start a replica: "
-            + String.join("; ", obstacles.stream().distinct().limit(3).toList()));
+        : Optional.of(
+            "no node can start a replica: "
+                + String.join("; ", obstacles.stream().distinct().limit(3).toList()));
   }
 
   private Optional<Finding> unconfirmed() {
@@ -127,7 +130,8 @@ private Optional<String> noNode() {
     return Optional.ofNullable(state.revisions().rejected())
         .filter(
             last ->
-                situation.nodes().keySet().stream().anyMatch(node -> situation.fallsBack(state, node))
+                situation.nodes().keySet().stream()
+                        .anyMatch(node -> situation.fallsBack(state, node))
                     && state.in(Stage.HEALTHY).stream()
                         .noneMatch(each -> each.revision().equals(last.revision())))
         .map(

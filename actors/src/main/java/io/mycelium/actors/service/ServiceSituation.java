@@ -80,21 +80,27 @@ record ServiceSituation(
 
   /** The revision that a replica on the node should run. */
   Optional<Revision> goal(ServiceState state, NodeId node) {
-return fallsBack(state, node) ? Optional.ofNullable(state.revisions().proven()).map(Revisions.Proven::revision) : asked(state, node);
-}
+    return fallsBack(state, node)
+        ? Optional.ofNullable(state.revisions().proven()).map(Revisions.Proven::revision)
+        : asked(state, node);
+  }
 
-/** Whether a rollback holds on the node: the rule asks for what was rejected, or for nothing. */
-boolean fallsBack(ServiceState state, NodeId node) {
- return state.revisions().rejected() != null && fallbacks.get(node) instanceof Target.Wanted
-   && asked(state, node).map(state.revisions()::isRejected).orElse(targets.get(node) instanceof Target.Undecided);
-}
+  /** Whether a rollback holds on the node: the rule asks for what was rejected, or for nothing. */
+  boolean fallsBack(ServiceState state, NodeId node) {
+    return state.revisions().rejected() != null
+        && fallbacks.get(node) instanceof Target.Wanted
+        && asked(state, node)
+            .map(state.revisions()::isRejected)
+            .orElse(targets.get(node) instanceof Target.Undecided);
+  }
 
   /** Why a node can't start a replica now; empty if it can. */
   Optional<String> obstacle(ServiceState state, NodeFacts node) {
     if (node.kind() == NodeKind.HYPHA || node.capacity().memoryTotalBytes() == 0) {
       return Optional.of("not ready for tasks");
     }
-    return targets.get(node.node()) instanceof Target.Undecided(String reason) && !fallsBack(state, node.node())
+    return targets.get(node.node()) instanceof Target.Undecided(String reason)
+            && !fallsBack(state, node.node())
         ? Optional.of(reason)
         : exclusion(node);
   }

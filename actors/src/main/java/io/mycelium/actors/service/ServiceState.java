@@ -75,7 +75,9 @@ public record ServiceState(
           with(replica(task).at(Stage.DRAINING, serial, reason)).proving();
       case ServiceEvent.Stopping(var task, var reason) ->
           with(replica(task).at(Stage.STOPPING, serial, reason));
-      case ServiceEvent.Failed failed -> with(replica(failed.task()).at(Stage.STOPPING, serial, failed.reason())).with(revisions.failed(replica(failed.task()), failed));
+      case ServiceEvent.Failed failed ->
+          with(replica(failed.task()).at(Stage.STOPPING, serial, failed.reason()))
+              .with(revisions.failed(replica(failed.task()), failed));
       case ServiceEvent.Ended(var task) ->
           new ServiceState(
               rule,

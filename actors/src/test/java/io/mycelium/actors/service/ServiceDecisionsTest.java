@@ -100,30 +100,32 @@ final class ServiceDecisionsTest {
         .containsExactly("north", "south");
   }
 
-@Test
-void update_onFullNodes_triesEachOnce_andIsNotRolledBack() {
- web.set("serve", "1").pass(10).newest = TWO;
- web.starts = _ -> Phase.SUBMITTED;
- assertThat(web.pass(300).state.counters().started()).isEqualTo(4);
+  @Test
+  void update_onFullNodes_triesEachOnce_andIsNotRolledBack() {
+    web.set("serve", "1").pass(10).newest = TWO;
+    web.starts = _ -> Phase.SUBMITTED;
+    assertThat(web.pass(300).state.counters().started()).isEqualTo(4);
 
- web.starts = _ -> Phase.RUNNING;
- assertThat(web.pass(10).endpoints()).extracting(each -> each.revision().version()).containsExactly(TWO);
-}
+    web.starts = _ -> Phase.RUNNING;
+    assertThat(web.pass(10).endpoints())
+        .extracting(each -> each.revision().version())
+        .containsExactly(TWO);
+  }
 
-@Test
-void version_thatEndsItsNodes_isRolledBack_alsoAfterItsYank() {
- web.set("serve", "1").pass(10).newest = TWO;
- web.starts = each -> each.revision().version().equals(TWO) ? Phase.PREPARING : Phase.RUNNING;
- for (int crash = 0; crash < 2; crash++) {
-  int number = Integer.parseInt(web.pass(5).state.in(Stage.STARTING).getFirst().node().value());
-  web.mark(number, "unreachable").pass(1).mark(number, "up");
- }
- web.pass(10).isYanked = true;
- web.answer(web.endpoints().getFirst(), Phase.FAILED);
+  @Test
+  void version_thatEndsItsNodes_isRolledBack_alsoAfterItsYank() {
+    web.set("serve", "1").pass(10).newest = TWO;
+    web.starts = each -> each.revision().version().equals(TWO) ? Phase.PREPARING : Phase.RUNNING;
+    for (int crash = 0; crash < 2; crash++) {
+      int number = Integer.parseInt(web.pass(5).state.in(Stage.STARTING).getFirst().node().value());
+      web.mark(number, "unreachable").pass(1).mark(number, "up");
+    }
+    web.pass(10).isYanked = true;
+    web.answer(web.endpoints().getFirst(), Phase.FAILED);
 
- assertThat(web.pass(10).described().status()).isEqualTo(Status.ROLLED_BACK);
- assertThat(web.endpoints()).extracting(each -> each.revision().version()).containsExactly(ONE);
-}
+    assertThat(web.pass(10).described().status()).isEqualTo(Status.ROLLED_BACK);
+    assertThat(web.endpoints()).extracting(each -> each.revision().version()).containsExactly(ONE);
+  }
 
   @Test
   void drain_ofAllNodes_keepsTheReplica_andSaysWhy() {

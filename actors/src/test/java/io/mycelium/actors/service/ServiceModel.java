@@ -1,6 +1,5 @@
 package io.mycelium.actors.service;
 
-import org.jspecify.annotations.Nullable;
 import static io.mycelium.actors.resident.Residents.ONE;
 import static io.mycelium.actors.resident.Residents.member;
 import static io.mycelium.actors.resident.Residents.node;
@@ -27,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A service whose tasks and members answer once a second, as the test's fields say. */
 final class ServiceModel {
@@ -35,7 +35,7 @@ final class ServiceModel {
   final Map<NodeId, NodeFacts> nodes = new TreeMap<>();
   final List<ServiceEvent> events = new ArrayList<>();
   Version newest = ONE;
-boolean isYanked;
+  boolean isYanked;
   Function<Replica, Phase> starts = _ -> Phase.RUNNING;
   int connections;
   List<TaskId> inUse = List.of();
@@ -140,7 +140,8 @@ boolean isYanked;
     times.advance(state, connections, now);
     return new ServiceSituation(
         nodes,
-        targets(Optional.ofNullable(state.rule()).map(ServiceRule::tasks), isYanked ? null : newest),
+        targets(
+            Optional.ofNullable(state.rule()).map(ServiceRule::tasks), isYanked ? null : newest),
         targets(state.fallback(), newest),
         seen,
         reports,

@@ -86,9 +86,12 @@ public record ProgramFolder(PreparedBundle bundle, boolean hasVersion) {
     if (operations.isEmpty()) {
       throw listed.refusal("add an operation, like 'main: {command: [sh, main.sh]}'");
     }
-if (!read(fields, "network", ProgramFolder::flag, true) && operations.values().stream().anyMatch(each -> each.health() != null)) {
- throw root.required("network").refusal("an operation with a health check or $PORT needs the network; remove this line, and the other operations stay without it");
-}
+    if (!read(fields, "network", ProgramFolder::flag, true)
+        && operations.values().stream().anyMatch(each -> each.health() != null)) {
+      throw root.required("network")
+          .refusal(
+              "an operation with a health check or $PORT needs the network; remove this line, and the other operations stay without it");
+    }
     Program program =
         new Program(
             operations,
@@ -122,9 +125,12 @@ if (!read(fields, "network", ProgramFolder::flag, true) && operations.values().s
     if (field.fields().containsKey("health")) {
       return new Program.Operation(command, health(field.required("health"), folder, content));
     }
-// A word with spaces is a script, in which PORT may be a variable of its own.
+    // A word with spaces is a script, in which PORT may be a variable of its own.
     boolean listens =
-        !env.containsKey("PORT") && command.stream().filter(word -> word.matches("\\S+")).anyMatch(Program.PORT.asPredicate());
+        !env.containsKey("PORT")
+            && command.stream()
+                .filter(word -> word.matches("\\S+"))
+                .anyMatch(Program.PORT.asPredicate());
     return new Program.Operation(
         command, listens ? HealthCheck.of(HealthCheck.Kind.TCP, List.of()) : null);
   }

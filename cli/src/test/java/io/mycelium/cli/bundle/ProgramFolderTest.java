@@ -103,8 +103,11 @@ final class ProgramFolderTest {
         .isEqualTo(Map.of("main", HealthCheck.of(HealthCheck.Kind.TCP, List.of())));
     assertThat(read(listens + "env: {PORT: 80}").declaration().healthChecks()).isEmpty();
     assertThat(read(PLAIN.replace("a.sh", "$PORTAL")).declaration().healthChecks()).isEmpty();
-assertThat(read(PLAIN.replace("a.sh", "-c, read PORT; echo $PORT")).declaration().healthChecks()).isEmpty();
-assertThatThrownBy(() -> read(listens + "network: false")).hasMessageContaining("needs the network");
+    assertThat(
+            read(PLAIN.replace("a.sh", "-c, read PORT; echo $PORT")).declaration().healthChecks())
+        .isEmpty();
+    assertThatThrownBy(() -> read(listens + "network: false"))
+        .hasMessageContaining("needs the network");
   }
 
   @Test

@@ -34,13 +34,19 @@ public final class AttemptPorts {
     throw new RejectedExecutionException("the node has no free port");
   }
 
-/** Takes this port, or any for 0. */
-static int take(TaskId task, int port) {
- if (port == 0) { return take(task); }
- TaskId owner = GIVEN.putIfAbsent(port, task);
- if (owner != null) { throw new RejectedExecutionException("task %s has port %d on this node; remove PORT from 'env' to run both".formatted(owner, port)); }
- return port;
-}
+  /** Takes this port, or any for 0. */
+  static int take(TaskId task, int port) {
+    if (port == 0) {
+      return take(task);
+    }
+    TaskId owner = GIVEN.putIfAbsent(port, task);
+    if (owner != null) {
+      throw new RejectedExecutionException(
+          "task %s has port %d on this node; remove PORT from 'env' to run both"
+              .formatted(owner, port));
+    }
+    return port;
+  }
 
   /** The port of a task's attempt that runs in this process; empty if there is none. */
   public static OptionalInt of(TaskId task) {

@@ -40,7 +40,7 @@ public record Program(
   /** Stands for the attempt's port in a command. */
   public static final Pattern PORT = Pattern.compile("\\$PORT\\b|\\$\\{PORT}");
 
-private static final int MAX_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
   private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,199}");
 
   /**
@@ -78,11 +78,13 @@ private static final int MAX_PORT = 65_535;
     links = Collections.unmodifiableMap(new TreeMap<>(links));
   }
 
-/** The port that {@code env} sets for all attempts; 0 if the node chooses it. */
-public int fixedPort() {
- String text = env.getOrDefault("PORT", "");
- return text.matches("[0-9]{1,5}") && Integer.parseInt(text) <= MAX_PORT ? Integer.parseInt(text) : 0;
-}
+  /** The port that {@code env} sets for all attempts; 0 if the node chooses it. */
+  public int fixedPort() {
+    String text = env.getOrDefault("PORT", "");
+    return text.matches("[0-9]{1,5}") && Integer.parseInt(text) <= MAX_PORT
+        ? Integer.parseInt(text)
+        : 0;
+  }
 
   /** Returns the value, if a component may set this variable. */
   public static String checkVariable(String name, String value) {

@@ -21,6 +21,11 @@ final class Links {
   /** Closes the link after the limit, unless the caller completes the result first. */
   static CompletableFuture<Boolean> closeAfter(Link link, Duration limit) {
     CompletableFuture<Boolean> kept = new CompletableFuture<>();
+closeUnless(kept, link, limit);
+return kept;
+}
+
+private static void closeUnless(CompletableFuture<Boolean> kept, Link link, Duration limit) {
     var _ =
         kept.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(
@@ -29,7 +34,6 @@ final class Links {
                     link.close();
                   }
                 });
-    return kept;
   }
 
   /** The next chunk as text; closes the link if none comes within the limit. */
@@ -39,16 +43,17 @@ final class Links {
 
   /** The same with a limit that counts from {@code start}; returns no earlier than that. */
   static String readText(Link link, Duration limit, CompletableFuture<?> start) throws IOException {
-    CompletableFuture<CompletableFuture<Boolean>> timer =
-        start.thenApply(_ -> closeAfter(link, limit));
+    CompletableFuture<Boolean> kept = new CompletableFuture<>();
+var _ = start.thenRun(() -> closeUnless(kept, link, limit));
     try {
       byte[] chunk = link.read().orElseThrow(EOFException::new);
-      if (!timer.join().complete(true)) {
+      var _ = start.join();
+if (!kept.complete(true)) {
         throw new IOException("no answer within " + limit);
       }
       return new String(chunk, UTF_8);
     } finally {
-      var _ = timer.thenAccept(kept -> kept.complete(true));
+      kept.complete(true);
     }
   }
 

@@ -10,8 +10,8 @@ import io.mycelium.distribution.bundle.ConfidentialFiles;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Isolation;
 import io.mycelium.distribution.bundle.Manifest;
-import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.Platform;
+import io.mycelium.distribution.bundle.Program;
 import io.mycelium.distribution.bundle.Service;
 import io.mycelium.distribution.bundle.VerifiedManifest;
 import io.mycelium.distribution.cache.CacheException;
@@ -150,7 +150,8 @@ public final class RuntimeSlots implements Slots {
           unpacked,
           new IsolationPolicy.Choice(choice.isolation(), loaded.confinement().orElse(choice.why())),
           mostCounted(wanted, manifest.manifest()),
-          manifest.manifest().declaration().healthChecks(), manifest.manifest().program().map(Program::fixedPort).orElse(0));
+          manifest.manifest().declaration().healthChecks(),
+          manifest.manifest().program().map(Program::fixedPort).orElse(0));
     } catch (LoadException e) {
       if (choice.isolation() == Isolation.PROGRAM) {
         deleteTree(unpacked);
@@ -163,7 +164,8 @@ public final class RuntimeSlots implements Slots {
               .map(
                   left ->
                       new Left(
-                          new Working(left.component(), unpacked, choice, Long.MAX_VALUE, Map.of(), 0),
+                          new Working(
+                              left.component(), unpacked, choice, Long.MAX_VALUE, Map.of(), 0),
                           left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
@@ -289,7 +291,8 @@ public final class RuntimeSlots implements Slots {
       Path unpacked,
       IsolationPolicy.Choice isolation,
       long mostCountedBytes,
-      Map<String, HealthCheck> checks, int fixedPort)
+      Map<String, HealthCheck> checks,
+      int fixedPort)
       implements Loaded {
     @Override
     public long ownBytes() {
@@ -344,7 +347,8 @@ public final class RuntimeSlots implements Slots {
         RunningTask running =
             check == null
                 ? component.run(attempt)
-                : CheckedAttempt.start(component::run, attempt.on(fixedPort), check, listener::health);
+                : CheckedAttempt.start(
+                    component::run, attempt.on(fixedPort), check, listener::health);
         var _ = running.outcome().thenAccept(outcome -> end(outcome, listener));
         return running::cancel;
       } catch (RejectedExecutionException | IllegalArgumentException e) {

@@ -78,10 +78,12 @@ public final class RuleChecks {
                   operation,
                   String.join(", ", release.operations().keySet())));
     }
-Program program = release.extras().program();
-if (program != null && program.fixedPort() != 0) {
- throw new IllegalArgumentException("%s %s sets PORT to %d, but each replica needs its own; remove PORT from 'env', and publish again".formatted(release.component(), release.version(), program.fixedPort()));
-}
+    Program program = release.extras().program();
+    if (program != null && program.fixedPort() != 0) {
+      throw new IllegalArgumentException(
+          "%s %s sets PORT to %d, but each replica needs its own; remove PORT from 'env', and publish again"
+              .formatted(release.component(), release.version(), program.fixedPort()));
+    }
     if (!release.healthChecks().containsKey(operation)) {
       String remedy =
           program == null

@@ -1,9 +1,9 @@
 package io.mycelium.node.api.drain;
 
-import io.mycelium.actors.service.ServiceName;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.FleetView.ReleaseFacts;
 import io.mycelium.actors.task.Work;
 import io.mycelium.api.TaskId;
@@ -133,9 +133,12 @@ final class DrainRun implements StepTasks.Observer {
     for (List<Resource> open = open(keepers); !open.isEmpty(); open = open(keepers)) {
       requireWanted();
       // A replica stays until its successor is healthy and its connections have ended.
-boolean waits = order.untilEmpty() || open.stream().anyMatch(task -> ServiceName.ofTask(new TaskId(task.name())).isPresent());
-Duration end = begun.plus(waits ? order.timeout() : DrainWork.MOVE_PATIENCE);
-if (fleet.clock().now().compareTo(end) > 0) {
+      boolean waits =
+          order.untilEmpty()
+              || open.stream()
+                  .anyMatch(task -> ServiceName.ofTask(new TaskId(task.name())).isPresent());
+      Duration end = begun.plus(waits ? order.timeout() : DrainWork.MOVE_PATIENCE);
+      if (fleet.clock().now().compareTo(end) > 0) {
         return open.stream().map(Resource::name).toList();
       }
       say("moving %d tasks".formatted(open.size()));
