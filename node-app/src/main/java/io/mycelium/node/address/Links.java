@@ -21,11 +21,11 @@ final class Links {
   /** Closes the link after the limit, unless the caller completes the result first. */
   static CompletableFuture<Boolean> closeAfter(Link link, Duration limit) {
     CompletableFuture<Boolean> kept = new CompletableFuture<>();
-closeUnless(kept, link, limit);
-return kept;
-}
+    closeUnless(kept, link, limit);
+    return kept;
+  }
 
-private static void closeUnless(CompletableFuture<Boolean> kept, Link link, Duration limit) {
+  private static void closeUnless(CompletableFuture<Boolean> kept, Link link, Duration limit) {
     var _ =
         kept.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(
@@ -44,11 +44,11 @@ private static void closeUnless(CompletableFuture<Boolean> kept, Link link, Dura
   /** The same with a limit that counts from {@code start}; returns no earlier than that. */
   static String readText(Link link, Duration limit, CompletableFuture<?> start) throws IOException {
     CompletableFuture<Boolean> kept = new CompletableFuture<>();
-var _ = start.thenRun(() -> closeUnless(kept, link, limit));
+    var _ = start.thenRun(() -> closeUnless(kept, link, limit));
     try {
       byte[] chunk = link.read().orElseThrow(EOFException::new);
       var _ = start.join();
-if (!kept.complete(true)) {
+      if (!kept.complete(true)) {
         throw new IOException("no answer within " + limit);
       }
       return new String(chunk, UTF_8);
