@@ -50,7 +50,10 @@ public interface Configuration {
     return text(key).map(value -> ConfigurationValues.flag(key, value)).orElse(orElse);
   }
 
-  /** The value as a duration: an integer and {@code ms}, {@code s}, {@code m} or {@code h}. */
+  /**
+   * The value as a duration: an integer and {@code ms}, {@code s}, {@code m}, {@code min}, {@code
+   * h} or {@code d}.
+   */
   default Duration duration(String key, Duration orElse) {
     return text(key).map(value -> ConfigurationValues.duration(key, value)).orElse(orElse);
   }

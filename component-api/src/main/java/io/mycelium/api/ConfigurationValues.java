@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the values of settings. An error names the key, the value and the expected type. */
 final class ConfigurationValues {
-  private static final Pattern DURATION = Pattern.compile("(\\d{1,15}) ?(ms|s|m|h)");
+  private static final Pattern DURATION =
+      Pattern.compile("(?!\\d{15} ?d)(\\d{1,15}) ?(ms|s|m|min|h|d)");
 
   private ConfigurationValues() {}
 
@@ -49,7 +50,8 @@ final class ConfigurationValues {
         switch (matcher.group(2)) {
           case "ms" -> ChronoUnit.MILLIS;
           case "s" -> ChronoUnit.SECONDS;
-          case "m" -> ChronoUnit.MINUTES;
+          case "m", "min" -> ChronoUnit.MINUTES;
+          case "d" -> ChronoUnit.DAYS;
           default -> ChronoUnit.HOURS;
         };
     return Duration.of(Long.parseLong(matcher.group(1)), unit);

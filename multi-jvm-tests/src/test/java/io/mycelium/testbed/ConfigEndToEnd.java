@@ -1,13 +1,16 @@
 package io.mycelium.testbed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mycelium.fleet.client.FleetClient;
 import io.mycelium.fleet.routes.FleetFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +100,7 @@ final class ConfigEndToEnd {
             Map.of(),
             Map.of(),
             Map.of(),
-            Map.of("greeter", new FleetFile.UpdatePolicyEntry("manual", List.of())),
+            Map.of("greeter", new FleetFile.UpdatePolicyEntry("manual", List.of(), "")),
             Map.of("all", Map.of("cpus", "3")));
 
     assertThat(refused("apply --prune -f WORK/bad.yaml"))
@@ -135,6 +138,9 @@ final class ConfigEndToEnd {
     done(service);
     done(schedule);
     done("schedule pause lines");
+    done("release policy site manual");
+    write("site/index.html", "new");
+    done("publish WORK/site");
     String exported = done("export");
     write("all.yaml", exported);
 
@@ -147,11 +153,19 @@ final class ConfigEndToEnd {
     assertThat(done("export"))
         .isEqualTo(exported)
         .isEqualTo(done("export --at now"))
-        .contains("node=node-1", "1h30m", "paused: true");
+        .contains("node=node-1", "1h30m", "paused: true", "from: ");
     // Without --replace, both refuse a rule that differs.
     done(service);
     done(schedule);
     assertThat(done("apply -f WORK/empty.yaml")).contains("keep", "no changes");
+
+    fleet.killAll();
+    fleet.up();
+    assertThat(done("export")).isEqualTo(exported);
+    done("wait service old --for state=idle");
+    try (InputStream page = URI.create("http://127.0.0.1:" + port).toURL().openStream()) {
+      assertThat(page).asString(UTF_8).contains("component.yaml");
+    }
   }
 
   private void awaitOutput(String command, String text) {

@@ -85,7 +85,7 @@ public final class ComponentActor
             ports.releases(),
             deferring,
             () -> ports.drains().holds(id.node()),
-            settings.retryMax());
+            settings.get().retryMax());
     this.backlog = new Backlog(ports.nanos());
     this.early = new EarlyRequests(id.component());
     this.effects =

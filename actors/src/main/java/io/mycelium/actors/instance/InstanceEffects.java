@@ -87,7 +87,7 @@ final class InstanceEffects {
     }
     // A runner also renews the lease of an attempt that its task has given up unnoticed.
     if (replacing.isOutdated(state, lease, this::ask)
-        || heardHolder.nanos(lease, now) > settings.leaseTtl().toNanos()) {
+        || heardHolder.nanos(lease, now) > settings.get().leaseTtl().toNanos()) {
       ports.holders().outdated(lease);
     }
   }

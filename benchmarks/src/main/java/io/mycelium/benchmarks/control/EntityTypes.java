@@ -93,7 +93,7 @@ final class EntityTypes {
     add(
         ComponentActor.KEY,
         new ComponentCommand.Stop(),
-        (id, shard) -> ComponentActor.create(InstanceId.parse(id), INSTANCES, ports, shard));
+        (id, shard) -> ComponentActor.create(InstanceId.parse(id), () -> INSTANCES, ports, shard));
   }
 
   private void spread() {

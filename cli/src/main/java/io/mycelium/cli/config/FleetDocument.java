@@ -11,6 +11,7 @@ import io.mycelium.fleet.routes.FleetFileApi.FleetChangeFacts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * A fleet file that was read, with all its YAML documents joined.
@@ -53,6 +54,9 @@ record FleetDocument(FleetFile file, Map<List<String>, YamlField> places) {
 
   private static void place(
       Map<List<String>, YamlField> places, List<String> entry, YamlField field) {
+    if (field.value().getTag().equals(Tag.NULL)) {
+      throw field.refusal("it has no value; give one, '' for an empty text, or remove the line");
+    }
     YamlField earlier = places.put(entry, field);
     if (earlier != null) {
       throw field.refusal(

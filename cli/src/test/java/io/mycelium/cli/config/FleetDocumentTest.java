@@ -60,6 +60,8 @@ final class FleetDocumentTest {
             "line 8.*also in .*line 2",
             "services:\n  web: {component: c, operation: o}",
             "line 2.*'port' is missing",
+            "settings: {all: {cpus: }}",
+            "line 1.*has no value",
             "service: {}",
             "line 1.*Did you mean 'services'",
             "# nothing\n---\n",

@@ -121,8 +121,7 @@ final class AttemptCommand {
 
   private static String remedy(String name) {
     if (name.startsWith(SETTING)) {
-      return "run 'mycelium config set COMPONENT:%s VALUE'"
-          .formatted(name.substring(SETTING.length()).toLowerCase(Locale.ROOT));
+      return "set the component's key with 'mycelium config set', or in mycelium.conf if it is a secret";
     }
     return name.startsWith(INPUT)
         ? "pass %s=VALUE".formatted(name.substring(INPUT.length()).toLowerCase(Locale.ROOT))

@@ -36,7 +36,8 @@ public record Extension(
     List<Table> tables,
     List<Resident> residents,
     boolean preload,
-    Map<String, HealthCheck> health) {
+    Map<String, HealthCheck> health,
+    List<Setting> settings) {
   /** The largest extension, without white space. */
   public static final int MAX_BYTES = 32 << 10;
 
@@ -70,7 +71,8 @@ public record Extension(
                         in.objectsIfAny("tables", Table::read),
                         in.objectsIfAny("residents", Resident::read),
                         in.flag("preload"),
-                        HealthCheck.readAll(in)));
+                        HealthCheck.readAll(in),
+                        in.objectsIfAny("settings", Setting::read)));
     read.check();
     BundledExtensions.checkPrivileges(read);
     return read;
@@ -134,6 +136,7 @@ public record Extension(
         "field 'timeout' is %d; give 1 to %d seconds"
             .formatted(timeoutSeconds, MAX_TIMEOUT_SECONDS));
     requireDistinct("command", commands, Command::name);
+    requireDistinct("setting", settings, Setting::key);
     requireDistinct("table", tables, Table::name);
     requireDistinct("resident", residents, Resident::name);
     actions()

@@ -47,7 +47,7 @@ public final class Durations {
 
   /** The duration as {@link #parse} reads it: {@code 1h30m}. */
   public static String typed(Duration duration) {
-    return duration.getNano() == 0 && !duration.isNegative()
+    return duration.toNanosPart() == 0 && !duration.isNegative()
         ? text(duration).replace("min", "m").replace(" ", "")
         : duration.toString();
   }

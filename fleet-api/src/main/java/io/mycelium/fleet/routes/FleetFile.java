@@ -97,6 +97,7 @@ public record FleetFile(
   @Field(closed = true)
   public record UpdatePolicyEntry(
       @Field(required = true, oneOf = "manual patch minor always") String policy,
-      @Field("Such as Mon-Fri 22:00-04:00 Europe/Berlin") List<String> windows)
+      @Field("Such as Mon-Fri 22:00-04:00 Europe/Berlin") List<String> windows,
+      @Field("The version to count from; used only if the component has no policy yet") String from)
       implements ApiRecord {}
 }

@@ -1,11 +1,13 @@
 package io.mycelium.node.boot;
 
 import com.typesafe.config.Config;
+import io.mycelium.actors.extension.Extensions;
 import io.mycelium.api.KeyValueStore;
 import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingLog;
 import io.mycelium.audit.views.VersionGate;
 import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.extension.Extension;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.settings.LiveKeys;
@@ -17,6 +19,7 @@ import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.plugin.SystemStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +70,12 @@ final class SettingWiring {
         new FleetSettingStore.Fleet(
             store,
             parts.names(),
-            component -> LiveFleetFile.requirePublished(parts, component),
+            component -> {
+              LiveFleetFile.requirePublished(parts, component);
+              return Extensions.of(context.registry().log(), component)
+                  .map(Extension::settings)
+                  .orElse(List.of());
+            },
             gate));
   }
 

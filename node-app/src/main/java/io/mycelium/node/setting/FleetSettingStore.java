@@ -7,6 +7,7 @@ import io.mycelium.audit.setting.SettingChange;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.setting.SettingLog;
 import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.extension.Setting;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.NodeNames;
@@ -22,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -35,12 +35,12 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
    * The parts of the fleet that a change needs.
    *
    * @param store the key-value store, written in the name of a principal
-   * @param requirePublished refuses a component without a release
+   * @param declared the settings that a component declares; refuses one without a release
    */
   public record Fleet(
       Function<String, KeyValueStore> store,
       Supplier<NodeNames> names,
-      Consumer<ComponentId> requirePublished,
+      Function<ComponentId, List<Setting>> declared,
       VersionGate gate) {}
 
   /** The stored settings, which this node uses from now on. */
@@ -82,7 +82,8 @@ public record FleetSettingStore(SettingLog log, LiveSettings here, Fleet fleet) 
                   "there is no node '%s'; %s".formatted(node, Spelling.advice(node, nodes)));
             });
     if (!id.component().isEmpty()) {
-      fleet.requirePublished().accept(new ComponentId(id.component()));
+      SettingRules.checkDeclared(
+          id, all.getOrDefault(id, ""), fleet.declared().apply(new ComponentId(id.component())));
     }
     fleet.gate().refusal("a live setting", SINCE).ifPresent(Outcome::orThrow);
   }

@@ -2,8 +2,12 @@ package io.mycelium.node.setting;
 
 import io.mycelium.actors.task.Work;
 import io.mycelium.audit.setting.SettingId;
+import io.mycelium.distribution.extension.Setting;
 import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.operator.Spelling;
 import io.mycelium.fleet.routes.SettingsApi;
+import io.mycelium.runtime.HeldConfiguration;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +26,13 @@ public final class SettingRules {
 
   private static final Pattern KEY = Pattern.compile("([\\w.-]+:)?[\\w./-]+");
   private static final Pattern SECRET =
-      Pattern.compile("(?i).*(password|passphrase|secret|token|(api|private|secret)[_.-]?key)");
+      Pattern.compile(
+          "(?i).*(passw(or)?d|passphrase|credentials?|secret|token|(access|api|private|secret)[_.-]?key)");
+
+  private static final Pattern LOGIN_IN_URL = Pattern.compile("://[^/@:]*:[^/@]*@");
+
+  /** A longer time would overflow a count of nanoseconds. */
+  private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
   private SettingRules() {}
 
@@ -53,9 +63,11 @@ public final class SettingRules {
 
   /** Checks one of these settings, together with those that each of its nodes has too. */
   static void check(SettingId id, Map<SettingId, String> all, EffectiveSettings base) {
-    if (!id.component().isEmpty() && SECRET.matcher(id.name()).matches()) {
+    if (!id.component().isEmpty()
+        && (SECRET.matcher(id.name()).matches()
+            || LOGIN_IN_URL.matcher(all.getOrDefault(id, "")).find())) {
       throw new IllegalArgumentException(
-          "'%s' names a secret, and live settings stay in the event log for ever; set it in mycelium.conf, or with 'mycelium secret set' if the component reads secrets"
+          "'%s' looks like a secret, and live settings stay in the event log for ever; set it in mycelium.conf, or with 'mycelium secret set' if the component reads secrets"
               .formatted(id.key()));
     }
     long characters =
@@ -74,5 +86,43 @@ public final class SettingRules {
     var _ =
         base.with(others, List.of(id.on(), SettingsApi.ALL), Set.of())
             .with(id, Objects.requireNonNull(all.get(id)));
+  }
+
+  /** Checks a value against the settings that its component declares, if it declares any. */
+  static void checkDeclared(SettingId id, String value, List<Setting> declared) {
+    if (declared.isEmpty()) {
+      return;
+    }
+    String key = id.name();
+    Setting setting =
+        declared.stream()
+            .filter(each -> each.key().equals(key))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "%s has no setting '%s'; %s"
+                            .formatted(
+                                id.component(),
+                                key,
+                                Spelling.advice(
+                                    key, declared.stream().map(Setting::key).toList()))));
+    HeldConfiguration reader = new HeldConfiguration(Map.of(key, value));
+    Object read =
+        switch (setting.type()) {
+          case TEXT -> value;
+          case NUMBER -> reader.number(key, 0);
+          case DECIMAL -> reader.decimal(key, 0);
+          case FLAG -> reader.flag(key, false);
+          case DURATION -> reader.duration(key, Duration.ZERO);
+          case FIXED ->
+              throw new IllegalArgumentException(
+                  "'%s' can't change while a node runs; set it in mycelium.conf, and restart the node"
+                      .formatted(id.key()));
+        };
+    if (read instanceof Duration time && time.compareTo(MAX_DURATION) > 0) {
+      throw new IllegalArgumentException(
+          "%s is '%s'; give at most %dd".formatted(id.key(), value, MAX_DURATION.toDays()));
+    }
   }
 }

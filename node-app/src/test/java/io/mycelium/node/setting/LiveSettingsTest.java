@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.setting.SettingLog;
+import io.mycelium.distribution.extension.BundledExtensions;
 import io.mycelium.machine.settings.LiveKeys;
 import io.mycelium.runtime.HeldConfiguration;
 import java.io.IOException;
@@ -89,7 +90,9 @@ final class LiveSettingsTest {
             "labels.disk all ?",
             "like disk=ssd",
             "acme.mail:smtp.password all x",
-            "names a secret",
+            "like a secret",
+            "acme.mail:url all smtp://a:b@host",
+            "like a secret",
             "acme.mail:a all " + "x".repeat(4_097),
             "limit 4096")
         .forEach(
@@ -102,6 +105,33 @@ final class LiveSettingsTest {
                         .mapToObj(i -> "acme.mail:k" + i + " all x")
                         .toArray(String[]::new)))
         .hasMessageContaining("limit 64");
+  }
+
+  @Test
+  void checkDeclared_refusesValuesThatWouldStopVolumesOrMachines() {
+    checkBundled("storage-management:scrub-interval 7d");
+    checkBundled("vm-manager:link-patience 2min");
+    Map.of(
+            "vm-manager:link-patience 120",
+            "not a time",
+            "vm-manager:link-patience 999999d",
+            "at most",
+            "vm-manager:link-patiense 1s",
+            "Did you mean 'link-patience'",
+            "storage-management:socket-folder /tmp",
+            "restart the node")
+        .forEach(
+            (setting, error) ->
+                assertThatThrownBy(() -> checkBundled(setting)).hasMessageContaining(error));
+  }
+
+  private static void checkBundled(String setting) {
+    String[] words = setting.split(" ", 2);
+    SettingId id = new SettingId(words[0], "all");
+    SettingRules.checkDeclared(
+        id,
+        words[1],
+        BundledExtensions.of(new ComponentId(id.component())).orElseThrow().settings());
   }
 
   private static void check(String... settings) {

@@ -8,6 +8,8 @@ import io.mycelium.actors.version.MaintenanceWindow;
 import io.mycelium.actors.version.UpdatePolicy;
 import io.mycelium.actors.version.UpdateRules;
 import io.mycelium.api.ComponentId;
+import io.mycelium.api.Version;
+import io.mycelium.api.VersionRange;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.PolicyOrder;
@@ -17,12 +19,13 @@ import io.mycelium.node.api.FleetCommands;
 import io.mycelium.node.apply.Section;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The update policies of a fleet file. A component with the default policy has no entry. */
 record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Principal who)
     implements Section<UpdatePolicyEntry> {
-  private static final UpdatePolicyEntry DEFAULT = entry(UpdateRules.NONE.policy(), List.of());
+  private static final UpdatePolicyEntry DEFAULT = entry(UpdateRules.NONE.policy(), List.of(), "");
 
   @Override
   public Map<String, UpdatePolicyEntry> stored() {
@@ -39,13 +42,21 @@ record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Princi
   }
 
   static Optional<UpdatePolicyEntry> entry(ReleaseState state) {
-    return Optional.of(entry(state.rules().policy(), state.rules().windows()))
+    return Optional.of(
+            entry(
+                state.rules().policy(),
+                state.rules().windows(),
+                Objects.toString(state.rules().current(), "")))
         .filter(entry -> !entry.equals(DEFAULT));
   }
 
-  private static UpdatePolicyEntry entry(UpdatePolicy policy, List<MaintenanceWindow> windows) {
+  private static UpdatePolicyEntry entry(
+      UpdatePolicy policy, List<MaintenanceWindow> windows, String from) {
+    boolean isDefault = policy == UpdateRules.NONE.policy() && windows.isEmpty();
     return new UpdatePolicyEntry(
-        ReleaseOrders.lower(policy), windows.stream().map(MaintenanceWindow::toString).toList());
+        ReleaseOrders.lower(policy),
+        windows.stream().map(MaintenanceWindow::toString).toList(),
+        isDefault ? "" : from);
   }
 
   @Override
@@ -57,7 +68,10 @@ record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Princi
     }
     return entry(
         ReleaseOrders.policy(entry.policy()),
-        entry.windows().stream().map(MaintenanceWindow::parse).toList());
+        entry.windows().stream().map(MaintenanceWindow::parse).toList(),
+        entry(state(new ComponentId(name).value()))
+            .map(UpdatePolicyEntry::from)
+            .orElse(entry.from()));
   }
 
   @Override
@@ -77,7 +91,17 @@ record UpdatePolicySection(LiveFleet.Parts parts, FleetCommands commands, Princi
   }
 
   private Runnable step(String name, UpdatePolicyEntry entry) {
-    PolicyOrder order = new PolicyOrder(new ComponentId(name), entry.policy(), entry.windows(), "");
+    ComponentId component = new ComponentId(name);
+    String from = entry(state(name)).isPresent() ? "" : entry.from();
+    if (!from.isEmpty()
+        && parts
+            .registry()
+            .resolve(component, VersionRange.exactly(Version.parse(from)))
+            .isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s has no usable release %s; change or remove 'from'".formatted(name, from));
+    }
+    PolicyOrder order = new PolicyOrder(component, entry.policy(), entry.windows(), from);
     if (state(name).isRollingOut()) {
       throw new ApiException(
           ApiError.CONFLICT,
