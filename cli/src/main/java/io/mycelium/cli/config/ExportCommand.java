@@ -1,10 +1,13 @@
 package io.mycelium.cli.config;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.audit.TimeConverter;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
+import io.mycelium.cli.output.OutputOptions;
+import io.mycelium.fleet.api.Records;
 import io.mycelium.fleet.client.ApiClient;
-import io.mycelium.fleet.client.ConfigClient;
+import io.mycelium.fleet.routes.FleetFile;
 import io.mycelium.fleet.routes.FleetFileApi;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -26,6 +29,7 @@ public final class ExportCommand implements Callable<Integer> {
   private CommandSpec spec;
 
   @Mixin private final FleetOptions fleet = new FleetOptions();
+  @Mixin private final OutputOptions output = new OutputOptions();
 
   @Option(
       names = "--at",
@@ -40,12 +44,15 @@ public final class ExportCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ApiClient client = fleet.client();
-    spec.commandLine()
-        .getOut()
-        .println(
-            schema
-                ? client.json(FleetFileApi.GET_SCHEMA.at()).toPrettyString()
-                : YamlRecords.write(new ConfigClient(client).export(time)).stripTrailing());
+    JsonNode answer =
+        schema
+            ? client.json(FleetFileApi.GET_SCHEMA.at())
+            : client.json(FleetFileApi.EXPORT_FLEET.at().query("at", time));
+    String text =
+        schema
+            ? answer.toPrettyString()
+            : YamlRecords.write(Records.read(answer, FleetFile.class)).stripTrailing();
+    spec.commandLine().getOut().println(output.isForPrograms() ? output.one(answer) : text);
     return ExitCodes.DONE;
   }
 }

@@ -3,7 +3,6 @@ package io.mycelium.cli.task;
 import io.mycelium.cli.client.FleetOptions;
 import io.mycelium.cli.output.ExitCodes;
 import io.mycelium.cli.output.OutputOptions;
-import io.mycelium.cli.output.TerminalText;
 import io.mycelium.fleet.api.Json;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.client.FleetClient;
@@ -84,6 +83,7 @@ public final class JobVerbsCommand implements Runnable {
       mixinStandardHelpOptions = true)
   int output(
       @Mixin FleetOptions fleet,
+      @Mixin OutputOptions output,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(
               names = "--output-dir",
@@ -93,10 +93,13 @@ public final class JobVerbsCommand implements Runnable {
           Path folder,
       @Option(names = "--overwrite", description = FileOptions.OVERWRITE) boolean overwrite) {
     FleetClient client = new FleetClient(fleet.client());
+    JobFacts job = client.jobs().status(name);
     String done =
         new JobOutputs(client, new OutputFolder(folder, overwrite))
-            .fetch(client.jobs().status(name), spec.commandLine().getErr());
-    spec.commandLine().getOut().println(TerminalText.line(done));
+            .fetch(job, spec.commandLine().getErr());
+    spec.commandLine()
+        .getOut()
+        .println(output.done(Json.MAPPER.valueToTree(Resource.of(name, job)), done));
     return ExitCodes.DONE;
   }
 
