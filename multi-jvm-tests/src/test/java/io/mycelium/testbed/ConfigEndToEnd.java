@@ -128,7 +128,8 @@ final class ConfigEndToEnd {
           "web.yaml",
           "services: {web: {component: site, operation: serve, port: %d, idle: 90s}}\nupdate-policies: {site: {policy: always}}"
               .formatted(port));
-      assertThat(refused("apply -f WORK/web.yaml")).contains("line 1", "port " + port);
+      assertThat(refused("apply -f WORK/web.yaml"))
+          .contains("line 1", port + " (Address already in use)");
     }
     String service =
         "service add old --component site --operation serve --replicas 0..2 --on node=node-1 --port "
@@ -154,6 +155,8 @@ final class ConfigEndToEnd {
         .isEqualTo(exported)
         .isEqualTo(done("export --at now"))
         .contains("node=node-1", "1h30m", "paused: true", "from: ");
+    write("all.json", done("export -o json"));
+    done("diff --prune --exit-code -f WORK/all.json");
     // Without --replace, both refuse a rule that differs.
     done(service);
     done(schedule);

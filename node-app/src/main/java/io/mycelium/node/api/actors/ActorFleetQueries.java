@@ -63,6 +63,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the API's queries from the entities, gossip, the release log and the journal. */
 final class ActorFleetQueries implements FleetQueries {
@@ -281,10 +282,27 @@ final class ActorFleetQueries implements FleetQueries {
         .map(
             node -> {
               NodeId id = new NodeId(node.name());
+              Optional<String> running = sources.reach().version(id);
+              boolean isUnknown =
+                  running.isEmpty()
+                      && !states.containsKey(id)
+                      && source == NodeFactsView.Source.LOG;
               return NodeFactsView.withVersion(
-                  node, sources.reach().version(id), states.get(id), removed.contains(id));
+                  node, running, isUnknown ? stored(id) : states.get(id), removed.contains(id));
             })
         .toList();
+  }
+
+  /** The entity of a node that has just died is silent, but the version gate needs its version. */
+  private @Nullable NodeState stored(NodeId node) {
+    try {
+      return sources
+          .asking()
+          .names(NodeActor.KEY)
+          .replay(node.value(), NodeActor.EVENTS, NodeState.EMPTY);
+    } catch (UnavailableException journalIsDown) {
+      return null;
+    }
   }
 
   private List<FleetReply.NodeLine> heard() {

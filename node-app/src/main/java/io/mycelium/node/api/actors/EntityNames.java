@@ -1,9 +1,13 @@
 package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.event.Envelope;
+import io.mycelium.actors.event.EventCodec;
+import io.mycelium.actors.event.Folding;
 import io.mycelium.persistence.JournalReader;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -21,6 +25,21 @@ record EntityNames(JournalReader journal, EntityTypeKey<?> key) {
   Optional<Envelope> first(String name) {
     return EntityClient.reading(() -> journal.envelopes(prefix() + name, 1, 1, 1)).stream()
         .findFirst();
+  }
+
+  /** An entity's state, from all its events. */
+  <E, S extends Folding<E, S>> S replay(String name, EventCodec<E> events, S empty) {
+    return EntityClient.reading(
+        () -> {
+          AtomicReference<S> state = new AtomicReference<>(empty);
+          journal.forEach(
+              prefix() + name,
+              1,
+              row ->
+                  state.updateAndGet(
+                      before -> before.after(events.decode(row.envelope().payload()))));
+          return Objects.requireNonNull(state.get());
+        });
   }
 
   List<String> open() {
