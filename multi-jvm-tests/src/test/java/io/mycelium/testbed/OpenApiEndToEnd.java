@@ -57,6 +57,7 @@ final class OpenApiEndToEnd {
                       node.path("operationId").asText(),
                       new Operation(method, path.getKey(), node)));
     }
+    assertThat(document.findValuesAsText("operationId")).doesNotHaveDuplicates();
     assertThat(operations).as("a route without an Operation").doesNotContainKey("");
     String node = fleet.anyReady().id();
     tasks(node);
@@ -223,8 +224,8 @@ final class OpenApiEndToEnd {
     Map<String, Object> file =
         Map.of(
             "schedules", Map.of("filed", work("operation", "monitor.sample", "cron", "@yearly")));
-    Stream.of("diffFleet", "applyFleet").forEach(id -> send(id, file));
-    Stream.of("listSettings", "listSettingChanges", "exportFleet", "getFleetFileSchema")
+    Stream.of("diffFleetFile", "applyFleetFile").forEach(id -> send(id, file));
+    Stream.of("listSettings", "listSettingChanges", "exportFleetFile", "getFleetFileSchema")
         .forEach(this::call);
     check("explainSetting", api.get(path("explainSetting") + "?key=labels.disk"));
   }

@@ -23,7 +23,7 @@ public final class FleetFileApi {
   public static final Operation<Void, FleetFile> EXPORT_FLEET =
       API.get(
               "/v1/fleet-file",
-              "exportFleet",
+              "exportFleetFile",
               Body.json(FleetFile.class),
               "The file that describes the fleet")
           .with(Detail.query("at", Times.class, "A past time; by default the present"))
@@ -39,7 +39,7 @@ public final class FleetFileApi {
   public static final Operation<FleetFile, ListPage> DIFF_FLEET =
       API.post(
               "/v1/fleet-file/diff",
-              "diffFleet",
+              "diffFleetFile",
               Body.list(FleetChangeFacts.class),
               "The changes that a file would make, and its refused entries")
           .takes(Body.json(FleetFile.class), MAX_BYTES)
@@ -49,7 +49,7 @@ public final class FleetFileApi {
   public static final Operation<FleetFile, ListPage> APPLY_FLEET =
       API.post(
               "/v1/fleet-file/apply",
-              "applyFleet",
+              "applyFleetFile",
               Body.list(FleetChangeFacts.class),
               "Makes the changes of a file, or none if an entry is refused")
           .takes(Body.json(FleetFile.class), MAX_BYTES)
