@@ -52,15 +52,19 @@ final class Certificates {
 
   /** The certificate of a node that listens on this address. */
   static X509Certificate node(
-      FleetAuthority authority, PublicKey node, String host, Instant now, SecureRandom random) {
+      FleetAuthority authority,
+      PublicKey node,
+      String uri,
+      String host,
+      Instant now,
+      SecureRandom random) {
     String id = NodeIdentity.nodeIdOf(node);
     X500Name issuer =
         X500Name.getInstance(authority.certificate().getSubjectX500Principal().getEncoded());
     X509v3CertificateBuilder builder =
         builder(issuer, new X500Name("CN=" + id), node, now, FleetAuthority.NODE_LIFE, random);
     GeneralName[] names = {
-      new GeneralName(
-          GeneralName.uniformResourceIdentifier, FleetAuthority.uri(authority.fleet(), id)),
+      new GeneralName(GeneralName.uniformResourceIdentifier, uri),
       new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host)
     };
     KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};

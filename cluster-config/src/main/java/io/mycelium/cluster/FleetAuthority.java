@@ -31,6 +31,9 @@ public record FleetAuthority(String fleet, PrivateKey key, X509Certificate certi
   /** Certificates start this much in the past, for hosts whose clocks are behind. */
   public static final Duration CLOCK_MARGIN = Duration.ofHours(24);
 
+  /** The host in a worker's certificate. No server can have it (RFC 6761). */
+  public static final String WORKER_HOST = "worker.invalid";
+
   static final String ALGORITHM = "Ed25519";
 
   /** Refuses a fleet id that could not be part of a URI. */
@@ -65,7 +68,19 @@ public record FleetAuthority(String fleet, PrivateKey key, X509Certificate certi
    * @param host the IP address or DNS name by which the node is reached
    */
   public X509Certificate admit(PublicKey node, String host, Instant now, SecureRandom random) {
-    return Certificates.node(this, node, host, now, random);
+    return Certificates.node(
+        this, node, uri(fleet, NodeIdentity.nodeIdOf(node)), host, now, random);
+  }
+
+  /** Admits the owner of a key as a worker, whose certificate the cluster refuses. */
+  public X509Certificate admitWorker(PublicKey node, Instant now, SecureRandom random) {
+    return Certificates.node(
+        this, node, workerUri(fleet, NodeIdentity.nodeIdOf(node)), WORKER_HOST, now, random);
+  }
+
+  /** The name in the certificate of a worker. */
+  static String workerUri(String fleet, String nodeId) {
+    return "mycelium://" + fleet + "/worker/" + nodeId;
   }
 
   /** The name by which a certificate says which node of which fleet it is for. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -42,6 +43,7 @@ public final class MutualTls implements SSLEngineProvider {
   private final SSLContext context;
   private volatile X509Certificate certificate;
   private final Predicate<String> admitted;
+  private final Set<String> workers = ConcurrentHashMap.newKeySet();
 
   /** Of the connections that may be open; one that is gone is forgotten with its engine. */
   private final Set<SSLEngine> engines =
@@ -213,6 +215,26 @@ public final class MutualTls implements SSLEngineProvider {
       throw new CertificateException(refusal);
     }
     return NodeIdentity.nodeIdOf(certificate.getPublicKey());
+  }
+
+  /**
+   * Like {@link #nodeOf}, but also accepts a worker. A revoked one passes, so that it can be told
+   * why; the caller must give it nothing else.
+   */
+  public String memberOrWorkerOf(X509Certificate certificate) throws CertificateException {
+    if (NodeCertificates.isOfWorker(self.fleet(), certificate)) {
+      String worker = NodeIdentity.nodeIdOf(certificate.getPublicKey());
+      workers.add(worker);
+      return worker;
+    }
+    String member = nodeOf(certificate);
+    workers.remove(member);
+    return member;
+  }
+
+  /** Whether the last certificate that {@link #memberOrWorkerOf} saw of a node was a worker's. */
+  public boolean isWorker(String node) {
+    return workers.contains(node);
   }
 
   /** Why the certificate's owner may not take part; null when it may. */

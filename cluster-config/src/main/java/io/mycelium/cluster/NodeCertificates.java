@@ -36,6 +36,22 @@ public record NodeCertificates(String fleet, X509Certificate authority) {
    * @throws CertificateException says why it is none of a node of this fleet at that time
    */
   public PublicKey keyOf(byte[] encoded, Instant at) throws CertificateException {
+    return keyOfMember(validated(encoded, at));
+  }
+
+  /** Like {@link #keyOf}, but also accepts the certificate of a worker. */
+  public PublicKey keyOfMemberOrWorker(byte[] encoded, Instant at) throws CertificateException {
+    X509Certificate certificate = validated(encoded, at);
+    return isOfWorker(fleet, certificate) ? certificate.getPublicKey() : keyOfMember(certificate);
+  }
+
+  /** Whether a certificate names its key as a worker of the fleet; does not validate it. */
+  public static boolean isOfWorker(String fleet, X509Certificate certificate) {
+    String node = NodeIdentity.nodeIdOf(certificate.getPublicKey());
+    return urisOf(certificate).equals(List.of(FleetAuthority.workerUri(fleet, node)));
+  }
+
+  private X509Certificate validated(byte[] encoded, Instant at) throws CertificateException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     X509Certificate certificate =
         (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(encoded));
@@ -54,6 +70,10 @@ public record NodeCertificates(String fleet, X509Certificate authority) {
               .formatted(fleet, at, e.getMessage()),
           e);
     }
+    return certificate;
+  }
+
+  private PublicKey keyOfMember(X509Certificate certificate) throws CertificateException {
     String expected = FleetAuthority.uri(fleet, NodeIdentity.nodeIdOf(certificate.getPublicKey()));
     if (!urisOf(certificate).equals(List.of(expected))) {
       throw new CertificateException(

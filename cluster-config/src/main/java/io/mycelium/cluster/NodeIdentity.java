@@ -31,6 +31,11 @@ public record NodeIdentity(
     return nodeIdOf(certificate.getPublicKey());
   }
 
+  /** Whether the node is a worker, and so no member of the cluster. */
+  public boolean isWorker() {
+    return NodeCertificates.isOfWorker(fleet, certificate);
+  }
+
   /** When the certificate ends: no other node talks to this one from then on. */
   public Instant end() {
     return certificate.getNotAfter().toInstant();

@@ -3,6 +3,7 @@ package io.mycelium.machine.identity;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A node in the roster of a fleet of several machines.
@@ -13,15 +14,36 @@ import java.util.List;
  * @param warden the id of its warden's key; empty until its first start
  * @param authority whether its machine has the authority's key
  * @param removed whether the root has revoked it
+ * @param worker whether it is a worker, which has no API
+ * @param gateway the HOST:PORT at which workers connect to it; empty for a worker, and for a member
+ *     of a version without workers
  */
 @JsonIgnoreProperties(ignoreUnknown = true) // A newer version may record more.
 public record FleetMember(
-    String name, String id, String api, String warden, boolean authority, boolean removed) {
+    String name,
+    String id,
+    String api,
+    String warden,
+    boolean authority,
+    boolean removed,
+    boolean worker,
+    String gateway) {
   private static final String FILE = "members.json";
+
+  /** Supplies the field that older versions omit. */
+  public FleetMember {
+    gateway = Objects.requireNonNullElse(gateway, "");
+  }
+
+  /** A member that takes no workers. */
+  public FleetMember(
+      String name, String id, String api, String warden, boolean authority, boolean removed) {
+    this(name, id, api, warden, authority, removed, false, "");
+  }
 
   /** The same member, marked as revoked. */
   public FleetMember asRemoved() {
-    return new FleetMember(name, id, api, warden, authority, true);
+    return new FleetMember(name, id, api, warden, authority, true, worker, gateway);
   }
 
   /** The file in which the node in this directory keeps the roster. */

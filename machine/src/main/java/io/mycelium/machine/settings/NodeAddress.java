@@ -71,6 +71,11 @@ public record NodeAddress(
     return "https://%s:%d".formatted(bracketed(host), apiPort);
   }
 
+  /** Where workers connect: the port of the data plane. */
+  public String gateway() {
+    return bracketed(host) + ":" + dataPort;
+  }
+
   /** All ports that other machines connect to. */
   public List<Integer> ports() {
     return List.of(apiPort, clusterPort, dataPort);

@@ -175,7 +175,9 @@ final class MachineWiring {
             member.address().api(),
             DeathNotice.keyId(fleet.wardenPublicKey()),
             IdentityFiles.hasAuthority(fleet.authority()),
-            false));
+            false,
+            false,
+            member.address().gateway()));
     List<FleetMember> read = roster.all();
     if (!read.equals(members)) {
       FleetMember.writeCopy(fleet.node(member.name()), read);
