@@ -29,6 +29,9 @@ record Candidates(FleetState state, Observation seen, PromotionSettings settings
     if (state.node(node).filter(is -> is.standing() == FleetState.Standing.PRESENT).isEmpty()) {
       return Optional.of("it is lost; start it again, unless it was removed");
     }
+    if (state.isWorker(node)) {
+      return Optional.of("it is a worker; join a machine as a member instead");
+    }
     if (!seen.hears(node)) {
       return Optional.of("the fleet supervisor has no recent report from it; try again");
     }

@@ -63,7 +63,8 @@ public final class ClusterMembership implements Membership {
     return () -> context.stop(listener);
   }
 
-  private static Optional<ClusterMember> processOf(Member member) {
+  /** The node and process of a member; empty if it claims no node id. */
+  public static Optional<ClusterMember> processOf(Member member) {
     return member.getRoles().stream()
         .filter(role -> role.startsWith(NODE_ROLE_PREFIX))
         .map(role -> new NodeId(role.substring(NODE_ROLE_PREFIX.length())))

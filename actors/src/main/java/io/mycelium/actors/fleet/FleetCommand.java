@@ -79,6 +79,9 @@ public sealed interface FleetCommand extends WireMessage {
       ActorRef<RoleReply> replyTo)
       implements OfRoles {}
 
+  /** Asks for the grants that follow a set of witnesses; for workers, which do not report. */
+  record AskWitnesses(WitnessSet known, ActorRef<RoleReply> replyTo) implements OfRoles {}
+
   /** Internal timer: compares the actual sclerotia with the configured ones. */
   record Review() implements OfRoles {}
 

@@ -5,13 +5,15 @@ import io.mycelium.actors.fleet.FleetState.Standing;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.api.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The membership rules of {@link FleetSupervisor}, as pure functions that return events. */
 final class FleetDecisions {
   /** The most nodes that one fleet records. */
-  static final int MAX_NODES = 1_024;
+  static final int MAX_NODES = 4_096;
 
   private FleetDecisions() {}
 
@@ -63,6 +65,7 @@ final class FleetDecisions {
     FleetState after = state.after(event);
     Node node = after.node(joined.node()).orElseThrow();
     return node.term() > 0
+            || after.isWorker(joined.node())
             || node.kind() != NodeKind.RHIZOMORPH
             || after.roles().promotion() != null
             || after.sclerotia().size()
@@ -126,9 +129,26 @@ final class FleetDecisions {
     return withStanding(state, Standing.LOST);
   }
 
-  /** The nodes that are recorded as present, sorted by id. */
+  /** The members that are recorded as present, sorted by id. */
   static List<NodeId> present(FleetState state) {
-    return withStanding(state, Standing.PRESENT);
+    return withStanding(state, Standing.PRESENT).stream()
+        .filter(id -> !state.isWorker(id))
+        .toList();
+  }
+
+  /** The incarnation of each worker that is recorded as present. */
+  static Map<NodeId, Long> presentWorkers(FleetState state) {
+    Map<NodeId, Long> workers = new HashMap<>();
+    state
+        .nodes()
+        .forEach(
+            (id, node) -> {
+              if (node.memberUid() == FleetState.WORKER_UID
+                  && node.standing() == Standing.PRESENT) {
+                workers.put(id, node.incarnation());
+              }
+            });
+    return workers;
   }
 
   private static List<NodeId> withStanding(FleetState state, Standing standing) {

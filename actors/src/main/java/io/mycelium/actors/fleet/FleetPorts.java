@@ -1,9 +1,12 @@
 package io.mycelium.actors.fleet;
 
 import io.mycelium.actors.event.Entities;
+import io.mycelium.api.NodeId;
 import io.mycelium.distribution.release.ReleaseLog;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -18,6 +21,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * @param nanos a monotonic clock
  * @param pace how fast it works
  * @param roles what promotion needs
+ * @param workers is given the incarnations of the present workers each time that nodes are told,
+ *     and reports the lost ones with {@link FleetCommand.MemberRemoved}
  */
 public record FleetPorts(
     Entities entities,
@@ -25,7 +30,18 @@ public record FleetPorts(
     InstantSource clock,
     LongSupplier nanos,
     Pace pace,
-    RolePorts roles) {
+    RolePorts roles,
+    Consumer<Map<NodeId, Long>> workers) {
+  /** The ports of a fleet without workers. */
+  public FleetPorts(
+      Entities entities,
+      Function<ActorContext<?>, Membership> membership,
+      InstantSource clock,
+      LongSupplier nanos,
+      Pace pace,
+      RolePorts roles) {
+    this(entities, membership, clock, nanos, pace, roles, _ -> {});
+  }
 
   /**
    * What promotion needs.

@@ -29,5 +29,16 @@ public sealed interface FleetReply extends WireMessage {
 
   /** One node in a {@link Description}. */
   record NodeLine(
-      NodeId node, long incarnation, NodeKind kind, long term, FleetState.Standing standing) {}
+      NodeId node,
+      long incarnation,
+      NodeKind kind,
+      long term,
+      FleetState.Standing standing,
+      boolean worker) {
+    /** A member. */
+    public NodeLine(
+        NodeId node, long incarnation, NodeKind kind, long term, FleetState.Standing standing) {
+      this(node, incarnation, kind, term, standing, false);
+    }
+  }
 }

@@ -24,6 +24,9 @@ public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
   /** How many of the first nodes to join become dedicated sclerotia. */
   public static final int MAX_DEDICATED = 3;
 
+  /** Stands for the member UID of a worker, which has none. */
+  public static final long WORKER_UID = -1;
+
   /** The state before the first node joins. */
   public static final FleetState EMPTY = new FleetState(Map.of(), 0, Roles.EMPTY);
 
@@ -59,6 +62,11 @@ public record FleetState(Map<NodeId, Node> nodes, long term, Roles roles)
   /** A node by its id. */
   public Optional<Node> node(NodeId node) {
     return Optional.ofNullable(nodes.get(node));
+  }
+
+  /** Whether a node joined as a worker the last time. */
+  public boolean isWorker(NodeId node) {
+    return node(node).filter(known -> known.memberUid() == WORKER_UID).isPresent();
   }
 
   /** The number of dedicated sclerotia, lost ones included. */

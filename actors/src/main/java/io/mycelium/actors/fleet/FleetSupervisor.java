@@ -124,7 +124,9 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
     return switch (command) {
       case FleetCommand.NodeJoined joined -> joined(state, joined);
       case FleetCommand.MemberRemoved(NodeId node, long incarnation) ->
-          lost(FleetDecisions.removed(state, node, incarnation));
+          state.isWorker(node)
+              ? workerLost(state, node, incarnation)
+              : lost(FleetDecisions.removed(state, node, incarnation));
       case FleetCommand.MemberGone(NodeId node, long memberUid) ->
           lost(FleetDecisions.memberGone(state, node, memberUid));
       case FleetCommand.FromNode(NodeDescription node) -> fromNode(state, node);
@@ -132,6 +134,10 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
       case FleetCommand.Sweep() -> sweep(state);
       case FleetCommand.Tell() -> {
         tellSome(state);
+        Map<NodeId, Long> workers = FleetDecisions.presentWorkers(state);
+        if (!workers.isEmpty()) {
+          ports.workers().accept(workers);
+        }
         yield Decision.none();
       }
       case FleetCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, describe(state));
@@ -178,7 +184,21 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
             after -> {
               tellAllAgain(after);
               tellSome(after);
+              // With many workers, a member's turn would come too late.
+              events.stream()
+                  .filter(FleetEvent.NodeLost.class::isInstance)
+                  .map(event -> ((FleetEvent.NodeLost) event).node())
+                  .filter(_ -> unacknowledged.size() > ports.pace().tellAtMost())
+                  .forEach(node -> tellFirst(after, node));
             });
+  }
+
+  /** A worker hosts no entity, so only its own loss needs telling. */
+  private Decision<FleetEvent, FleetState> workerLost(
+      FleetState state, NodeId node, long incarnation) {
+    return Decision.<FleetEvent, FleetState>persistAll(
+            FleetDecisions.removed(state, node, incarnation))
+        .thenRun(after -> tellFirst(after, node));
   }
 
   private Decision<FleetEvent, FleetState> fromNode(FleetState state, NodeDescription description) {
@@ -286,7 +306,12 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
                     id -> {
                       Node node = state.node(id).orElseThrow();
                       return new FleetReply.NodeLine(
-                          id, node.incarnation(), node.kind(), node.term(), node.standing());
+                          id,
+                          node.incarnation(),
+                          node.kind(),
+                          node.term(),
+                          node.standing(),
+                          state.isWorker(id));
                     })
                 .toList());
   }

@@ -52,6 +52,7 @@ final class RoleKeeper {
       case FleetCommand.Demote demote -> demote.cause();
       case FleetCommand.DescribeRoles _,
           FleetCommand.Report _,
+          FleetCommand.AskWitnesses _,
           FleetCommand.Review _,
           FleetCommand.FromInstance _ ->
           CAUSE;
@@ -75,6 +76,11 @@ final class RoleKeeper {
       case FleetCommand.DescribeRoles(var replyTo) ->
           Decision.reply(replyTo::tell, requests(state).status());
       case FleetCommand.Report report -> reported(state, report);
+      case FleetCommand.AskWitnesses(var known, var replyTo) -> {
+        WitnessChain chain = state.roles().witnesses();
+        yield Decision.reply(
+            replyTo::tell, new RoleReply.Witnesses(chain.current(), chain.since(known), List.of()));
+      }
       case FleetCommand.Review() -> review(state);
       case FleetCommand.FromInstance(var reply) -> fromInstance(state, reply);
     };

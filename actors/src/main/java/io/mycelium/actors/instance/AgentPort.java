@@ -3,11 +3,22 @@ package io.mycelium.actors.instance;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import java.util.Map;
+import org.apache.pekko.actor.typed.ActorRef;
 
-/** The node agent of this JVM, as the instances of its node see it. */
+/** The agent of a node as its instances see it: that of this JVM, or a worker's. */
 public interface AgentPort {
-  /** Whose hands they are; an instance of another node gives them no orders. */
+  /** The node of the agent; an instance of another node gives it no orders. */
   NodeId node();
+
+  /** Whether orders can reach the agent of this node now. */
+  default boolean isOn(NodeId node) {
+    return node().equals(node);
+  }
+
+  /** The recipient of commands for the runner that the agent has reported for a leased slot. */
+  default ActorRef<RunnerCommand> runner(Lease lease, ActorRef<RunnerCommand> reported) {
+    return reported;
+  }
 
   /** The present start of that node; 0 before the node has told it. */
   long incarnation();

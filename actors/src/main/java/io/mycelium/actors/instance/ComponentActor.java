@@ -57,7 +57,6 @@ public final class ComponentActor
   private final ActorRef<ClusterSharding.ShardCommand> shard;
   private final LeaseDecisions leasing;
   private final InstanceEffects effects;
-  private final boolean atHome;
   private final ReportDecisions reporting;
   private final EarlyRequests early;
   private final Backlog backlog;
@@ -93,7 +92,6 @@ public final class ComponentActor
             id, settings, ports, context.getSelf().narrow(), this::writer, deferring);
     this.reporting =
         new ReportDecisions(settings.get(), ports.clock()::millis, leasing, effects, deferring);
-    this.atHome = ports.hands().node().equals(id.node());
     this.busyAtNanos = ports.nanos().getAsLong();
   }
 
@@ -224,11 +222,11 @@ public final class ComponentActor
               new ComponentDescription(
                   id.node(),
                   id.component(),
-                  atHome,
+                  atHome(),
                   effects.waiting().size(),
                   state,
                   reporting.downloads(state),
-                  atHome ? ports.hands().settings(id.component()) : Map.of()));
+                  atHome() ? ports.hands().settings(id.component()) : Map.of()));
       case ComponentCommand.Sweep() -> sweep(draft);
       case ComponentCommand.Stop() -> stop();
       case AgentReport.InventoryIs inventory -> inventory(draft, inventory);
@@ -248,7 +246,7 @@ public final class ComponentActor
   private Decision<ComponentEvent, ComponentState> acquire(
       PendingEvents draft, ComponentCommand.Acquire acquire) {
     LeaseReply.Asked asked = new LeaseReply.Asked(id.component(), acquire.holder());
-    if (!atHome) {
+    if (!atHome()) {
       return away(draft.state(), acquire, asked);
     }
     Optional<String> refusal = notNow(draft.state());
@@ -278,7 +276,7 @@ public final class ComponentActor
 
   private Decision<ComponentEvent, ComponentState> preheat(
       PendingEvents draft, ComponentCommand.Preheat preheat) {
-    if (atHome && draft.state().registered() && reconciled) {
+    if (atHome() && draft.state().registered() && reconciled) {
       PreheatReply reply =
           Preheating.order(draft, id.component(), preheat.version(), ports.releases());
       return persist(draft).thenReply(preheat.replyTo()::tell, after -> reply);
@@ -291,6 +289,14 @@ public final class ComponentActor
     return Decision.reply(
         preheat.replyTo()::tell,
         new PreheatReply.Refused("instance %s is not ready yet".formatted(id), true));
+  }
+
+  /**
+   * Whether the node's agent can be reached: the entity is on its member, or its worker is
+   * connected.
+   */
+  private boolean atHome() {
+    return ports.hands().isOn(id.node());
   }
 
   private void wake() {
@@ -351,7 +357,7 @@ public final class ComponentActor
   }
 
   private void askForInventory() {
-    if (atHome) {
+    if (atHome()) {
       ports.hands().tell(new AgentCommand.Inventory(id.component(), writer(), self.narrow()));
     }
   }
@@ -458,14 +464,14 @@ public final class ComponentActor
 
   private Decision<ComponentEvent, ComponentState> sweep(PendingEvents draft) {
     effects.expireSilent(draft, backlog::renews);
-    if (atHome && reconciled) {
+    if (atHome() && reconciled) {
       effects.repeatOrders(draft.state());
       effects.replace(draft, release -> leasing.prepare(draft, release, ports.clock().millis()));
       effects.prove(draft);
       effects.unloadIdle(draft);
       LoadDecisions.withdraw(draft, id.component(), ports.releases());
     }
-    if (!atHome && (awaitsLoss || !draft.state().liveSlots().isEmpty())) {
+    if (!atHome() && (awaitsLoss || !draft.state().liveSlots().isEmpty())) {
       // The reply repeats the node's last start and loss, whose messages may have been lost.
       register();
       awaitsLoss = false;

@@ -96,7 +96,10 @@ final class InstanceEffects {
   void stopAttempt(Lease lease) {
     ActorRef<RunnerCommand> runner = runners.get(lease.generation());
     if (runner != null) {
-      runner.tell(new RunnerCommand.Cancel(lease.task(), lease.attempt()));
+      ports
+          .hands()
+          .runner(lease, runner)
+          .tell(new RunnerCommand.Cancel(lease.task(), lease.attempt()));
     }
   }
 
@@ -185,7 +188,7 @@ final class InstanceEffects {
   /** A node bears witness to what it has seen itself, so not for one that is away. */
   private void observed(
       Version version, boolean passed, @Nullable LeaseHolder holder, String detail) {
-    if (ports.hands().node().equals(id.node())) {
+    if (ports.hands().isOn(id.node())) {
       ports.releases().observed(id.component(), version, passed, holder, detail);
     }
   }
@@ -242,7 +245,7 @@ final class InstanceEffects {
   }
 
   private void tellHands(AgentCommand order) {
-    if (ports.hands().node().equals(id.node())) {
+    if (ports.hands().isOn(id.node())) {
       ports.hands().tell(order);
     }
   }

@@ -67,14 +67,18 @@ public final class RelayEndpoint {
             system.scheduler());
     return inTime(listing)
         .flatMap(found -> found.getServiceInstances(KEY).stream().filter(wanted).findFirst())
-        .flatMap(
-            endpoint ->
-                inTime(
-                    AskPattern.<Call, Answer>ask(
-                        endpoint,
-                        replyTo -> new Call(request, replyTo),
-                        ANSWER_LIMIT,
-                        system.scheduler())));
+        .flatMap(endpoint -> ask(system, endpoint, call -> call, request));
+  }
+
+  /** The answer of an actor that takes calls in its own messages; empty if none came. Blocks. */
+  public static <M> Optional<Answer> ask(
+      ActorSystem<?> system, ActorRef<M> actor, Function<Call, M> message, Request request) {
+    return inTime(
+        AskPattern.<M, Answer>ask(
+            actor,
+            replyTo -> message.apply(new Call(request, replyTo)),
+            ANSWER_LIMIT,
+            system.scheduler()));
   }
 
   private static <T> Optional<T> inTime(CompletionStage<T> answer) {

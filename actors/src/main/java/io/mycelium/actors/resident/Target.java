@@ -53,7 +53,11 @@ public sealed interface Target {
       targets.put(
           node.node(),
           obstacle(rule, node, view.capabilities(), current && !keepsData)
-              .orElseGet(() -> version.apply(node.node())));
+              .orElseGet(
+                  () ->
+                      keepsData && node.worker()
+                          ? new Skipped(Placement.NO_DATA_ON_WORKERS)
+                          : version.apply(node.node())));
     }
     return targets;
   }

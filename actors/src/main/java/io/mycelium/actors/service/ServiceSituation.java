@@ -56,7 +56,8 @@ record ServiceSituation(
   boolean allReport(Predicate<MemberReport> condition) {
     return reports.values().stream().allMatch(condition)
         && nodes.values().stream()
-            .allMatch(node -> !node.reachable() || reports.containsKey(node.node()));
+            .allMatch(
+                node -> !node.reachable() || node.worker() || reports.containsKey(node.node()));
   }
 
   /** The recent failures in a row. */

@@ -9,7 +9,7 @@ import io.mycelium.actors.node.NodeKind;
  * @param kind what it is in the fleet
  * @param zone where it stands; nodes of a zone may fail together
  * @param host where its data plane listens
- * @param dataPort the port of its data plane
+ * @param dataPort the port of its data plane; 0 for a worker, which has none
  * @param http the base address of its HTTP API; empty for none
  * @param capacity what it has left
  * @param holdings which bundles it has
@@ -41,9 +41,9 @@ public record CardFacts(
     require("zone", zone, 0, MAX_NAME_LENGTH);
     require("host", host, 1, MAX_ADDRESS_LENGTH);
     require("http", http, 0, MAX_ADDRESS_LENGTH);
-    if (dataPort < 1 || dataPort > MAX_PORT) {
+    if (dataPort < 0 || dataPort > MAX_PORT) {
       throw new IllegalArgumentException(
-          "data port %d of a card is not in 1 to %d".formatted(dataPort, MAX_PORT));
+          "data port %d of a card is not in 0 to %d".formatted(dataPort, MAX_PORT));
     }
   }
 

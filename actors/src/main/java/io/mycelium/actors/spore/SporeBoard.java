@@ -60,7 +60,8 @@ public final class SporeBoard {
     notifyListeners();
   }
 
-  void show(SporeView now) {
+  /** Replaces the cards. */
+  public void show(SporeView now) {
     current = now.without(refused);
     notifyListeners();
   }

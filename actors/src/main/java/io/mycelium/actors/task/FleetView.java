@@ -106,10 +106,24 @@ public record FleetView(
       Capacity capacity,
       Holdings holdings,
       boolean reachable,
-      boolean drained) {
+      boolean drained,
+      boolean worker) {
+    /** A member. */
+    public NodeFacts(
+        NodeId node,
+        long incarnation,
+        NodeKind kind,
+        String zone,
+        Capacity capacity,
+        Holdings holdings,
+        boolean reachable,
+        boolean drained) {
+      this(node, incarnation, kind, zone, capacity, holdings, reachable, drained, false);
+    }
+
     private NodeFacts unless(TaskState.NodeStart ended) {
       return node.equals(ended.node()) && incarnation <= ended.incarnation()
-          ? new NodeFacts(node, incarnation, kind, zone, capacity, holdings, false, drained)
+          ? new NodeFacts(node, incarnation, kind, zone, capacity, holdings, false, drained, worker)
           : this;
     }
   }

@@ -39,6 +39,9 @@ public sealed interface Placement {
   /** The same for a task that reserves processors. */
   String CPUS_TAKEN = "short of CPUs, which other tasks hold or are queued for";
 
+  /** The reason given for a worker, where other nodes could not reach the data. */
+  String NO_DATA_ON_WORKERS = "a worker runs no component that keeps data on its node";
+
   /** The score of a node with all of its memory free. */
   int MEMORY_SCORE = 400;
 
@@ -110,6 +113,11 @@ public sealed interface Placement {
             reason = text;
             elsewhere |= awaited;
             missing.add(text);
+          }
+          case Loads.These loads
+              when node.worker() && loads.releases().stream().anyMatch(ReleaseFacts::keepsData) -> {
+            reason = NO_DATA_ON_WORKERS;
+            elsewhere = true;
           }
           case Loads.These loads -> {
             reason = noRoom(node, body.work().requirements(), loads.releases());
@@ -200,6 +208,9 @@ public sealed interface Placement {
     }
     if (node.kind() == NodeKind.HYPHA) {
       return "a node of the kind HYPHA runs no tasks";
+    }
+    if (node.worker() && body instanceof NetworkTask.HostVirtualMachine) {
+      return "a worker runs no virtual machine";
     }
     if (!node.reachable()) {
       return "unreachable";

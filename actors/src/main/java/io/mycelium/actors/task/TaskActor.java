@@ -165,6 +165,10 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       }
       case TaskCommand.FromInstance(LeaseReply reply) -> fromInstance(state, reply);
       case TaskCommand.FromRunner(RunnerReport report) -> fromRunner(state, report);
+      case TaskCommand.FromWorker(var node, RunnerReport report) ->
+          TaskDecisions.runsOn(state, report.attempt(), node)
+              ? fromRunner(state, report)
+              : Decision.none();
       case TaskCommand.TryPlace() ->
           state instanceof TaskState.Waiting waiting
               ? carry(state, steps.next(waiting, past.waitingSinceMs()))
@@ -255,7 +259,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       return Decision.none();
     }
     return switch (reply) {
-      case LeaseReply.Granted granted -> granted(current, granted);
+      case LeaseReply.Granted granted -> granted(current, ports.runners().apply(granted));
       case LeaseReply.Preparing(var asked, String phase, double fraction) -> {
         if (current instanceof TaskState.Placed) {
           memory.preparing(fraction, "%s: %s".formatted(asked.component(), phase));

@@ -17,7 +17,8 @@ final class TaskCauses {
       case TaskCommand.Steer _ -> origin.withCommand("steer");
       case TaskCommand.LeaseOutdated _ -> origin.withCommand("lease-outdated");
       case TaskCommand.FromInstance _ -> origin.withCommand("lease-reply");
-      case TaskCommand.FromRunner _ -> origin.withCommand("runner-report");
+      case TaskCommand.FromRunner _, TaskCommand.FromWorker _ ->
+          origin.withCommand("runner-report");
       case TaskCommand.KeepLog _ -> origin.withCommand("keep-log");
       case TaskCommand.TryPlace _ -> origin.withCommand("place");
       case TaskCommand.Tick _ -> origin.withCommand("tick");

@@ -73,6 +73,9 @@ public sealed interface TaskCommand extends WireMessage {
   /** Another version may now replace the leased one; the lease stays valid. */
   record LeaseOutdated(Lease lease) implements TaskCommand {}
 
+  /** A worker's runner reported; its gateway has proven the node. */
+  record FromWorker(NodeId node, RunnerReport report) implements TaskCommand {}
+
   /** Stops the entity, not the task, before its shard moves. */
   record Stop() implements TaskCommand {}
 

@@ -5,6 +5,7 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.Digest;
@@ -246,6 +247,13 @@ final class TaskDecisions {
     return state instanceof TaskState.Attempting current
         && current.node().equals(lease.node())
         && current.names(lease.component());
+  }
+
+  /** Whether this is the current attempt, and it is placed on the node. */
+  static boolean runsOn(TaskState state, long attempt, NodeId node) {
+    return state instanceof TaskState.Attempting current
+        && current.attempt() == attempt
+        && current.node().equals(node);
   }
 
   private static TaskEvent isolationRaised(Lease lease) {

@@ -1,9 +1,11 @@
 package io.mycelium.actors.task;
 
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.instance.LeaseReply;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * What a task needs of the world.
@@ -16,6 +18,7 @@ import java.util.function.LongSupplier;
  * @param settings how long things may take
  * @param recovering hears the persistence id of a task that is about to recover
  * @param observer follows the task's states
+ * @param runners gives a grant on a worker the runner through which this member reaches it
  */
 public record TaskPorts(
     Entities entities,
@@ -25,7 +28,30 @@ public record TaskPorts(
     LongSupplier nanos,
     TaskSettings settings,
     Consumer<String> recovering,
-    TaskObserver observer) {
+    TaskObserver observer,
+    UnaryOperator<LeaseReply.Granted> runners) {
+  /** Ports in a fleet without workers. */
+  public TaskPorts(
+      Entities entities,
+      FleetViews fleet,
+      TaskQueue queue,
+      InstantSource clock,
+      LongSupplier nanos,
+      TaskSettings settings,
+      Consumer<String> recovering,
+      TaskObserver observer) {
+    this(
+        entities,
+        fleet,
+        queue,
+        clock,
+        nanos,
+        settings,
+        recovering,
+        observer,
+        UnaryOperator.identity());
+  }
+
   /** Ports of a task that nobody observes. */
   public TaskPorts(
       Entities entities,

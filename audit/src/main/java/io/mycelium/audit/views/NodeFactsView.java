@@ -54,6 +54,9 @@ public final class NodeFactsView {
                 card == null ? "" : card.facts().http(),
                 source == Source.LOG ? line.term() : null,
                 lower(source.name())));
+    if (line.worker()) {
+      node = node.with(new NodeFacts.Worker(true));
+    }
     if (state != null) {
       List<String> components =
           state.instances().stream().map(component -> component.value()).sorted().toList();

@@ -23,7 +23,13 @@ public final class RecordedViews {
   /** A node; it counts as reachable until its loss is recorded. */
   public static Resource node(NodeId id, FleetState.Node node, NodeState state) {
     FleetReply.NodeLine line =
-        new FleetReply.NodeLine(id, node.incarnation(), node.kind(), node.term(), node.standing());
+        new FleetReply.NodeLine(
+            id,
+            node.incarnation(),
+            node.kind(),
+            node.term(),
+            node.standing(),
+            node.memberUid() == FleetState.WORKER_UID);
     return NodeFactsView.of(line, state, null, true, NodeFactsView.Source.LOG);
   }
 

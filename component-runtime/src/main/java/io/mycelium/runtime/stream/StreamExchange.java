@@ -97,6 +97,11 @@ public final class StreamExchange implements AutoCloseable {
     listener.add(new StreamListener.Incoming(link, from.value(), head[2]));
   }
 
+  /** The component that the first chunk of a link names. */
+  public static ComponentId componentOf(byte[] head) {
+    return new ComponentId(new String(head, UTF_8).split("\n", 2)[0]);
+  }
+
   /** Whether a component serves routes on this node. */
   public boolean servesHttp(ComponentId component) {
     return !listenersOf(component, Kind.HTTP).isEmpty();

@@ -24,6 +24,9 @@ public sealed interface NodeFacts extends ApiRecord {
       String knownFrom)
       implements NodeFacts {}
 
+  /** Only of a worker, which is no member of the cluster. */
+  record Worker(boolean worker) implements NodeFacts {}
+
   /** From the node's entity, if that answered. */
   record Recorded(boolean drained, List<String> components, int processors) implements NodeFacts {}
 

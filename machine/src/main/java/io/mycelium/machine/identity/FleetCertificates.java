@@ -5,20 +5,19 @@ import io.mycelium.api.NodeId;
 import io.mycelium.cluster.NodeCertificates;
 import java.security.cert.CertificateException;
 import java.time.Instant;
-import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 
 /** Who belongs to the fleet: by the certificates of its authority, and by its cluster. */
 public final class FleetCertificates implements FleetKeys {
   private final NodeCertificates certificates;
-  private final Supplier<Set<NodeId>> members;
+  private final Predicate<NodeId> members;
 
   /**
    * The keys of a fleet.
    *
-   * @param members who is a member now
+   * @param members whether a node is a member or a worker now
    */
-  public FleetCertificates(NodeCertificates certificates, Supplier<Set<NodeId>> members) {
+  public FleetCertificates(NodeCertificates certificates, Predicate<NodeId> members) {
     this.certificates = certificates;
     this.members = members;
   }
@@ -31,7 +30,7 @@ public final class FleetCertificates implements FleetKeys {
   @Override
   public Certified certified(byte[] certificate, Instant at) {
     try {
-      return new Certified.By(certificates.keyOf(certificate, at));
+      return new Certified.By(certificates.keyOfMemberOrWorker(certificate, at));
     } catch (CertificateException e) {
       return new Certified.Not(String.valueOf(e.getMessage()));
     }
@@ -39,6 +38,6 @@ public final class FleetCertificates implements FleetKeys {
 
   @Override
   public boolean isMember(NodeId node) {
-    return members.get().contains(node);
+    return members.test(node);
   }
 }

@@ -159,7 +159,7 @@ public record Machine(String advertise, String bind, String zone, String peer) {
   }
 
   /** One of a name's addresses, whatever their order. Systems often list a loopback one too. */
-  static InetAddress choose(List<InetAddress> addresses) {
+  public static InetAddress choose(List<InetAddress> addresses) {
     return Collections.min(
         addresses,
         Comparator.comparing(

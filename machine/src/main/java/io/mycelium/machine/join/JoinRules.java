@@ -26,7 +26,8 @@ public final class JoinRules {
     }
   }
 
-  static void requireClock(long machineMs, Instant fleet) {
+  /** Refuses a machine whose clock is too far from the fleet's. */
+  public static void requireClock(long machineMs, Instant fleet) {
     Instant machine = Instant.ofEpochMilli(machineMs);
     if (Duration.between(machine, fleet).abs().compareTo(MAX_SKEW) > 0) {
       throw new ApiException(

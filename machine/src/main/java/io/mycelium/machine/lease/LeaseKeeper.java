@@ -1,11 +1,7 @@
 package io.mycelium.machine.lease;
 
-import io.mycelium.actors.agent.runner.ContinuingAttempts;
-import io.mycelium.actors.instance.Lease;
 import io.mycelium.api.NodeId;
 import io.mycelium.runtime.confinement.LeaseFiles;
-import io.mycelium.runtime.confinement.NodeLease;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +21,6 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.pattern.Patterns;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,8 +44,7 @@ public final class LeaseKeeper {
 
   private final ActorSystem<?> system;
   private final Cluster cluster;
-  private final NodeId node;
-  private final LeaseFiles files;
+  private final LeaseFile file;
   private final LongSupplier runningNanos;
   private final Duration length;
 
@@ -58,17 +52,13 @@ public final class LeaseKeeper {
   private final Map<UniqueAddress, Moment> answered = new ConcurrentHashMap<>();
 
   private long ticks;
-  private boolean unwritten;
-
-  /** The lease that was last written to the file. */
-  private @Nullable NodeLease written;
+  private volatile long contactNanos = System.nanoTime();
 
   private LeaseKeeper(
       ActorSystem<?> system, NodeId node, LeaseFiles files, LongSupplier runningNanos) {
     this.system = system;
     this.cluster = Cluster.get(system);
-    this.node = node;
-    this.files = files;
+    this.file = new LeaseFile(system, node, files);
     this.runningNanos = runningNanos;
     this.length = LeaseRules.length(system.settings().config());
   }
@@ -79,13 +69,27 @@ public final class LeaseKeeper {
    * @param runningNanos a clock that leaves out pauses, so that nodes that are suspended together
    *     keep their leases
    */
-  public static void start(
+  public static LeaseKeeper start(
       ActorSystem<?> system, NodeId node, LeaseFiles files, LongSupplier runningNanos) {
     LeaseKeeper keeper = new LeaseKeeper(system, node, files, runningNanos);
     var _ =
         Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("node-lease").factory())
             .scheduleWithFixedDelay(keeper::guardedTick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+    return keeper;
+  }
+
+  /** Whether a majority has answered within the lease, pauses of this process included. */
+  public boolean isCurrent() {
+    return System.nanoTime() - contactNanos < length.toNanos();
+  }
+
+  /**
+   * The lease of a worker. It must end before the lease on a slot can, which the worker renews
+   * after a third of {@code slotLease}.
+   */
+  public Duration ofWorkers(Duration slotLease) {
+    return LeaseRules.ofWorker(length, slotLease);
   }
 
   private void guardedTick() {
@@ -112,10 +116,8 @@ public final class LeaseKeeper {
     if (leftNanos <= 0) {
       halt("no majority of the cluster has answered it for %d s".formatted(length.toSeconds()));
     }
-    // After an orderly stop, the next attempts start at once.
-    Map<Lease, Duration> attempts =
-        shutdown.isPresent() ? Map.of() : ContinuingAttempts.of(system).current();
-    write(now.machineNanos() + leftNanos, contact, attempts);
+    contactNanos = contact.machineNanos();
+    file.write(now.machineNanos() + leftNanos, contactNanos);
   }
 
   private Moment lastMajority(Moment now) {
@@ -146,35 +148,6 @@ public final class LeaseKeeper {
     var _ =
         Patterns.ask(target, new Identify(0), length)
             .thenRun(() -> answered.computeIfPresent(member, (_, last) -> later.apply(last, sent)));
-  }
-
-  private void write(long untilNanos, Moment contact, Map<Lease, Duration> attempts) {
-    List<NodeLease.Continuing> continuing = new ArrayList<>();
-    attempts.forEach(
-        (lease, time) ->
-            continuing.add(
-                new NodeLease.Continuing(
-                    lease.task(),
-                    lease.attempt(),
-                    lease.component(),
-                    lease.generation(),
-                    contact.machineNanos() + time.toNanos())));
-    NodeLease lease =
-        new NodeLease(node.value(), ProcessHandle.current().pid(), untilNanos, continuing);
-    if (written != null && LeaseRules.standsFor(written, lease)) {
-      return;
-    }
-    try {
-      written = null;
-      files.write(lease);
-      written = lease;
-      unwritten = false;
-    } catch (IOException e) {
-      if (!unwritten) {
-        LOG.warn("the node's lease can't be written to {}: {}", files.folder(), e.toString());
-      }
-      unwritten = true;
-    }
   }
 
   /** Halts the JVM at once, including all tasks that run in it. */

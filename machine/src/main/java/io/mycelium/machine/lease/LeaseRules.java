@@ -3,6 +3,7 @@ package io.mycelium.machine.lease;
 import com.typesafe.config.Config;
 import io.mycelium.runtime.confinement.NodeLease;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -16,6 +17,9 @@ final class LeaseRules {
 
   /** The same deadline differs by so much, because it comes from readings of two clocks. */
   private static final Duration JITTER = Duration.ofMillis(1);
+
+  /** Leaves a worker the time to notice a silent gateway and reach another. */
+  private static final Duration MIN_OF_WORKER = Duration.ofSeconds(6);
 
   private LeaseRules() {}
 
@@ -36,6 +40,13 @@ final class LeaseRules {
             .plus(config.getDuration("pekko.cluster.split-brain-resolver.stable-after"));
     Duration quarter = removal.dividedBy(4);
     return removal.minus(quarter.compareTo(MARGIN) < 0 ? quarter : MARGIN);
+  }
+
+  /** A worker's lease: a member's, unless a slot's lease could expire first. */
+  static Duration ofWorker(Duration ofMember, Duration slotLease) {
+    Duration beforeExpiry = slotLease.multipliedBy(2).dividedBy(3).minus(MARGIN);
+    return Collections.max(
+        List.of(MIN_OF_WORKER, Collections.min(List.of(ofMember, beforeExpiry))));
   }
 
   /**

@@ -34,7 +34,8 @@ class FleetCertificatesTest {
   private final FleetKeys auditor = keys(authority, Set.of());
 
   private static FleetKeys keys(FleetAuthority of, Set<NodeId> members) {
-    return new FleetCertificates(new NodeCertificates(of.fleet(), of.certificate()), () -> members);
+    return new FleetCertificates(
+        new NodeCertificates(of.fleet(), of.certificate()), members::contains);
   }
 
   private byte[] signed() {

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Operations on links that both ends of a forwarded connection use. */
-final class Links {
+public final class Links {
   private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
   private Links() {}
@@ -37,12 +37,25 @@ final class Links {
   }
 
   /** The next chunk as text; closes the link if none comes within the limit. */
-  static String readText(Link link, Duration limit) throws IOException {
-    return readText(link, limit, CompletableFuture.completedFuture(true));
+  public static String readText(Link link, Duration limit) throws IOException {
+    return new String(read(link, limit), UTF_8);
   }
 
-  /** The same with a limit that counts from {@code start}; returns no earlier than that. */
+  /** The next chunk; closes the link if none comes within the limit. */
+  public static byte[] read(Link link, Duration limit) throws IOException {
+    return read(link, limit, CompletableFuture.completedFuture(true));
+  }
+
+  /**
+   * The next chunk as text, with a limit that counts from {@code start}; returns no earlier than
+   * that.
+   */
   static String readText(Link link, Duration limit, CompletableFuture<?> start) throws IOException {
+    return new String(read(link, limit, start), UTF_8);
+  }
+
+  private static byte[] read(Link link, Duration limit, CompletableFuture<?> start)
+      throws IOException {
     CompletableFuture<Boolean> kept = new CompletableFuture<>();
     var _ = start.thenRun(() -> closeUnless(kept, link, limit));
     try {
@@ -51,7 +64,7 @@ final class Links {
       if (!kept.complete(true)) {
         throw new IOException("no answer within " + limit);
       }
-      return new String(chunk, UTF_8);
+      return chunk;
     } finally {
       kept.complete(true);
     }

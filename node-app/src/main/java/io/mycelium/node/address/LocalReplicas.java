@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Connects this member and its peers to the replicas that run on this node, and to nothing else.
  */
-final class LocalReplicas {
+public final class LocalReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
   private static final Duration IDLE_LIMIT = ReplicaLinks.KEPT_FOR.multipliedBy(2);
 
@@ -34,7 +34,7 @@ final class LocalReplicas {
    * @param ports the port that this node gave to the running attempt of a task
    * @param permits the node's free connections
    */
-  LocalReplicas(Function<TaskId, OptionalInt> ports, Semaphore permits) {
+  public LocalReplicas(Function<TaskId, OptionalInt> ports, Semaphore permits) {
     this.ports = ports;
     this.permits = permits;
   }
@@ -48,7 +48,7 @@ final class LocalReplicas {
   }
 
   /** Serves a peer's connections, one after the other, on a thread of its own. */
-  void accept(NodeId from, Link peer) {
+  public void accept(NodeId from, Link peer) {
     if (!permits.tryAcquire()) {
       peer.close();
       return;
@@ -110,7 +110,7 @@ final class LocalReplicas {
   }
 
   /** Closes the links of these nodes. */
-  void disconnect(Predicate<NodeId> gone) {
+  public void disconnect(Predicate<NodeId> gone) {
     peers.forEach(
         (link, node) -> {
           if (gone.test(node)) {

@@ -18,26 +18,62 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Stores a finished log that no event names, and has its task record it. Blocks, and answers
  * whether the log needs nothing more.
  */
-public record LateLogs(AttemptStore store, Entities entities)
-    implements BiPredicate<LeaseHolder, Path> {
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
-
+public record LateLogs(AttemptStore store, Tasks tasks) implements BiPredicate<LeaseHolder, Path> {
   /** The pause after a refusal of the store, which may last long: a full disk, or an older node. */
   private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
 
+  /** What a task needs of the log of an attempt. */
+  public enum Need {
+    /** It has the log, or no use for it. */
+    NOTHING,
+    /** It still waits for the attempt, whose outcome may bring the log. */
+    UNKNOWN,
+    /** It lacks the log. */
+    LOG
+  }
+
+  /** The tasks of the fleet. Calls block, and throw without an answer. */
+  public interface Tasks {
+    /** What the attempt's task needs. */
+    Need need(LeaseHolder attempt);
+
+    /** Has the task record a stored log. */
+    void keep(LeaseHolder attempt, TaskFile log);
+  }
+
+  /** The tasks as a member reaches them. */
+  public record OfEntities(Entities entities) implements Tasks {
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+
+    @Override
+    public Need need(LeaseHolder attempt) {
+      if (!(ask(attempt, TaskCommand.Describe::new) instanceof TaskReply.Description task)
+          || task.logs().stream().anyMatch(kept -> kept.attempt() == attempt.attempt())) {
+        return Need.NOTHING;
+      }
+      return task.attempt() == attempt.attempt() && task.node() != null ? Need.UNKNOWN : Need.LOG;
+    }
+
+    @Override
+    public void keep(LeaseHolder attempt, TaskFile log) {
+      var _ = ask(attempt, replyTo -> new TaskCommand.KeepLog(attempt.attempt(), log, replyTo));
+    }
+
+    private TaskReply ask(LeaseHolder attempt, Function<ActorRef<TaskReply>, TaskCommand> command) {
+      return entities
+          .ask(TaskActor.KEY, attempt.task().value(), command, ANSWER_LIMIT)
+          .toCompletableFuture()
+          .join();
+    }
+  }
+
   @Override
   public boolean test(LeaseHolder attempt, Path log) {
-    if (!(ask(attempt, TaskCommand.Describe::new) instanceof TaskReply.Description task)
-        || task.logs().stream().anyMatch(kept -> kept.attempt() == attempt.attempt())) {
-      return true;
+    Need need = tasks.need(attempt);
+    if (need == Need.LOG) {
+      tasks.keep(attempt, stored(log));
     }
-    // The outcome of an attempt that its task still waits for may bring the log.
-    if (task.attempt() == attempt.attempt() && task.node() != null) {
-      return false;
-    }
-    TaskFile stored = stored(log);
-    var _ = ask(attempt, replyTo -> new TaskCommand.KeepLog(attempt.attempt(), stored, replyTo));
-    return true;
+    return need != Need.UNKNOWN;
   }
 
   private TaskFile stored(Path log) {
@@ -47,12 +83,5 @@ public record LateLogs(AttemptStore store, Entities entities)
       Deadline.pauseUnlessInterrupted(RETRY_AFTER);
       throw e;
     }
-  }
-
-  private TaskReply ask(LeaseHolder attempt, Function<ActorRef<TaskReply>, TaskCommand> command) {
-    return entities
-        .ask(TaskActor.KEY, attempt.task().value(), command, ANSWER_LIMIT)
-        .toCompletableFuture()
-        .join();
   }
 }

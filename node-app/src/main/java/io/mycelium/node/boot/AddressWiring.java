@@ -1,11 +1,12 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.service.MemberReport;
 import io.mycelium.actors.service.ServiceCommand;
 import io.mycelium.actors.service.ServiceRouting;
 import io.mycelium.actors.service.ServiceRouting.Table;
 import io.mycelium.actors.spore.CardFacts;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.address.AddressSettings;
@@ -14,6 +15,7 @@ import io.mycelium.node.address.PrometheusTargets;
 import io.mycelium.node.address.ServicePorts;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.http.Route;
+import io.mycelium.node.link.Purposes;
 import io.mycelium.runtime.stream.Link;
 import java.io.IOException;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -35,21 +38,29 @@ final class AddressWiring implements AutoCloseable {
   private final PrometheusTargets targets;
   private final CompletableFuture<ActorRef<ServiceRouting>> routing = new CompletableFuture<>();
 
-  private record ClusterMembers(NodeId self, ClusterReach reach, ContextWiring channels)
+  private record ClusterMembers(
+      NodeId self,
+      Supplier<SporeFleetViews.Reach> reach,
+      WorkerBoard workers,
+      ContextWiring channels)
       implements Members {
     @Override
     public boolean has(NodeId node) {
-      return reach.get().members().contains(node);
+      return reach.get().members().contains(node)
+          || workers
+              .find(node)
+              .filter(worker -> worker.presence() != WorkerBoard.Presence.GONE)
+              .isPresent();
     }
 
     @Override
     public boolean isReachable(NodeId node) {
-      return reach.get().reachable().contains(node);
+      return reach.get().reachable().contains(node) || workers.connected(node).isPresent();
     }
 
     @Override
     public Link connect(NodeId node) throws IOException {
-      return channels.connect(node, ContextWiring.REPLICAS);
+      return channels.connect(node, Purposes.REPLICAS);
     }
   }
 
@@ -66,7 +77,7 @@ final class AddressWiring implements AutoCloseable {
                 ApiWiring.settings(setup),
                 setup.keptPort().file().resolveSibling(""),
                 Runtime.getRuntime().maxMemory()),
-            new ClusterMembers(context.node(), context.reach(), channels),
+            new ClusterMembers(context.node(), context.reach(), context.workers(), channels),
             portOf,
             this::report);
     this.targets =

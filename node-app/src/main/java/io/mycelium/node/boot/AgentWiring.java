@@ -16,16 +16,21 @@ import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.spore.PublishPace;
 import io.mycelium.actors.spore.SporeDrops;
+import io.mycelium.cluster.MutualTls;
+import io.mycelium.cluster.NodeCertificates;
+import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.machine.identity.WriteProbe;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 
 /** Wires the node agent: gossip, the release reader, the resource monitor and the manager. */
 final class AgentWiring {
   private static final Duration RESOURCES_EVERY = Duration.ofSeconds(5);
+  private static final Duration RELEASES_EVERY = Duration.ofSeconds(10);
   private static final int RENEWALS_PER_LEASE = 3;
 
   private final NodeContext context;
@@ -49,6 +54,16 @@ final class AgentWiring {
     this.line = new AgentLine(context.node(), incarnation, context.live());
   }
 
+  /** Signs what is seen on this node with its current certificate. */
+  static ObservationSigner observations(
+      NodeContext context, NodeIdentity identity, MutualTls tls, CardSigner signer) {
+    return new ObservationSigner(
+        new ObservationSigner.Self(
+            identity.fleet(), signer, () -> NodeCertificates.encoded(tls.certificate())),
+        InstantSource.system(),
+        context.entities());
+  }
+
   /** Why the node can't write its directory. */
   Optional<String> directoryProblem() {
     return directory.problem();
@@ -62,11 +77,25 @@ final class AgentWiring {
   /** Starts the agent; {@code facts} is the first content of the node's card. */
   ActorRef<NodeAgent.Command> start(
       CardFacts facts, Bundles bundles, Slots slots, ObservationSigner observations) {
+    return start(
+        BasicSporeClient.create(gossip(), facts), RELEASES_EVERY, bundles, slots, observations);
+  }
+
+  /**
+   * The same with another publisher of the card, and another time between reads of the release log.
+   */
+  ActorRef<NodeAgent.Command> start(
+      Behavior<BasicSporeClient.Command> card,
+      Duration releasesEvery,
+      Bundles bundles,
+      Slots slots,
+      ObservationSigner observations) {
     NodeAgent.Parts parts =
         new NodeAgent.Parts(
             context.spores(),
-            BasicSporeClient.create(gossip(), facts),
-            announce -> releases.reader(context.entities(), context.blocking(), announce),
+            card,
+            announce ->
+                releases.reader(context.entities(), context.blocking(), announce, releasesEvery),
             changed ->
                 ResourceMonitor.create(
                     new ResourceMonitor.Ports(

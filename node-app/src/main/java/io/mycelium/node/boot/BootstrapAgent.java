@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * Starts a node in this process: joins the fleet, serves the API, reports READY, and then executes
  * the warden's commands.
  */
-public final class BootstrapAgent {
+public final class BootstrapAgent implements RunningNode {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapAgent.class);
 
   private final BasicNetworking networking;
@@ -65,14 +66,20 @@ public final class BootstrapAgent {
 
   /** Runs a node until its warden, or a successor of it, tells it to stop. */
   public static void run(NodeChannel channel) {
-    BootstrapAgent agent = begin(channel);
-    channel.follow(agent::obey);
-    agent.stop();
+    RunningNode node =
+        begin(
+            channel,
+            (fleet, order) ->
+                fleet.identity(order.name()).isWorker()
+                    ? WorkerNode.start(fleet, order, channel)
+                    : start(fleet, order, channel));
+    channel.follow(node::obey);
+    node.stop();
   }
 
   /** Runs a node until the visitor returns. */
   public static void run(NodeChannel channel, Visitor visitor) {
-    BootstrapAgent agent = begin(channel);
+    BootstrapAgent agent = begin(channel, (fleet, order) -> start(fleet, order, channel));
     try {
       visitor.visit(agent.networking.system(), agent.node.entities());
     } finally {
@@ -80,14 +87,15 @@ public final class BootstrapAgent {
     }
   }
 
-  private static BootstrapAgent begin(NodeChannel channel) {
+  private static <T> T begin(
+      NodeChannel channel, BiFunction<FleetDirectory, ControlLine.Run, T> start) {
     ControlLine.Run order = channel.awaitRun();
     try {
       FleetDirectory fleet =
           FleetDirectory.open(Path.of(order.fleetDirectory()))
               .orElseThrow(
                   () -> new WardenException(order.fleetDirectory() + " is not a fleet directory"));
-      return start(fleet, order, channel);
+      return start.apply(fleet, order);
     } catch (RuntimeException e) {
       channel.report(new ControlLine.Refused(OperatorWords.of(e)));
       throw e;
@@ -122,6 +130,7 @@ public final class BootstrapAgent {
     Consumer<String> lasting = reason -> channel.report(new ControlLine.Refused(reason, true));
     boolean embedded = CassandraSetup.current(fleet.root()).isEmpty();
     List<Route> machineRoutes;
+    NodeSetup.Workers workers = NodeSetup.Workers.none();
     if (address.isAdvertised()) {
       MachineWiring machine = new MachineWiring(fleet, settings, networking, revoked);
       machine.start(ended, lasting);
@@ -131,6 +140,7 @@ public final class BootstrapAgent {
           "of the other machines, which must reach it at " + address.ip());
       refuseTwin(networking, order.name(), lasting);
       machineRoutes = machine.routes();
+      workers = machine.workers();
     } else {
       awaitUp(networking, networking.join(order.seeds()), "at " + order.seeds());
       machineRoutes = JoinRoutes.refusing(embedded);
@@ -152,7 +162,8 @@ public final class BootstrapAgent {
                 new KeptPort(fleet.root(), order.name()),
                 () -> NodeNameFiles.read(fleet.root()),
                 address,
-                machineRoutes),
+                machineRoutes,
+                workers),
             ended,
             // Copies of a loopback fleet form separate clusters; only the journal reveals them.
             embedded || address.isAdvertised() ? ended : lasting.andThen(ended));
@@ -202,7 +213,8 @@ public final class BootstrapAgent {
     }
   }
 
-  private void obey(ControlLine line) {
+  @Override
+  public void obey(ControlLine line) {
     switch (line) {
       case ControlLine.Dead dead -> networking.dead(dead);
       case ControlLine.Stop stop -> stop();
@@ -214,7 +226,8 @@ public final class BootstrapAgent {
     }
   }
 
-  private void stop() {
+  @Override
+  public void stop() {
     networking.close();
   }
 }

@@ -1,12 +1,12 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.agent.peer.SporeCopies;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.cache.ContentRelease;
+import io.mycelium.distribution.cache.Copies;
 import io.mycelium.distribution.cache.Eviction;
 import io.mycelium.node.api.actors.CacheOrders;
 import java.time.Duration;
@@ -17,22 +17,28 @@ final class CacheWiring implements AutoCloseable {
   private static final Duration INVENTORIES_EVERY = Duration.ofSeconds(30);
 
   private final NodeContext context;
-  private final SporeCopies copies;
+
   private final NodeCache cache;
 
-  CacheWiring(NodeContext context, PeerEndpoints peers) {
+  CacheWiring(NodeContext context, Copies copies) {
     this.context = context;
     ComponentRegistry registry = context.registry();
-    this.copies =
+    this.cache =
+        new NodeCache(
+            context.folders().cache(), context.settings().cache(), registry::releases, copies);
+  }
+
+  /** The copies on other members, which a member asks for from now on. */
+  static Copies copiesOnMembers(NodeContext context) {
+    SporeCopies copies =
         new SporeCopies(
             context.node(),
             context.spores()::current,
             context.reach(),
-            registry::isWithdrawn,
-            peers::inventoryOf);
-    this.cache =
-        new NodeCache(
-            context.folders().cache(), context.settings().cache(), registry::releases, copies);
+            context.registry()::isWithdrawn,
+            context.peers()::inventoryOf);
+    context.repeat(INVENTORIES_EVERY, INVENTORIES_EVERY, copies::ask);
+    return copies;
   }
 
   /** The bundles on disk. */
@@ -40,12 +46,11 @@ final class CacheWiring implements AutoCloseable {
     return cache;
   }
 
-  /** Starts the scrubber, the inventories and the reports of evictions. */
+  /** Starts the scrubber and the reports of evictions. */
   void start(HeldBundles bundles) {
     cache.onEviction(eviction -> context.blocking().execute(() -> report(bundles, eviction)));
     cache.scrub(bundles::repair);
     context.blocking().execute(bundles::refresh);
-    context.repeat(INVENTORIES_EVERY, INVENTORIES_EVERY, copies::ask);
   }
 
   /** Updates the card of this node and tells the instances that had the bundle. */

@@ -20,7 +20,6 @@ import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.peer.NodeChannels;
-import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.peer.Wire;
 import io.mycelium.machine.settings.EndpointSettings;
 import io.mycelium.node.api.FleetCommands;
@@ -32,6 +31,7 @@ import io.mycelium.node.context.FleetAuditPort;
 import io.mycelium.node.context.FleetEndpoints;
 import io.mycelium.node.context.FleetTaskPort;
 import io.mycelium.node.context.FleetUpdatePort;
+import io.mycelium.node.link.Purposes;
 import io.mycelium.node.secret.FleetSecrets;
 import io.mycelium.node.secret.SecretKeys;
 import io.mycelium.node.security.PastTasks;
@@ -56,17 +56,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Wires messaging, HTTP routes, secrets, audit, identity, endpoints and tasks of components. */
 final class ContextWiring implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ContextWiring.class);
-
-  // What a channel on the data plane is for.
-  private static final int STREAMS = 1;
-  private static final int SECRET_KEY = 2;
-  static final int REPLICAS = 3;
 
   private static final Duration KEY_LIMIT = Duration.ofSeconds(3);
   private static final Duration KEYS_EVERY = Duration.ofSeconds(5);
@@ -85,6 +81,7 @@ final class ContextWiring implements AutoCloseable {
   private final CompletableFuture<FleetCommands> commands = new CompletableFuture<>();
   private final CompletableFuture<FleetQueries> queries = new CompletableFuture<>();
   private final CompletableFuture<PastTasks> pastTasks = new CompletableFuture<>();
+  private volatile @Nullable GatewayWiring gateway;
   private volatile BiConsumer<NodeId, Link> replicas = (_, link) -> link.close();
 
   ContextWiring(
@@ -98,13 +95,9 @@ final class ContextWiring implements AutoCloseable {
     this.agent = agent;
     this.signer = signer;
     this.journal = SystemStore.of(context.system()).reader();
-    MutualTls tls = setup.tls();
     this.channels =
-        new NodeChannels(
-            dataPlane.transport(),
-            Transport.tls(tls.context(), certificate -> new NodeId(tls.nodeOf(certificate))),
-            this::opened);
-    this.streams = new StreamExchange(node -> connect(node, STREAMS), System::nanoTime);
+        new NodeChannels(dataPlane.transport(), DataPlane.mutualTls(setup.tls()), this::opened);
+    this.streams = new StreamExchange(node -> connect(node, Purposes.STREAMS), System::nanoTime);
     this.keys = new SecretKeys(context.folders().secretKeys(), this::keyOfPeers);
     this.secrets =
         new FleetSecrets(who -> store("secrets", who), keys, new SecureRandom(), journal::check);
@@ -134,15 +127,27 @@ final class ContextWiring implements AutoCloseable {
   /** The ports of a new slot. */
   SlotPorts ports(Manifest manifest) {
     ComponentId component = manifest.component();
-    List<String> permissions = manifest.declaration().extras().permissions();
     StreamPort port = streams.port(component);
-    Map<Facility, Object> ports = new EnumMap<>(Facility.class);
+    Map<Facility, Object> ports = fleetPorts(manifest, context.node());
     ports.put(Facility.MESSAGING, port);
     ports.put(Facility.HTTP, port);
+    ports.put(
+        Facility.IDENTITY,
+        new ComponentIdentity(identity(setup.identity(), setup.tls(), signer), component));
+    if (manifest.declaration().extras().permissions().contains(Extras.KUBERNETES)) {
+      ports.put(Facility.KUBERNETES, kubernetes.runtime());
+    }
+    return new SlotPorts(ports);
+  }
+
+  /** The ports that this member can also run for a slot on a worker. */
+  Map<Facility, Object> fleetPorts(Manifest manifest, NodeId node) {
+    ComponentId component = manifest.component();
+    List<String> permissions = manifest.declaration().extras().permissions();
+    Map<Facility, Object> ports = new EnumMap<>(Facility.class);
     ports.put(Facility.SECRETS, secrets.port(component));
-    ports.put(Facility.IDENTITY, new ComponentIdentity(identity(), component));
     ports.put(Facility.ENDPOINTS, endpoints.of(component));
-    ports.put(Facility.AUDIT, audit(component, permissions.contains(Extras.READ_AUDIT)));
+    ports.put(Facility.AUDIT, audit(component, node, permissions.contains(Extras.READ_AUDIT)));
     if (permissions.contains(Extras.SUBMIT_TASKS)) {
       ports.put(Facility.TASKS, new FleetTaskPort(commands::join, context.entities(), component));
     }
@@ -156,18 +161,15 @@ final class ContextWiring implements AutoCloseable {
               component,
               InstantSource.system()));
     }
-    if (permissions.contains(Extras.KUBERNETES)) {
-      ports.put(Facility.KUBERNETES, kubernetes.runtime());
-    }
-    return new SlotPorts(ports);
+    return ports;
   }
 
-  Audit audit(ComponentId component, boolean readsAll) {
+  Audit audit(ComponentId component, NodeId node, boolean readsAll) {
     return new FleetAuditPort(
         context.entities(),
         journal,
         component,
-        context.node(),
+        node,
         readsAll,
         cursor -> pastTasks.join().page(cursor));
   }
@@ -180,17 +182,17 @@ final class ContextWiring implements AutoCloseable {
     return streams;
   }
 
-  private ComponentIdentity.Node identity() {
-    NodeIdentity own = setup.identity();
+  /** A node as the identities of its components see it. */
+  static ComponentIdentity.Node identity(NodeIdentity own, MutualTls tls, CardSigner signer) {
     NodeCertificates fleet = new NodeCertificates(own.fleet(), own.authority());
     InstantSource clock = InstantSource.system();
     return new ComponentIdentity.Node(
-        List.of(setup.tls().certificate(), own.authority()),
+        List.of(tls.certificate(), own.authority()),
         signer::sign,
         key -> new NodeId(Digest.of(key).hex()),
         certificate -> {
           var _ = fleet.keyOf(certificate.getEncoded(), clock.instant());
-          return new NodeId(setup.tls().nodeOf(certificate));
+          return new NodeId(tls.nodeOf(certificate));
         },
         clock);
   }
@@ -212,22 +214,38 @@ final class ContextWiring implements AutoCloseable {
     replicas = receiver;
   }
 
+  /** Names the gateway, which takes the channels of workers and opens those to them. */
+  void serveWorkers(GatewayWiring wiring) {
+    gateway = wiring;
+  }
+
   Link connect(NodeId node, int purpose) throws IOException {
+    if (gateway != null && context.workers().connected(node).isPresent()) {
+      return gateway.connect(node, purpose);
+    }
     CardFacts facts = facts(node).orElseThrow(() -> new IOException("the node is unknown"));
     return link(
         node,
         channels.connect(node, new InetSocketAddress(facts.host(), facts.dataPort()), purpose));
   }
 
-  private Link link(NodeId node, Wire wire) {
+  Link link(NodeId node, Wire wire) {
     return new WireLink(wire, () -> !setup.expulsion().revoked().has(node));
   }
 
   private void opened(int purpose, NodeId from, Wire wire) throws IOException {
+    // INVARIANT: a worker gets none of the channels between members, such as the key of secrets.
+    if (setup.tls().isWorker(from.value())) {
+      if (gateway == null) {
+        throw new IOException("this member is starting");
+      }
+      gateway.opened(purpose, from, wire);
+      return;
+    }
     switch (purpose) {
-      case STREAMS -> streams.accept(from, link(from, wire));
-      case REPLICAS -> replicas.accept(from, link(from, wire));
-      case SECRET_KEY -> {
+      case Purposes.STREAMS -> streams.accept(from, link(from, wire));
+      case Purposes.REPLICAS -> replicas.accept(from, link(from, wire));
+      case Purposes.SECRET_KEY -> {
         try (Link link = link(from, wire)) {
           Optional<Digest> asked =
               link.read().filter(bytes -> bytes.length == Digest.BYTES).map(Digest::ofRaw);
@@ -245,7 +263,7 @@ final class ContextWiring implements AutoCloseable {
   }
 
   private Optional<byte[]> keyOf(NodeId node, Digest digest) {
-    try (TimedLink link = streams.timed(connect(node, SECRET_KEY))) {
+    try (TimedLink link = streams.timed(connect(node, Purposes.SECRET_KEY))) {
       link.write(digest.bytes(), KEY_LIMIT);
       return link.read(KEY_LIMIT);
     } catch (IOException e) {

@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Optional;
 
 /** The port on which this node gives others what it has, and who may come in there. */
 final class DataPlane implements AutoCloseable {
@@ -33,18 +32,8 @@ final class DataPlane implements AutoCloseable {
   DataPlane(NodeContext context, NodeSetup setup, NodeCache cache, FileDownloads files) {
     DataPlaneSettings settings = context.settings().dataPlane();
     this.transport = transport(setup.tls(), settings);
-    BundleAccess entitled =
-        new EntitledNodes(
-            settings.entitled(),
-            root ->
-                context.registry().firstManifest(root).map(known -> known.manifest().declaration()),
-            // Its own card may not be out yet.
-            asker ->
-                asker.equals(context.node())
-                    ? Optional.of(context.settings().zone())
-                    : Optional.ofNullable(context.spores().current().cards().get(asker))
-                        .map(card -> card.facts().zone()));
-    // Every member may have every file.
+    BundleAccess entitled = EntitledNodes.of(context);
+    // Every node may have every file.
     this.access =
         setup
             .expulsion()
@@ -76,14 +65,20 @@ final class DataPlane implements AutoCloseable {
             System::nanoTime);
   }
 
-  private static Transport transport(MutualTls tls, DataPlaneSettings settings) {
+  /** The transport of bundles, which also takes workers. */
+  static Transport transport(MutualTls tls, DataPlaneSettings settings) {
     Transport transport =
         switch (settings.protection()) {
           case TICKET -> Transport.plain();
-          case TLS ->
-              Transport.tls(tls.context(), certificate -> new NodeId(tls.nodeOf(certificate)));
+          case TLS -> mutualTls(tls);
         };
     return settings.compression() ? Transport.packing(transport) : transport;
+  }
+
+  /** TLS with members and workers; {@link MutualTls#isWorker} tells them apart. */
+  static Transport mutualTls(MutualTls tls) {
+    return Transport.tls(
+        tls.context(), certificate -> new NodeId(tls.memberOrWorkerOf(certificate)));
   }
 
   /** Also accepts these channels. */

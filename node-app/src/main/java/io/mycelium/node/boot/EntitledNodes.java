@@ -29,6 +29,18 @@ final class EntitledNodes implements BundleAccess {
     this.zones = zones;
   }
 
+  /** By the settings, the release log and the cards of a node. */
+  static EntitledNodes of(NodeContext context) {
+    return new EntitledNodes(
+        context.settings().dataPlane().entitled(),
+        root -> context.registry().firstManifest(root).map(known -> known.manifest().declaration()),
+        // Its own card may not be out yet.
+        asker ->
+            asker.equals(context.node())
+                ? Optional.of(context.settings().zone())
+                : context.card(asker).map(card -> card.facts().zone()));
+  }
+
   @Override
   public Optional<String> refusal(Digest root, NodeId asker) {
     Optional<Declaration> release = releases.apply(root);

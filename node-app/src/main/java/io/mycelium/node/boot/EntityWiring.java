@@ -1,6 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.event.HybridClock;
@@ -33,11 +32,14 @@ import io.mycelium.node.api.actors.ResidentOrders;
 import io.mycelium.persistence.JournalReader;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.persistence.typed.PersistenceId;
 
@@ -50,8 +52,14 @@ final class EntityWiring {
   private final NodeContext context;
   private final JournalReader journal;
   private final TaskObserver tasks;
+  private final Consumer<Map<NodeId, Long>> presentWorkers;
 
-  EntityWiring(NodeContext context, JournalReader journal, TaskObserver tasks) {
+  EntityWiring(
+      NodeContext context,
+      JournalReader journal,
+      TaskObserver tasks,
+      Consumer<Map<NodeId, Long>> presentWorkers) {
+    this.presentWorkers = presentWorkers;
     this.context = context;
     this.journal = journal;
     this.tasks = tasks;
@@ -65,11 +73,12 @@ final class EntityWiring {
       ObservationSigner observations,
       FileStore files) {
     ComponentRegistry registry = context.registry();
-    ClusterReach reach = context.reach();
+    Supplier<SporeFleetViews.Reach> reach = context.reach();
     PolicyCache policies = new PolicyCache(context.entities(), System::nanoTime);
     SporeFleetViews views =
         new SporeFleetViews(
             context.spores(),
+            context.workers(),
             registry,
             new PolicedReleaseView(registry, policies),
             reach,
@@ -85,7 +94,9 @@ final class EntityWiring {
             root,
             new FleetCertificates(
                 new NodeCertificates(identity.fleet(), identity.authority()),
-                () -> reach.get().members()),
+                node ->
+                    reach.get().members().contains(node)
+                        || context.workers().find(node).isPresent()),
             observations,
             this::sclerotia,
             taskQueue(reach),
@@ -93,10 +104,12 @@ final class EntityWiring {
             context.live().reading(ComponentSettings::from),
             HybridClock.of(context.system()),
             withoutPauses(System::nanoTime),
-            withoutPauses(journal::nanos)));
+            withoutPauses(journal::nanos),
+            context.workers(),
+            presentWorkers));
   }
 
-  private TaskQueue taskQueue(ClusterReach reach) {
+  private TaskQueue taskQueue(Supplier<SporeFleetViews.Reach> reach) {
     ShardShare share = new ShardShare(context.node().value());
     context.repeat(
         Duration.ZERO,

@@ -8,7 +8,9 @@ import io.mycelium.distribution.bundle.Manifest;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.runtime.NodeFacilities;
+import io.mycelium.runtime.port.SlotPorts;
 import io.mycelium.runtime.program.Programs;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +24,7 @@ record FacilityWiring(
     ComponentMetrics metrics,
     Reputation opinions,
     Programs programs,
-    ContextWiring ports) {
+    Function<Manifest, SlotPorts> ports) {
   /** The facilities for a new slot of a component. */
   NodeFacilities of(Manifest manifest) {
     ComponentId component = manifest.component();
@@ -45,6 +47,6 @@ record FacilityWiring(
         metrics.open(component),
         new SporeMembers(context.node(), context.spores(), context.reach(), opinions),
         programs.of(component),
-        ports.ports(manifest));
+        ports.apply(manifest));
   }
 }

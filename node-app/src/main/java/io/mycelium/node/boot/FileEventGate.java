@@ -15,10 +15,13 @@ final class FileEventGate implements Runnable {
   private static final Version SINCE = Version.parse("0.2.0");
 
   private final CompletableFuture<VersionGate> gate = new CompletableFuture<>();
+  private final String what;
   private final BooleanSupplier hasOldMember;
   private volatile boolean passed;
 
-  FileEventGate(BooleanSupplier hasOldMember) {
+  /** A gate whose refusal has the subject {@code what}. */
+  FileEventGate(String what, BooleanSupplier hasOldMember) {
+    this.what = what;
     this.hasOldMember = hasOldMember;
   }
 
@@ -45,7 +48,7 @@ final class FileEventGate implements Runnable {
 
   private Optional<Outcome.Refused> refusal() {
     try {
-      return gate.join().refusal("storing an output or a log", SINCE);
+      return gate.join().refusal(what, SINCE);
     } catch (UnavailableException | JournalUnavailableException e) {
       return Optional.of(
           new Outcome.Refused(Outcome.Reason.UNAVAILABLE, String.valueOf(e.getMessage())));

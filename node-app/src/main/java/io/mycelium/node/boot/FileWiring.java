@@ -25,6 +25,7 @@ import io.mycelium.node.api.http.FileRoutes;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.attempt.AttemptStore;
 import io.mycelium.node.attempt.InputCopies;
+import io.mycelium.node.gateway.WorkerUploads;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.plugin.SystemStore;
 import java.security.SecureRandom;
@@ -54,13 +55,13 @@ final class FileWiring implements AutoCloseable {
   /** Opens the folder; {@code sources} connects to holders, and is not called before the start. */
   FileWiring(NodeContext context, NodeSetup setup, Function<List<NodeId>, Peers> sources) {
     this.context = context;
-    this.reach = context.reach();
+    this.reach = context.cluster();
     this.limits = FileSettings.from(context.system().settings().config());
     FileFolder folder =
         new FileFolder(
             context.folders().files(), limits, FreeSpace.ofFileSystem(), InstantSource.system());
     context.live().follow(config -> folder.limit(FileSettings.from(config)));
-    PeerEndpoints endpoints = new PeerEndpoints(context.system(), reach::home);
+    PeerEndpoints endpoints = context.peers();
     FilePeers peers =
         new FilePeers(
             folder,
@@ -77,7 +78,7 @@ final class FileWiring implements AutoCloseable {
         new FileKeeper(
             files, uploads, limits, () -> new OpenTaskFiles(journal).get().flatMap(planned::and));
     folder.whenFull(keeper::makeRoom);
-    this.gate = new FileEventGate(() -> reach.get().members().stream().anyMatch(this::isTooOld));
+    this.gate = new FileEventGate("storing an output or a log", this::hasOldMember);
     this.attempts =
         new AttemptStore(
             context.folders().attempts(),
@@ -135,6 +136,16 @@ final class FileWiring implements AutoCloseable {
   /** Lets attempts store files once this gate allows it. */
   void admitBy(VersionGate fleet) {
     gate.connect(fleet);
+  }
+
+  /** Takes the files of workers. */
+  WorkerUploads ofWorkers() {
+    return new WorkerUploads(uploads, files);
+  }
+
+  /** Whether a member runs a version without files and workers. */
+  boolean hasOldMember() {
+    return reach.get().members().stream().anyMatch(this::isTooOld);
   }
 
   /** The files that the data plane offers. */

@@ -15,6 +15,7 @@ import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.actors.instance.Holders;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.ShardedInstances;
 import io.mycelium.actors.job.ItemPageActor;
 import io.mycelium.actors.job.ItemPageCommand;
@@ -57,15 +58,19 @@ import io.mycelium.actors.token.TokenActor;
 import io.mycelium.actors.token.TokenCommand;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.FleetKeys;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.cluster.FleetShards;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.node.gateway.WorkerAgent;
 import io.mycelium.persistence.plugin.ReadAhead;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -104,6 +109,8 @@ final class FleetEntities {
    * @param clock stamps events
    * @param nanos a monotonic clock
    * @param writableNanos one that stands still while the event log can't be reached
+   * @param workers the workers of the fleet
+   * @param presentWorkers finds the lost ones among the supervisor's workers
    */
   record Ports(
       AgentPort hands,
@@ -119,7 +126,9 @@ final class FleetEntities {
       Supplier<ComponentSettings> instances,
       InstantSource clock,
       LongSupplier nanos,
-      LongSupplier writableNanos) {}
+      LongSupplier writableNanos,
+      WorkerBoard workers,
+      Consumer<Map<NodeId, Long>> presentWorkers) {}
 
   private final ActorSystem<?> system;
   private final ClusterSharding sharding;
@@ -191,25 +200,41 @@ final class FleetEntities {
             entities.tell(TaskActor.KEY, lease.task().value(), command);
           }
         };
-    ComponentPorts instance =
-        new ComponentPorts(
-            ports.hands(),
-            new PolicedReleases(
-                ports.hands().node(), ports.registry(), ports.policies(), ports.witness()::tell),
-            entities,
-            holders,
-            drains,
-            ports.clock(),
-            ports.writableNanos());
     home(
         ComponentActor.KEY,
-        context ->
-            ComponentActor.create(
-                InstanceId.parse(context.getEntityId()),
-                ports.instances(),
-                instance,
-                context.getShard()),
+        context -> {
+          InstanceId id = InstanceId.parse(context.getEntityId());
+          return ComponentActor.create(
+              id, ports.instances(), portsOn(id.node(), holders, drains), context.getShard());
+        },
         new ComponentCommand.Stop());
+  }
+
+  /** The instances of another node reach its agent only if it is a worker. */
+  private ComponentPorts portsOn(NodeId node, Holders holders, Drains drains) {
+    boolean isHere = node.equals(ports.hands().node());
+    WorkerAgent worker = new WorkerAgent(node, ports.workers());
+    return new ComponentPorts(
+        isHere ? ports.hands() : worker,
+        new PolicedReleases(
+            node,
+            ports.registry(),
+            ports.policies(),
+            isHere ? ports.witness()::tell : worker::observe),
+        entities,
+        holders,
+        drains,
+        ports.clock(),
+        ports.writableNanos());
+  }
+
+  /** A gateway puts the ignoring reference in the place of a worker's runner. */
+  private LeaseReply.Granted withRunner(LeaseReply.Granted granted) {
+    Lease lease = granted.lease();
+    return granted.runner().equals(system.ignoreRef())
+        ? new LeaseReply.Granted(
+            lease, new WorkerAgent(lease.node(), ports.workers()).runner(lease, granted.runner()))
+        : granted;
   }
 
   private void spread() {
@@ -222,7 +247,8 @@ final class FleetEntities {
             ports.nanos(),
             TaskSettings.DEFAULTS,
             ReadAhead.of(system)::expect,
-            ports.observer());
+            ports.observer(),
+            this::withRunner);
     spread(
         TaskActor.KEY,
         context -> TaskActor.create(new TaskId(context.getEntityId()), task, context.getShard()),
@@ -261,7 +287,8 @@ final class FleetEntities {
             new FleetPorts.RolePorts(
                 PromotionSettings.from(system.settings().config()),
                 ports.registry()::log,
-                ports.registry()::verified));
+                ports.registry()::verified),
+            ports.presentWorkers());
     spread(FleetSupervisor.KEY, context -> FleetSupervisor.create(fleet), new FleetCommand.Stop());
   }
 

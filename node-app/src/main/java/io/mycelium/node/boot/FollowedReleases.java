@@ -1,6 +1,6 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.view.ClusterReach;
+import io.mycelium.actors.agent.view.SporeFleetViews;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.HeadWitnesses;
@@ -28,14 +28,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 
 /** How this node follows the release log: whom it asks, who vouches, and what it obeys at once. */
 final class FollowedReleases {
-  private static final Duration EVERY = Duration.ofSeconds(10);
   private static final Duration WITNESSES_LIMIT = Duration.ofSeconds(5);
 
-  private final ClusterReach reach;
+  private final Supplier<SporeFleetViews.Reach> reach;
   private final SporeBoard spores;
   private final ComponentRegistry registry;
   private final SeenHead seen;
@@ -57,9 +57,10 @@ final class FollowedReleases {
    *
    * @param blocking runs what is slow
    * @param announce tells others how far the log was verified here
+   * @param every how often it reads although no card has announced news
    */
   Behavior<ReleaseReader.Command> reader(
-      Entities entities, Executor blocking, Consumer<LogHead> announce) {
+      Entities entities, Executor blocking, Consumer<LogHead> announce, Duration every) {
     return ReleaseReader.create(
         new ReleaseReader.Ports(
             registry,
@@ -71,7 +72,7 @@ final class FollowedReleases {
             expulsion::obey,
             caughtUp::countDown,
             announce,
-            EVERY));
+            every));
   }
 
   /** How far the log is used, why not further, and what everybody has signed who vouches for it. */

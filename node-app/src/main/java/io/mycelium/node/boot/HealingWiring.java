@@ -40,7 +40,7 @@ final class HealingWiring {
       return;
     }
     HealingWiring wiring = new HealingWiring(context, bundles);
-    PeerEndpoints peers = new PeerEndpoints(context.system(), context.reach()::home);
+    PeerEndpoints peers = context.peers();
     CopyHealer healer =
         new CopyHealer(
             new CopyHealer.Ports(

@@ -8,8 +8,8 @@ final class LeaseWiring {
   private LeaseWiring() {}
 
   /** Starts to keep the lease; before any component is loaded. */
-  static void start(NodeContext context) {
-    LeaseKeeper.start(
+  static LeaseKeeper start(NodeContext context) {
+    return LeaseKeeper.start(
         context.system(),
         context.node(),
         new LeaseFiles(context.folders().processes()),

@@ -16,7 +16,6 @@ import io.mycelium.actors.spore.LogHead;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.views.VersionGate;
-import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.fleet.api.Readiness;
@@ -79,12 +78,16 @@ final class LiveNode implements AutoCloseable {
             setup.folders(),
             new SporeBoard(setup.expulsion().revoked()::has),
             new ComponentRegistry(ReleaseLog.rootedIn(setup.root())),
-            Executors.newVirtualThreadPerTaskExecutor());
+            Executors.newVirtualThreadPerTaskExecutor(),
+            NodeContext.Fleet.ofMember(setup.system(), setup.workers().board()));
     this.journal = SystemStore.of(setup.system()).reader();
     CardSigner signer = CardSigner.of(identity.certificate().getPublicKey(), identity.key());
     this.features = new NodeFeatures(context, setup, signer);
-    ObservationSigner observations = observationSigner(setup, signer);
-    EntityWiring entities = new EntityWiring(context, journal, features.taskObserver());
+    ObservationSigner observations =
+        AgentWiring.observations(context, setup.identity(), setup.tls(), signer);
+    GatewayWiring gateway = new GatewayWiring(context, setup, features);
+    EntityWiring entities =
+        new EntityWiring(context, journal, features.taskObserver(), gateway::present);
     CapabilityWiring.start(
         context, features::confinement, features.ports().kubernetes().runtime()::capability);
     FleetEntities regions =
@@ -155,6 +158,7 @@ final class LiveNode implements AutoCloseable {
     remote.refreshTokens();
     proof.start();
     features.ports().kubernetes().start();
+    gateway.start(gate);
     readiness = new Readiness(true, "incarnation " + incarnation);
   }
 
@@ -166,16 +170,6 @@ final class LiveNode implements AutoCloseable {
    */
   static LiveNode start(NodeSetup setup, Consumer<String> ended, Consumer<String> superseded) {
     return new LiveNode(setup, ended, superseded);
-  }
-
-  private static ObservationSigner observationSigner(NodeSetup setup, CardSigner signer) {
-    return new ObservationSigner(
-        new ObservationSigner.Self(
-            setup.identity().fleet(),
-            signer,
-            () -> NodeCertificates.encoded(setup.tls().certificate())),
-        InstantSource.system(),
-        Entities.of(setup.system()));
   }
 
   private CardFacts facts(NodeSetup setup) {

@@ -1,8 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.view.ClusterReach;
-import io.mycelium.actors.relay.RelayEndpoint;
-import io.mycelium.api.NodeId;
 import io.mycelium.distribution.file.FileStore;
 import io.mycelium.machine.settings.LogSettings;
 import io.mycelium.node.attempt.AttemptStore;
@@ -11,9 +8,6 @@ import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.RelayedLogs;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Optional;
-import java.util.Set;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Wires the logs of attempts: their folder, its upkeep, and the reading across nodes. */
 final class LogWiring {
@@ -24,21 +18,19 @@ final class LogWiring {
   private final LogFolder folder;
   private final RelayedLogs sources;
 
-  LogWiring(NodeContext context, FileStore files) {
+  LogWiring(NodeContext context, FileStore files, RelayedLogs.Relay relay) {
     this.context = context;
     this.folder =
         new LogFolder(
             context.folders().attemptLogs(),
             LogSettings.from(context.system().settings().config()),
             InstantSource.system());
-    this.sources =
-        new RelayedLogs(
-            folder, files, new Relay(context.system(), context.reach()), InstantSource.system());
+    this.sources = new RelayedLogs(folder, files, relay, InstantSource.system());
   }
 
   /** Starts the timers. */
-  void start(AttemptStore store) {
-    LateLogs late = new LateLogs(store, context.entities());
+  void start(AttemptStore store, LateLogs.Tasks tasks) {
+    LateLogs late = new LateLogs(store, tasks);
     context.repeatBlocking("deleting old logs", UPKEEP_INTERVAL, folder::expire);
     context.repeatBlocking("storing logs", STORE_INTERVAL, () -> folder.recover(late));
   }
@@ -51,18 +43,5 @@ final class LogWiring {
   /** The logs of all nodes. */
   RelayedLogs sources() {
     return sources;
-  }
-
-  private record Relay(ActorSystem<?> system, ClusterReach reach) implements RelayedLogs.Relay {
-    @Override
-    public Set<NodeId> reachable() {
-      return reach.get().reachable();
-    }
-
-    @Override
-    public Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request) {
-      return RelayEndpoint.call(
-          system, endpoint -> reach.home(endpoint).equals(Optional.of(node)), request);
-    }
   }
 }

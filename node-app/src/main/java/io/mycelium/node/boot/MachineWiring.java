@@ -1,5 +1,9 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.fleet.FleetCommand;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.distribution.release.RevokedNode;
@@ -14,6 +18,7 @@ import io.mycelium.machine.join.CertificateRenewal;
 import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.machine.settings.MemberSettings;
+import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.machine.warden.DeathNotice;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.join.JoinRoutes;
@@ -24,6 +29,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -31,6 +37,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +59,10 @@ final class MachineWiring {
   private final Roster roster;
   private final ScheduledExecutorService timers =
       Executors.newScheduledThreadPool(4, Thread.ofVirtual().name("machine-", 1).factory());
+  private final WorkerBoard workers = new WorkerBoard();
   private volatile List<FleetMember> members = List.of();
+  private volatile Map<String, FleetMember> byId = Map.of();
+  private volatile List<FleetMember> withoutWorkers = List.of();
   private Set<Long> incarnations = Set.of();
   private long ticks;
 
@@ -97,11 +107,46 @@ final class MachineWiring {
   }
 
   private boolean hear(DeathNotice notice) {
-    boolean valid = notice.isValid(fleet.fleet(), members);
-    if (valid) {
-      networking.dead(notice.dead());
+    ControlLine.Dead dead = notice.dead();
+    FleetMember known = byId.get(dead.node());
+    if (known == null || !notice.isValid(fleet.fleet(), List.of(known))) {
+      return false;
     }
-    return valid;
+    if (known.worker()) {
+      // The address of a worker's process has its incarnation in the place of a member UID.
+      Entities.of(networking.system())
+          .tell(
+              FleetSupervisor.KEY,
+              FleetSupervisor.ID,
+              new FleetCommand.MemberRemoved(new NodeId(dead.node()), dead.artery().uid()));
+    } else {
+      networking.dead(dead);
+    }
+    return true;
+  }
+
+  /** The roster as the gateway needs it. */
+  NodeSetup.Workers workers() {
+    return new NodeSetup.Workers(workers, () -> withoutWorkers, this::register);
+  }
+
+  /** A worker keeps the name that the roster has for it, whatever it says. */
+  private void register(FleetMember worker) {
+    FleetMember known = byId.get(worker.id());
+    if (known == null || known.warden().isEmpty()) {
+      roster.register(
+          known == null
+              ? worker
+              : new FleetMember(
+                  known.name(), known.id(), "", worker.warden(), false, false, true, ""));
+    }
+  }
+
+  private boolean lacksAWorker() {
+    return workers
+        .connectedCards()
+        .map(card -> byId.get(card.node().value()))
+        .anyMatch(known -> known == null || known.warden().isEmpty());
   }
 
   private void awaitRoster(Consumer<String> lasting) {
@@ -138,6 +183,7 @@ final class MachineWiring {
     state.getMembers().forEach(each -> now.add(each.uniqueAddress().longUid()));
     boolean outdated =
         !now.equals(incarnations)
+            || lacksAWorker()
             || members.stream()
                 .anyMatch(each -> !each.removed() && revoked.has(new NodeId(each.id())));
     boolean due = ++ticks % ROSTER_EVERY.dividedBy(RETRY) == 0 || outdated;
@@ -181,6 +227,10 @@ final class MachineWiring {
     List<FleetMember> read = roster.all();
     if (!read.equals(members)) {
       FleetMember.writeCopy(fleet.node(member.name()), read);
+      byId =
+          read.stream()
+              .collect(Collectors.toMap(FleetMember::id, each -> each, (first, _) -> first));
+      withoutWorkers = read.stream().filter(each -> !each.worker() && !each.removed()).toList();
       members = read;
     }
   }

@@ -3,7 +3,6 @@ package io.mycelium.node.boot;
 import io.mycelium.actors.agent.NodeAgent;
 import io.mycelium.actors.agent.fetch.Peers;
 import io.mycelium.actors.agent.memory.MemoryReading;
-import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.capability.Capability;
 import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.release.ObservationSigner;
@@ -13,6 +12,7 @@ import io.mycelium.actors.task.TaskObserver;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.cache.ComponentDiskCache;
 import io.mycelium.fleet.api.Readiness;
+import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.machine.settings.ViewSettings;
 import io.mycelium.node.api.Metric;
 import io.mycelium.node.api.actors.LiveFleet;
@@ -20,6 +20,7 @@ import io.mycelium.node.api.actors.MemoryOrders;
 import io.mycelium.node.api.actors.SubmissionPace;
 import io.mycelium.node.api.actors.TaskBoard;
 import io.mycelium.node.attempt.AttemptSlots;
+import io.mycelium.node.attempt.LateLogs;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.node.metrics.Exposition;
 import io.mycelium.node.metrics.JournalProbe;
@@ -31,6 +32,7 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.plugin.SystemStore;
 import io.mycelium.runtime.health.AttemptPorts;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class NodeFeatures implements AutoCloseable {
   private final NodeContext context;
+  private final LeaseKeeper lease;
   private final FollowedReleases releases;
   private final FileWiring files;
   private final RuntimeWiring runtime;
@@ -66,20 +69,19 @@ final class NodeFeatures implements AutoCloseable {
   /** Opens the cache and the data plane; starts no actor yet. */
   NodeFeatures(NodeContext context, NodeSetup setup, CardSigner signer) {
     this.context = context;
-    LeaseWiring.start(context);
+    this.lease = LeaseWiring.start(context);
     this.releases = new FollowedReleases(context, setup.expulsion());
     this.files = new FileWiring(context, setup, this::sourcesOfFiles);
-    this.logs = new LogWiring(context, files.store());
+    this.logs = new LogWiring(context, files.store(), NodeRelay.of(context));
     this.runtime = new RuntimeWiring(context);
     this.agent = new AgentWiring(context, signer, runtime, releases);
-    PeerEndpoints endpoints = new PeerEndpoints(context.system(), context.reach()::home);
-    this.cache = new CacheWiring(context, endpoints);
+    this.cache = new CacheWiring(context, CacheWiring.copiesOnMembers(context));
     this.dataPlane = new DataPlane(context, setup, cache.cache(), files.shared());
-    this.peers = new PeerWiring(context, endpoints, cache.cache(), dataPlane, signer);
+    this.peers = new PeerWiring(context, cache.cache(), dataPlane.transport(), signer);
     this.ports = new ContextWiring(context, setup, agent.line(), signer, dataPlane);
     this.address = new AddressWiring(context, setup, ports, AttemptPorts::of);
     this.security = new SecurityWiring(context, setup, agent.line(), ports);
-    this.downloads = new DownloadWiring(context, cache.cache(), setup.source());
+    this.downloads = new DownloadWiring(context, cache.cache(), setup.source(), Duration.ZERO);
     this.probe = new JournalProbe(SystemStore.of(context.system()).reader(), System::nanoTime);
     SystemStore.observe(context.system(), this::written);
   }
@@ -99,7 +101,12 @@ final class NodeFeatures implements AutoCloseable {
         downloads.bundles(peers.search(), dataPlane.access(), agent.line(), latencies);
     FacilityWiring facilities =
         new FacilityWiring(
-            context, agent.line(), componentMetrics, peers.opinions(), runtime.programs(), ports);
+            context,
+            agent.line(),
+            componentMetrics,
+            peers.opinions(),
+            runtime.programs(),
+            ports::ports);
     ActorRef<NodeAgent.Command> started =
         agent.start(
             facts,
@@ -111,12 +118,12 @@ final class NodeFeatures implements AutoCloseable {
                     latencies,
                     System::nanoTime)),
             observations);
-    peers.start(facts.host(), bundles, files.shared());
+    peers.start(dataPlane, facts.host(), bundles, files.shared());
     files.start();
     cache.start(bundles);
     HealingWiring.start(context, bundles, dataPlane);
     runtime.start();
-    logs.start(files.attempts());
+    logs.start(files.attempts(), new LateLogs.OfEntities(context.entities()));
     security.start(runtime::memory);
     address.start();
     return started;
@@ -140,6 +147,7 @@ final class NodeFeatures implements AutoCloseable {
             proof::basis,
             InstantSource.system()),
         context.spores(),
+        context.workers(),
         peers.opinions(),
         context.registry(),
         dataPlane.access(),
@@ -185,6 +193,11 @@ final class NodeFeatures implements AutoCloseable {
   /** Follows the tasks whose entities this node hosts. */
   TaskObserver taskObserver() {
     return taskMetrics.and(pace);
+  }
+
+  /** This member's lease. */
+  LeaseKeeper lease() {
+    return lease;
   }
 
   /** The files of tasks. */

@@ -1,11 +1,14 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.audit.proof.FleetTrust;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.api.NodeNames;
+import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.Expulsion;
+import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.warden.KeptPort;
@@ -14,6 +17,7 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -35,6 +39,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param names the current names of the nodes
  * @param address where it listens
  * @param machineRoutes the routes for other machines
+ * @param workers the fleet's workers
  */
 record NodeSetup(
     ActorSystem<?> system,
@@ -51,4 +56,25 @@ record NodeSetup(
     KeptPort keptPort,
     Supplier<NodeNames> names,
     NodeAddress address,
-    List<Route> machineRoutes) {}
+    List<Route> machineRoutes,
+    Workers workers) {
+  /**
+   * What a member knows of workers before its gateway starts.
+   *
+   * @param members the members in the roster
+   * @param register enters a worker in the roster; blocks
+   */
+  record Workers(
+      WorkerBoard board, Supplier<List<FleetMember>> members, Consumer<FleetMember> register) {
+    /** For a fleet on loopback, which has no roster. */
+    static Workers none() {
+      return new Workers(
+          new WorkerBoard(),
+          List::of,
+          _ -> {
+            throw new WardenException(
+                "this fleet listens on loopback only; start it with 'mycelium up --advertise HOST'");
+          });
+    }
+  }
+}

@@ -2,7 +2,6 @@ package io.mycelium.node.boot;
 
 import io.mycelium.actors.agent.peer.DeliveryNotes;
 import io.mycelium.actors.agent.peer.PeerEndpoint;
-import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.agent.peer.PeerReputation;
 import io.mycelium.actors.agent.peer.PeerSearch;
 import io.mycelium.actors.agent.peer.RecentRequesters;
@@ -10,6 +9,7 @@ import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.cache.ChunkRecheck;
 import io.mycelium.distribution.file.FileDownloads;
+import io.mycelium.distribution.peer.Transport;
 import io.mycelium.distribution.reputation.Reputation;
 import io.mycelium.distribution.reputation.ReputationFile;
 import java.security.SecureRandom;
@@ -19,29 +19,24 @@ import java.time.InstantSource;
 /** Wires the exchange of bundles with other nodes: search, tickets, data plane and reputation. */
 final class PeerWiring {
   private final NodeContext context;
-  private final PeerEndpoints endpoints;
+
   private final NodeCache cache;
-  private final DataPlane dataPlane;
+  private final Transport transport;
   private final CardSigner signer;
   private final Reputation opinions;
   private final PeerReputation reputation;
   private final RecentRequesters requesters = new RecentRequesters(System::nanoTime);
 
-  PeerWiring(
-      NodeContext context,
-      PeerEndpoints endpoints,
-      NodeCache cache,
-      DataPlane dataPlane,
-      CardSigner signer) {
+  PeerWiring(NodeContext context, NodeCache cache, Transport transport, CardSigner signer) {
     this.context = context;
-    this.endpoints = endpoints;
+
     this.cache = cache;
-    this.dataPlane = dataPlane;
+    this.transport = transport;
     this.signer = signer;
     this.opinions = new Reputation(context.node(), InstantSource.system(), new SecureRandom());
     this.reputation =
         new PeerReputation(
-            endpoints,
+            context.peers(),
             new PeerReputation.Ports(
                 opinions,
                 new ReputationFile(context.folders().reputation(), opinions),
@@ -58,11 +53,11 @@ final class PeerWiring {
   /** Finds the peers that have a bundle. */
   PeerSearch search() {
     return new PeerSearch(
-        endpoints,
+        context.peers(),
         context.node(),
         PeerSights.of(
             context.node(), context.spores(), context.reach(), requesters, this::replacesRevoked),
-        dataPlane.transport(),
+        transport,
         reputation,
         new SecureRandom());
   }
@@ -74,7 +69,7 @@ final class PeerWiring {
   }
 
   /** Starts to answer peers that ask for bundles. */
-  void start(String host, HeldBundles bundles, FileDownloads files) {
+  void start(DataPlane dataPlane, String host, HeldBundles bundles, FileDownloads files) {
     SharedSource source = dataPlane.source();
     if (source.enabled()) {
       context.repeat(
@@ -91,7 +86,7 @@ final class PeerWiring {
                 root -> share(root, bundles, files),
                 bundles::complete,
                 dataPlane.access(),
-                context.reach()::home,
+                context.cluster()::home,
                 reputation,
                 requesters),
             new DeliveryNotes(

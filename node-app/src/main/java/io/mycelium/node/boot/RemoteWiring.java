@@ -1,7 +1,5 @@
 package io.mycelium.node.boot;
 
-import io.mycelium.actors.agent.peer.PeerEndpoints;
-import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.ApiError;
@@ -28,7 +26,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -72,8 +69,11 @@ final class RemoteWiring {
                     () -> FleetMember.readCopy(context.folders().root()),
                     () -> context.reach().get().reachable(),
                     context.registry()::verified,
-                    new PeerEndpoints(context.system(), context.reach()::home)::inventoryOf,
-                    features.files()::lastCopies)
+                    context.peers()::inventoryOf,
+                    node ->
+                        context.workers().find(node).isPresent()
+                            ? 0
+                            : features.files().lastCopies(node))
                 ::of);
   }
 
@@ -122,14 +122,15 @@ final class RemoteWiring {
   /** Runs a request on a node, which may be this one. */
   RelayEndpoint.Answer call(String target, RelayEndpoint.Request request) {
     NodeId node = new NodeId(setup.names().get().id(target));
-    ClusterReach reach = context.reach();
-    if (!reach.get().reachable().contains(node)) {
+    NodeRelay relay = NodeRelay.of(context);
+    if (!relay.reachable().contains(node)) {
       throw new ApiException(
           ApiError.UNAVAILABLE,
-          "node %s is not a reachable member; see 'mycelium get nodes'".formatted(target));
+          "node %s is not a reachable member or worker; see 'mycelium get nodes'"
+              .formatted(target));
     }
-    return RelayEndpoint.call(
-            context.system(), endpoint -> reach.home(endpoint).equals(Optional.of(node)), request)
+    return relay
+        .call(node, request)
         .orElseThrow(
             () ->
                 new ApiException(

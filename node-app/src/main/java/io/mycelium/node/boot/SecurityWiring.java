@@ -56,7 +56,7 @@ final class SecurityWiring {
     this.journal = SystemStore.of(context.system()).reader();
     this.tokens = new FleetTokens(setup.keptPort().root());
     // The core's records go into the stream of security-services, which need not be installed.
-    this.audit = ports.audit(Protocol.POLICY_ENGINE, false);
+    this.audit = ports.audit(Protocol.POLICY_ENGINE, context.node(), false);
     this.lease =
         new EngineLease(
             context.entities(),

@@ -40,6 +40,20 @@ public record RelayedLogs(LogFolder folder, FileStore files, Relay relay, Instan
 
   /** The way to other nodes. */
   public interface Relay {
+    /** For a worker, which only serves its own logs. */
+    Relay NONE =
+        new Relay() {
+          @Override
+          public Set<NodeId> reachable() {
+            return Set.of();
+          }
+
+          @Override
+          public Optional<RelayEndpoint.Answer> call(NodeId node, RelayEndpoint.Request request) {
+            return Optional.empty();
+          }
+        };
+
     /** The nodes that can be asked. */
     Set<NodeId> reachable();
 

@@ -64,6 +64,19 @@ public final class LiveSettings {
     return HeldConfiguration.valuesOf(current.components().of(component));
   }
 
+  /** The stored settings that are in use. */
+  public synchronized SettingLog.Revision stored() {
+    return revision;
+  }
+
+  /** Those whose keys begin with a text, with their effect on this node. */
+  public List<Resource> list(String prefix) {
+    return stored().values().keySet().stream()
+        .filter(id -> id.key().startsWith(SettingId.shortKey(prefix)))
+        .map(this::shown)
+        .toList();
+  }
+
   /** The number of changes that are in use. */
   public synchronized long revision() {
     return revision.number();

@@ -31,6 +31,10 @@ public final class PeerEndpoint {
     /** Asks whether this node holds any of the bundle and will serve the requester's node. */
     record AskHolding(Digest root, ActorRef<Holding> replyTo) implements Command {}
 
+    /** The same from a gateway, on behalf of one of its workers. */
+    record AskHoldingFor(NodeId worker, Digest root, ActorRef<Holding> replyTo)
+        implements Command {}
+
     /** Asks for a signed delivery note for a chunk that arrived corrupt. */
     record AskNote(Digest root, int chunk, ActorRef<Noted> replyTo) implements Command {}
 
@@ -199,10 +203,14 @@ public final class PeerEndpoint {
                           terms
                               .home()
                               .apply(replyTo)
-                              .map(asker -> answer(address, tickets, terms, root, asker))
+                              .map(
+                                  asker ->
+                                      answer(address, tickets, terms, new Asked(root, asker, true)))
                               .orElse(
                                   new Holding.Refused(
                                       address.node(), "the requesting node is unknown")));
+                  case Command.AskHoldingFor(NodeId worker, Digest root, var replyTo) ->
+                      replyTo.tell(answer(address, tickets, terms, new Asked(root, worker, false)));
                   case Command.AskNote(Digest root, int chunk, ActorRef<Noted> replyTo) ->
                       notes.of(root, chunk).thenAccept(note -> replyTo.tell(new Noted(note)));
                   case Command.AskInventory(ActorRef<Inventory> replyTo) ->
@@ -213,14 +221,20 @@ public final class PeerEndpoint {
         });
   }
 
-  private static Holding answer(
-      Address address, TicketBook tickets, Terms terms, Digest root, NodeId asker) {
+  /** A request; only an asker that serves others is named to them. */
+  private record Asked(Digest root, NodeId asker, boolean serves) {}
+
+  private static Holding answer(Address address, TicketBook tickets, Terms terms, Asked asked) {
+    Digest root = asked.root();
+    NodeId asker = asked.asker();
     Optional<String> refusal = terms.access().refusal(root, asker);
     if (refusal.isPresent()) {
       return new Holding.Refused(address.node(), refusal.get());
     }
     List<NodeId> seekers = terms.seekers().besides(root, asker);
-    terms.seekers().met(root, asker);
+    if (asked.serves()) {
+      terms.seekers().met(root, asker);
+    }
     Share share = terms.shares().apply(root);
     if (share == Share.NOTHING) {
       return new Holding.NotHeld(address.node(), seekers);

@@ -10,48 +10,32 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
-/**
- * The doors of other nodes, as this one finds and asks them. Any member can register a door under
- * the name of another, and say that it is another when it answers: only a door that is on the node,
- * and answers as that node, counts.
- */
+/** Asks the endpoints of other nodes. An answer counts only if it names the node that was asked. */
 public final class PeerEndpoints {
-  private static final Duration FIND_LIMIT = Duration.ofSeconds(1);
   private static final Duration HOLDING_LIMIT = Duration.ofSeconds(2);
   private static final Duration NOTE_LIMIT = Duration.ofSeconds(5);
   private static final Duration INVENTORY_LIMIT = Duration.ofSeconds(10);
 
-  private final ActorSystem<?> system;
-  private final Function<ActorRef<?>, Optional<NodeId>> home;
+  private final NodeActors actors;
 
   /**
-   * The doors that can be found from a system.
+   * The endpoints that a member finds in its cluster.
    *
    * @param home the node that an actor is on, as the cluster knows it
    */
   public PeerEndpoints(ActorSystem<?> system, Function<ActorRef<?>, Optional<NodeId>> home) {
-    this.system = system;
-    this.home = home;
+    this(new RegisteredActors(system, home));
   }
 
-  /** What the door of a node has answered. */
-  record Answer(ActorRef<PeerEndpoint.Command> door, PeerEndpoint.Holding holding) {
-    /**
-     * The address of the member that has answered, which is not for it to say; that of this machine
-     * if it has none.
-     */
-    InetAddress address() {
-      return door.path()
-          .address()
-          .getHost()
-          .flatMap(PeerEndpoints::literal)
-          .orElseGet(InetAddress::getLoopbackAddress);
-    }
+  /** The endpoints that are found in another way. */
+  public PeerEndpoints(NodeActors actors) {
+    this.actors = actors;
   }
+
+  /** What the endpoint of the member at an address has answered. */
+  record Answer(InetAddress address, PeerEndpoint.Holding holding) {}
 
   /**
    * An IP address as it is written; nothing for a name. Nodes have none, and whoever makes one up
@@ -65,52 +49,35 @@ public final class PeerEndpoints {
     }
   }
 
-  /** Looks for the door of a node; nothing if it has none now. */
-  CompletionStage<Optional<ActorRef<PeerEndpoint.Command>>> find(NodeId node) {
-    return find(PeerEndpoint.keyOf(node), node);
+  /** Looks for the endpoint of a node; nothing if it has none now. */
+  CompletionStage<Optional<NodeActors.Found<PeerEndpoint.Command>>> find(NodeId node) {
+    return actors.find(PeerEndpoint.keyOf(node), node);
   }
 
   /** Asks the actor that a node has under this key; fails without one, or without an answer. */
   public <C, R> CompletionStage<R> ask(
       ServiceKey<C> key, NodeId node, Function<ActorRef<R>, C> question, Duration limit) {
-    return find(key, node)
-        .thenCompose(
-            found ->
-                AskPattern.<C, R>ask(
-                    found.orElseThrow(), question::apply, limit, system.scheduler()));
+    return actors.find(key, node).thenCompose(found -> found.orElseThrow().ask(question, limit));
   }
 
-  private <C> CompletionStage<Optional<ActorRef<C>>> find(ServiceKey<C> key, NodeId node) {
-    CompletionStage<Receptionist.Listing> listing =
-        AskPattern.ask(
-            system.receptionist(),
-            replyTo -> Receptionist.find(key, replyTo),
-            FIND_LIMIT,
-            system.scheduler());
-    return listing.thenApply(
-        found ->
-            found.getServiceInstances(key).stream()
-                .filter(door -> home.apply(door).filter(node::equals).isPresent())
-                .findFirst());
-  }
-
-  /** What a node has of a bundle; nothing if it has no door, or says that it is another node. */
+  /**
+   * What a node has of a bundle; nothing if it has no endpoint, or says that it is another node.
+   */
   CompletionStage<Optional<Answer>> holdingOf(NodeId node, Digest root) {
     return find(node)
         .thenCompose(
-            door ->
-                door.isEmpty()
+            found ->
+                found.isEmpty()
                     ? CompletableFuture.completedStage(Optional.<Answer>empty())
-                    : holdingOf(door.get(), root)
+                    : found
+                        .get()
+                        .<PeerEndpoint.Holding>ask(
+                            replyTo -> new PeerEndpoint.Command.AskHolding(root, replyTo),
+                            HOLDING_LIMIT)
                         .thenApply(
                             holding ->
-                                Optional.of(new Answer(door.get(), holding))
-                                    .filter(answer -> node.equals(answer.holding().node()))));
-  }
-
-  private CompletionStage<PeerEndpoint.Holding> holdingOf(
-      ActorRef<PeerEndpoint.Command> door, Digest root) {
-    return ask(door, replyTo -> new PeerEndpoint.Command.AskHolding(root, replyTo), HOLDING_LIMIT);
+                                Optional.of(new Answer(found.get().address(), holding))
+                                    .filter(_ -> node.equals(holding.node()))));
   }
 
   /** What a node signs for that chunk; fails if it does not say so in time. */
@@ -126,12 +93,5 @@ public final class PeerEndpoints {
   public CompletionStage<PeerEndpoint.Inventory> inventoryOf(NodeId node) {
     return ask(
         PeerEndpoint.keyOf(node), node, PeerEndpoint.Command.AskInventory::new, INVENTORY_LIMIT);
-  }
-
-  private <R> CompletionStage<R> ask(
-      ActorRef<PeerEndpoint.Command> door,
-      Function<ActorRef<R>, PeerEndpoint.Command> question,
-      Duration limit) {
-    return AskPattern.ask(door, question::apply, limit, system.scheduler());
   }
 }

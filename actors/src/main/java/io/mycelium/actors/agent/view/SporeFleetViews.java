@@ -8,20 +8,24 @@ import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.spore.SporeView;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.FleetViews;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fleet as this node believes it to be: the cards of the nodes that are members, whether they
- * can be reached, and the releases that were verified here.
+ * The fleet as this node believes it to be: the cards of the members and workers, whether they can
+ * be reached, and the releases that were verified here.
  */
 public final class SporeFleetViews implements FleetViews {
   private static final Duration THINNING = Duration.ofSeconds(1);
@@ -41,6 +45,7 @@ public final class SporeFleetViews implements FleetViews {
   }
 
   private final SporeBoard spores;
+  private final WorkerBoard workers;
   private final ComponentRegistry registry;
   private final FleetView.ReleaseView releases;
   private final Supplier<Reach> reach;
@@ -48,7 +53,11 @@ public final class SporeFleetViews implements FleetViews {
   private volatile @Nullable Seen last;
 
   /** What was made of what was heard: every step of every task asks, and little of it changes. */
-  private record Seen(SporeView heard, Reach reach, List<FleetView.NodeFacts> nodes) {}
+  private record Seen(
+      SporeView heard,
+      Reach reach,
+      Map<NodeId, WorkerBoard.Worker> workers,
+      List<FleetView.NodeFacts> nodes) {}
 
   /**
    * Views of a fleet.
@@ -58,11 +67,13 @@ public final class SporeFleetViews implements FleetViews {
    */
   public SporeFleetViews(
       SporeBoard spores,
+      WorkerBoard workers,
       ComponentRegistry registry,
       FleetView.ReleaseView releases,
       Supplier<Reach> reach,
       ScheduledExecutorService timer) {
     this.spores = spores;
+    this.workers = workers;
     this.registry = registry;
     this.releases = releases;
     this.reach = reach;
@@ -74,20 +85,27 @@ public final class SporeFleetViews implements FleetViews {
   public FleetView current() {
     SporeView heard = spores.current();
     Reach now = reach.get();
+    Map<NodeId, WorkerBoard.Worker> board = workers.current();
     Seen seen = last;
-    if (seen == null || seen.heard() != heard || seen.reach() != now) {
-      seen = new Seen(heard, now, nodes(heard, now));
+    if (seen == null || seen.heard() != heard || seen.reach() != now || seen.workers() != board) {
+      seen = new Seen(heard, now, board, nodes(heard, now, board.values()));
       last = seen;
     }
     return new FleetView(seen.nodes(), releases, FleetView.Load.NONE, spores.capabilities());
   }
 
-  private static List<FleetView.NodeFacts> nodes(SporeView heard, Reach now) {
-    return heard.cards().values().stream()
-        .filter(card -> now.members().contains(card.node()))
-        .sorted(Comparator.comparing(NodeCard::node))
-        .map(card -> facts(card, now.reachable().contains(card.node())))
-        .toList();
+  private static List<FleetView.NodeFacts> nodes(
+      SporeView heard, Reach now, Collection<WorkerBoard.Worker> workers) {
+    return List.copyOf(
+        Stream.concat(
+                heard.cards().values().stream()
+                    .filter(card -> now.members().contains(card.node()))
+                    .map(card -> facts(card, now.reachable().contains(card.node()), false)),
+                workers.stream()
+                    .filter(worker -> worker.presence() != WorkerBoard.Presence.GONE)
+                    .map(worker -> facts(worker.card(), worker.isConnected(), true)))
+            .sorted(Comparator.comparing(FleetView.NodeFacts::node))
+            .toList());
   }
 
   @Override
@@ -110,15 +128,17 @@ public final class SporeFleetViews implements FleetViews {
           }
         };
     SporeBoard.Listening cards = spores.listen(later);
+    SporeBoard.Listening sessions = workers.listen(later);
     ComponentRegistry.Listening releases = registry.listen(later);
     return () -> {
       open.set(false);
       cards.close();
+      sessions.close();
       releases.close();
     };
   }
 
-  private static FleetView.NodeFacts facts(NodeCard card, boolean reachable) {
+  private static FleetView.NodeFacts facts(NodeCard card, boolean reachable, boolean worker) {
     CardFacts facts = card.facts();
     CardCapacity capacity = facts.capacity();
     return new FleetView.NodeFacts(
@@ -133,6 +153,7 @@ public final class SporeFleetViews implements FleetViews {
             capacity.diskFreeBytes()),
         facts.holdings()::mayHold,
         reachable,
-        facts.drained());
+        facts.drained(),
+        worker);
   }
 }

@@ -14,6 +14,7 @@ import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.spore.SporeBoards;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.actors.task.FleetViews;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.distribution.release.ReleaseLog;
 import io.mycelium.distribution.trust.SigningKey;
 import java.security.SecureRandom;
@@ -37,6 +38,7 @@ final class SporeFleetViewsTest {
   private final FleetViews views =
       new SporeFleetViews(
           board,
+          new WorkerBoard(),
           registry,
           new PolicedReleaseView(registry, new PolicyCache(new RecordingEntities(), () -> 0)),
           () ->

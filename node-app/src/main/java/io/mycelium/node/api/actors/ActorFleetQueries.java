@@ -26,6 +26,7 @@ import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.version.ComponentVersionRegistry;
 import io.mycelium.actors.version.Dependents;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
@@ -78,6 +79,7 @@ final class ActorFleetQueries implements FleetQueries {
    *
    * @param asking the client for requests to entities
    * @param spores the node cards received by gossip
+   * @param workers the workers of the fleet
    * @param opinions the reputation of this node's peers as download sources
    * @param registry the releases that were verified here
    * @param reach the cluster's members and their reachability
@@ -97,6 +99,7 @@ final class ActorFleetQueries implements FleetQueries {
   record Sources(
       EntityClient asking,
       SporeBoard spores,
+      WorkerBoard workers,
       Reputation opinions,
       ComponentRegistry registry,
       ClusterReach reach,
@@ -265,7 +268,8 @@ final class ActorFleetQueries implements FleetQueries {
   private List<Resource> nodes(List<FleetReply.NodeLine> lines, NodeFactsView.Source source) {
     Map<NodeId, NodeState> states = states(lines);
     SporeFleetViews.Reach reach = sources.reach().get();
-    var cards = sources.spores().current().cards();
+    Map<NodeId, NodeCard> cards = new HashMap<>(sources.spores().current().cards());
+    sources.workers().current().forEach((node, worker) -> cards.put(node, worker.card()));
     List<NodeId> removed =
         sources.registry().verified().revokedNodes().stream().map(RevokedNode::node).toList();
     return lines.stream()
@@ -276,13 +280,18 @@ final class ActorFleetQueries implements FleetQueries {
                         line,
                         states.get(line.node()),
                         cards.get(line.node()),
-                        reach.reachable().contains(line.node()),
+                        reach.reachable().contains(line.node())
+                            || sources.workers().connected(line.node()).isPresent(),
                         source),
                     sources.opinions().of(line.node())))
         .map(
             node -> {
               NodeId id = new NodeId(node.name());
-              Optional<String> running = sources.reach().version(id);
+              Optional<String> running =
+                  sources
+                      .reach()
+                      .version(id)
+                      .or(() -> sources.workers().connected(id).map(WorkerBoard.Worker::version));
               boolean isUnknown =
                   running.isEmpty()
                       && !states.containsKey(id)

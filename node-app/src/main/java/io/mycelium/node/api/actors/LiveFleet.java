@@ -5,6 +5,7 @@ import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.ComponentId;
 import io.mycelium.audit.proof.FleetProof;
 import io.mycelium.audit.replay.FleetAudit;
@@ -51,6 +52,7 @@ public final class LiveFleet {
    * @param pace delays submissions
    * @param tasks the list of tasks
    * @param spores what was heard by gossip
+   * @param workers the workers of the fleet
    * @param opinions what this node thinks of its peers as sources
    * @param registry the releases that were verified here
    * @param access which node may have which bundle
@@ -78,6 +80,7 @@ public final class LiveFleet {
       SubmissionPace pace,
       TaskBoard tasks,
       SporeBoard spores,
+      WorkerBoard workers,
       Reputation opinions,
       ComponentRegistry registry,
       BundleAccess access,
@@ -113,6 +116,7 @@ public final class LiveFleet {
             new ActorFleetQueries.Sources(
                 asking,
                 parts.spores(),
+                parts.workers(),
                 parts.opinions(),
                 parts.registry(),
                 reach,

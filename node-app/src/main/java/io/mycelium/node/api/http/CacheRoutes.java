@@ -7,15 +7,19 @@ import io.mycelium.fleet.api.Report;
 import io.mycelium.fleet.api.Resource;
 import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.node.api.CacheControl;
+import io.mycelium.node.api.MemoryControl;
 import java.util.List;
 import java.util.Optional;
 
-/** What the API does with the disk cache of its own node. */
-final class CacheRoutes {
+/** What the API does with the disk cache and the memory of its own node. */
+public final class CacheRoutes {
   private CacheRoutes() {}
 
-  static List<Route> over(CacheControl cache) {
+  /** The routes; a worker serves them through its gateway. */
+  public static List<Route> over(CacheControl cache, MemoryControl memory) {
     return List.of(
+        Route.of(NodesApi.GET_MEMORY, _ -> memory.slots()),
+        Route.of(NodesApi.MEASURE_HEAP, request -> memory.measure(request.who()).orThrow()),
         Route.of(NodesApi.GET_CACHE, _ -> cache.list()),
         Route.of(NodesApi.PLAN_CACHE, request -> plan(cache, request)),
         Route.of(

@@ -52,7 +52,7 @@ public final class Routes {
             ProofRoutes.over(fleet.proof()),
             RoleRoutes.over(fleet.roles()),
             SecretRoutes.over(fleet.secrets()),
-            CacheRoutes.over(fleet.cache()),
+            CacheRoutes.over(fleet.cache(), fleet.memory()),
             VersionRoutes.over(fleet),
             orders(fleet.commands()),
             others(fleet))
@@ -144,8 +144,6 @@ public final class Routes {
         Route.of(TasksApi.SUBMIT_TASKS, submits::many),
         Route.of(SecurityApi.GET_PRINCIPAL, request -> request.who()),
         Route.of(ReleasesApi.LIST_WITNESSES, _ -> queries.witnesses()),
-        Route.of(NodesApi.GET_MEMORY, _ -> fleet.memory().slots()),
-        Route.of(NodesApi.MEASURE_HEAP, request -> fleet.memory().measure(request.who()).orThrow()),
         Route.of(ResourcesApi.LIST_STATEMENTS, request -> statements(fleet, request)),
         Route.of(
             ResourcesApi.LIST_RESOURCES,

@@ -1,0 +1,246 @@
+package io.mycelium.node.boot;
+
+import io.mycelium.actors.fleet.ClusterMembership;
+import io.mycelium.actors.fleet.FleetCommand;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.fleet.Membership.ClusterMember;
+import io.mycelium.actors.instance.ComponentSettings;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.task.TaskActor;
+import io.mycelium.actors.task.TaskEvent;
+import io.mycelium.actors.worker.GatewayExchange;
+import io.mycelium.actors.worker.LeaseGrants;
+import io.mycelium.api.ComponentId;
+import io.mycelium.api.NodeId;
+import io.mycelium.api.Version;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.peer.Wire;
+import io.mycelium.node.gateway.FleetFeed;
+import io.mycelium.node.gateway.Gateway;
+import io.mycelium.node.gateway.PlacedComponents;
+import io.mycelium.node.gateway.WorkerAdmission;
+import io.mycelium.node.gateway.WorkerChannels;
+import io.mycelium.node.gateway.WorkerRequests;
+import io.mycelium.node.gateway.WorkerUploads;
+import io.mycelium.node.link.Purposes;
+import io.mycelium.persistence.plugin.SystemStore;
+import io.mycelium.runtime.port.SlotPorts;
+import io.mycelium.runtime.stream.Link;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires a member's gateway to the data plane, the entities and the other gateways. */
+final class GatewayWiring {
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayWiring.class);
+
+  private final NodeContext context;
+  private final ContextWiring ports;
+  private final FileEventGate oldNodes;
+  private final PlacedComponents placed;
+  private final WorkerChannels channels;
+  private final WorkerUploads uploads;
+  private final Gateway gateway;
+  private final ActorRef<Object> exchange;
+  private final AtomicBoolean ticking = new AtomicBoolean();
+
+  /** Starts the exchange, so that the member knows the workers before it hosts their entities. */
+  GatewayWiring(NodeContext context, NodeSetup setup, NodeFeatures features) {
+    this.context = context;
+    this.ports = features.ports();
+    this.oldNodes = new FileEventGate("a worker", features.files()::hasOldMember);
+    this.placed = new PlacedComponents(context.entities(), System::nanoTime);
+    this.channels = new WorkerChannels(context.node(), context.workers(), placed, ports.streams());
+    this.uploads = features.files().ofWorkers();
+    LeaseGrants grants =
+        new LeaseGrants(
+            features
+                .lease()
+                .ofWorkers(
+                    ComponentSettings.from(context.system().settings().config()).leaseTtl()));
+    this.gateway =
+        new Gateway(
+            new Gateway.Ports(
+                new WorkerAdmission(
+                    context.entities(),
+                    grants,
+                    setup.expulsion().revoked()::has,
+                    setup.workers().register(),
+                    this::obstacle,
+                    InstantSource.system(),
+                    System::nanoTime),
+                new WorkerRequests.Ports(
+                    context.system(),
+                    context.entities(),
+                    context.peers(),
+                    placed,
+                    this::facilities,
+                    features.security().policy(),
+                    this::ranOn),
+                new FleetFeed(
+                    context.spores(),
+                    context.reach(),
+                    setup.workers().members(),
+                    context.live()::stored,
+                    System::nanoTime),
+                features.lease()::isCurrent,
+                this::changed,
+                this::lost));
+    Member self = Cluster.get(context.system()).selfMember();
+    this.exchange =
+        context.spawn(
+            "gateway",
+            GatewayExchange.create(
+                new GatewayExchange.Ports(
+                    new ClusterMember(context.node(), self.uniqueAddress().longUid()),
+                    this::gateways,
+                    context.workers(),
+                    context.spores().capabilities(),
+                    grants,
+                    gateway,
+                    this::lost,
+                    System::nanoTime)));
+  }
+
+  /** Takes workers from now on, until the member begins to leave. */
+  void start(VersionGate gate) {
+    oldNodes.connect(gate);
+    ports.serveWorkers(this);
+    CoordinatedShutdown.get(context.system())
+        .addTask(
+            CoordinatedShutdown.PhaseServiceStop(),
+            "send the workers to other members",
+            () -> {
+              gateway.close();
+              return CompletableFuture.completedFuture(Done.getInstance());
+            });
+  }
+
+  /** Hears the workers that the supervisor holds present. */
+  void present(Map<NodeId, Long> incarnations) {
+    exchange.tell(new GatewayExchange.Present(incarnations));
+  }
+
+  private void changed(GatewayExchange.Changed change) {
+    exchange.tell(change);
+  }
+
+  private void lost(NodeId worker, long incarnation) {
+    context
+        .entities()
+        .tell(
+            FleetSupervisor.KEY,
+            FleetSupervisor.ID,
+            new FleetCommand.MemberRemoved(worker, incarnation));
+  }
+
+  /** A member of version 0.1 grants no leases, and would never answer. */
+  private Set<ClusterMember> gateways() {
+    Set<ClusterMember> members = new HashSet<>();
+    for (Member member : Cluster.get(context.system()).state().getMembers()) {
+      if (!member.appVersion().version().startsWith("0.1.")) {
+        ClusterMembership.processOf(member).ifPresent(members::add);
+      }
+    }
+    return members;
+  }
+
+  private Optional<String> obstacle() {
+    try {
+      oldNodes.run();
+      return Optional.empty();
+    } catch (FileStoreException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Optional<SlotPorts> facilities(NodeId worker, ComponentId component, Version version) {
+    return context
+        .registry()
+        .manifest(component, version)
+        .map(release -> new SlotPorts(ports.fleetPorts(release.manifest(), worker)));
+  }
+
+  private Optional<NodeId> ranOn(LeaseHolder attempt) {
+    AtomicReference<NodeId> node = new AtomicReference<>();
+    SystemStore.of(context.system())
+        .reader()
+        .forEach(
+            PersistenceId.of(TaskActor.KEY.name(), attempt.task().value()).id(),
+            1,
+            row -> {
+              if (TaskActor.EVENTS.decode(row.envelope().payload()) instanceof TaskEvent.Placed to
+                  && to.attempt() == attempt.attempt()) {
+                node.set(to.node());
+              }
+            });
+    return Optional.ofNullable(node.get());
+  }
+
+  /** Opens a link to a worker. Blocks. */
+  Link connect(NodeId worker, int purpose) throws IOException {
+    return channels.connect(worker, purpose, context.node());
+  }
+
+  /** Takes over a channel that a worker has opened. */
+  void opened(int purpose, NodeId worker, Wire wire) throws IOException {
+    switch (purpose) {
+      case Purposes.LINK -> {
+        startTicking();
+        gateway.accept(worker, wire);
+      }
+      case Purposes.CALL_BACK -> serve(worker, wire, link -> channels.calledBack(worker, link));
+      case Purposes.WORKER_STREAMS -> serve(worker, wire, link -> channels.stream(worker, link));
+      case Purposes.UPLOADS -> serve(worker, wire, uploads::serve);
+      default -> throw new IOException("a worker may not open a channel of the purpose " + purpose);
+    }
+  }
+
+  /** A fleet without workers pays for no timer. */
+  private void startTicking() {
+    if (ticking.compareAndSet(false, true)) {
+      context.repeatBlocking(
+          "looking after the workers",
+          Gateway.TICK,
+          () -> {
+            gateway.tick();
+            placed.sweep();
+          });
+      // Workers use a new release only once they have the witnesses' cards.
+      var _ = context.spores().listen(() -> context.blocking().execute(gateway::publish));
+    }
+  }
+
+  @FunctionalInterface
+  private interface Service {
+    void serve(Link link) throws IOException;
+  }
+
+  private void serve(NodeId worker, Wire wire, Service service) {
+    Link link = ports.link(worker, wire);
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            service.serve(link);
+          } catch (IOException | RuntimeException e) {
+            LOG.debug("a channel of worker {} has ended: {}", worker.shortForm(), e.toString());
+            link.close();
+          }
+        });
+  }
+}

@@ -1,0 +1,306 @@
+package io.mycelium.node.boot;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.mycelium.actors.agent.peer.PeerEndpoints;
+import io.mycelium.actors.node.Capacity;
+import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.actors.worker.WorkerBoard;
+import io.mycelium.api.NodeId;
+import io.mycelium.audit.setting.SettingId;
+import io.mycelium.audit.setting.SettingLog;
+import io.mycelium.audit.views.VersionGate;
+import io.mycelium.cluster.ClusterProfile;
+import io.mycelium.cluster.FleetAuthority;
+import io.mycelium.cluster.MutualTls;
+import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.distribution.peer.NodeChannels;
+import io.mycelium.distribution.peer.Transport;
+import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.Expulsion;
+import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.RevokedNodes;
+import io.mycelium.machine.join.CertificateRenewal;
+import io.mycelium.machine.lease.LeaseFile;
+import io.mycelium.machine.lease.LeaseKeeper;
+import io.mycelium.machine.settings.LiveKeys;
+import io.mycelium.machine.settings.MemberSettings;
+import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.machine.settings.NodeFolders;
+import io.mycelium.machine.settings.NodeSettings;
+import io.mycelium.machine.warden.ControlLine;
+import io.mycelium.machine.warden.DeathNotice;
+import io.mycelium.machine.warden.MemberAddress;
+import io.mycelium.machine.warden.NodeChannel;
+import io.mycelium.node.link.Frame;
+import io.mycelium.node.setting.LiveSettings;
+import io.mycelium.node.worker.KnownMembers;
+import io.mycelium.node.worker.LinkCalls;
+import io.mycelium.node.worker.LinkEntities;
+import io.mycelium.node.worker.Uplink;
+import io.mycelium.runtime.confinement.LeaseFiles;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A worker in this process: its actor system, its link and its lease. */
+final class WorkerNode implements RunningNode, Uplink.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerNode.class);
+  private static final Duration RENEWAL_EVERY = Duration.ofMinutes(1);
+
+  /** A shorter wait is normal after a restart, and is not shown as the node's problem. */
+  private static final Duration PATIENCE = Duration.ofSeconds(25);
+
+  /** A worker has no cluster and serializes nothing for one. */
+  private static final Config LOCAL_ACTORS =
+      ConfigFactory.parseString("pekko.actor.provider = local, pekko.library-extensions = []");
+
+  private final FleetDirectory fleet;
+  private final String name;
+  private final NodeChannel channel;
+  private final String start = VersionGate.startName(UUID.randomUUID());
+  private final String warden;
+  private final Deadline patience = Deadline.after(PATIENCE);
+  private final CountDownLatch greeted = new CountDownLatch(1);
+  private final MutualTls tls;
+  private final KnownMembers members;
+  private final Uplink uplink;
+  private final LinkCalls calls;
+  private final NodeContext context;
+  private final WorkerFeatures features;
+  private final LeaseFile leaseFile;
+  private String said = "";
+  private String reported = "";
+
+  private WorkerNode(
+      FleetDirectory fleet, ControlLine.Run order, NodeChannel channel, NodeAddress address) {
+    this.fleet = fleet;
+    this.name = order.name();
+    this.channel = channel;
+    this.warden = DeathNotice.keyId(fleet.wardenPublicKey());
+    NodeIdentity identity = fleet.identity(name);
+    NodeId node = new NodeId(identity.nodeId());
+    Path operator = fleet.root().resolve(FleetDirectory.OPERATOR_FILE);
+    Config config =
+        LOCAL_ACTORS.withFallback(
+            new MemberSettings(name, identity, address, Path.of(order.journal()), operator)
+                .config());
+    NodeSettings settings = NodeSettings.from(config);
+    RevokedNodes revoked = RevokedNodes.open(fleet.revoked());
+    SporeBoard spores = new SporeBoard(revoked::has);
+    this.tls = new MutualTls(identity, id -> !revoked.has(new NodeId(id)));
+    Transport transport = DataPlane.transport(tls, settings.dataPlane());
+    NodeChannels channels =
+        new NodeChannels(transport, DataPlane.mutualTls(tls), (_, _, wire) -> wire.close());
+    this.members = new KnownMembers(node, fleet.node(name), channels, spores);
+    this.uplink = new Uplink(members, this, System::nanoTime, new SecureRandom());
+    this.calls = new LinkCalls(uplink::send);
+    LinkEntities entities = new LinkEntities(calls, spores);
+    this.context =
+        new NodeContext(
+            ActorSystem.create(Behaviors.empty(), ClusterProfile.SYSTEM, config),
+            node,
+            settings,
+            new LiveSettings(name, config, LiveKeys.setIn(operator, name, config)),
+            new NodeFolders(fleet.node(name)),
+            spores,
+            new ComponentRegistry(ReleaseLog.rootedIn(fleet.rootPublicKeyFor(name))),
+            Executors.newVirtualThreadPerTaskExecutor(),
+            new NodeContext.Fleet(
+                entities, members, new PeerEndpoints(entities), new WorkerBoard()));
+    this.leaseFile =
+        new LeaseFile(context.system(), node, new LeaseFiles(context.folders().processes()));
+    Expulsion expulsion =
+        new Expulsion(
+            node,
+            revoked,
+            _ -> {},
+            reason -> ended(new Frame.Refused(Frame.Remedy.OPERATOR, reason)));
+    this.features =
+        new WorkerFeatures(
+            context,
+            new WorkerSetup(
+                fleet,
+                name,
+                identity,
+                address.ip(),
+                tls,
+                transport,
+                expulsion,
+                members,
+                uplink,
+                calls));
+  }
+
+  /** Returns when the worker takes tasks; waits for a gateway without a limit. */
+  static RunningNode start(FleetDirectory fleet, ControlLine.Run order, NodeChannel channel) {
+    NodeAddress address = NodeAddress.of(fleet, order.name());
+    WorkerNode worker = new WorkerNode(fleet, order, channel, address);
+    try {
+      worker.run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new WardenException("the start was interrupted", e);
+    }
+    // A death notice names the incarnation where that of a member has its UID.
+    MemberAddress process =
+        new MemberAddress(NodeAddress.bracketed(address.ip()), 0, worker.uplink.incarnation());
+    channel.report(new ControlLine.Ready(worker.context.node().value(), process, 0, 0));
+    return worker;
+  }
+
+  private void run() throws InterruptedException {
+    uplink.start();
+    var _ =
+        Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().daemon().name("node-lease").factory())
+            .scheduleWithFixedDelay(this::tick, 0, Uplink.TICK.toMillis(), TimeUnit.MILLISECONDS);
+    // An expired certificate opens no link, but can be renewed.
+    context.blocking().execute(this::renew);
+    context.repeat(RENEWAL_EVERY, RENEWAL_EVERY, () -> context.blocking().execute(this::renew));
+    CoordinatedShutdown.get(context.system())
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+            "close the worker",
+            () ->
+                CompletableFuture.runAsync(this::close, Thread::startVirtualThread)
+                    .thenApply(_ -> Done.getInstance()));
+    features.probe();
+    greeted.await();
+    features.start(uplink.incarnation());
+  }
+
+  private void tick() {
+    try {
+      uplink.tick();
+      uplink
+          .lease()
+          .ifPresent(
+              lease ->
+                  leaseFile.write(
+                      lease.contactNanos() + lease.length().toNanos(), lease.contactNanos()));
+    } catch (RuntimeException e) {
+      LOG.warn("the worker's lease was not renewed", e);
+    }
+  }
+
+  private synchronized void renew() {
+    try {
+      new CertificateRenewal(fleet, name, FleetAuthority.WORKER_HOST, InstantSource.system())
+          .renewIfDue(members.roster())
+          .ifPresent(tls::renewed);
+    } catch (WardenException e) {
+      LOG.warn("{}", e.getMessage());
+    }
+  }
+
+  @Override
+  public Frame.Hello hello(long incarnation, long session) {
+    Runtime jvm = Runtime.getRuntime();
+    Capacity capacity =
+        new Capacity(
+            jvm.availableProcessors(),
+            Math.min(jvm.maxMemory(), features.memoryLimitBytes()),
+            context.settings().cache().maxBytes());
+    return new Frame.Hello(
+        ProgramVersion.CURRENT.toString(),
+        name,
+        warden,
+        start,
+        incarnation,
+        session,
+        context.settings().zone(),
+        capacity,
+        InstantSource.system().millis());
+  }
+
+  @Override
+  public void connected(boolean open) {
+    if (open) {
+      said = "";
+      features.connected();
+    } else {
+      calls.sessionEnded();
+    }
+  }
+
+  @Override
+  public void received(Frame frame) {
+    switch (frame) {
+      case Frame.Reply reply -> calls.replied(reply);
+      case Frame.Failed failed -> calls.failed(failed);
+      case Frame.Settings(long revision, var values) -> {
+        SortedMap<SettingId, String> stored = new TreeMap<>();
+        values.forEach(each -> stored.put(each.id(), each.value()));
+        context.live().use(new SettingLog.Revision(revision, stored));
+        greeted.countDown();
+      }
+      default -> features.received(frame);
+    }
+  }
+
+  @Override
+  public void waiting(String reason) {
+    String text = "the worker has no link to the fleet: " + reason;
+    // A reason may hold times, which differ in each round.
+    String gist = text.replaceAll("[0-9]", "");
+    if (!gist.equals(said)) {
+      said = gist;
+      LOG.warn("{}", text);
+    }
+    if (uplink.incarnation() == 0 && patience.isOver() && !gist.equals(reported)) {
+      reported = gist;
+      channel.report(new ControlLine.Refused(text));
+    }
+  }
+
+  @Override
+  public void ended(Frame.Refused why) {
+    if (why.remedy() == Frame.Remedy.OPERATOR) {
+      channel.report(new ControlLine.Refused(why.reason(), true));
+    }
+    LeaseKeeper.halt(why.reason());
+  }
+
+  @Override
+  public void obey(ControlLine line) {
+    if (line instanceof ControlLine.Stop) {
+      stop();
+    }
+  }
+
+  @Override
+  public void stop() {
+    CoordinatedShutdown.get(context.system())
+        .runAll(CoordinatedShutdown.clusterLeavingReason())
+        .toCompletableFuture()
+        .join();
+  }
+
+  private void close() {
+    features.close();
+    try {
+      uplink.leave();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.mycelium.node.gateway;
+
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.fleet.FleetCommand;
+import io.mycelium.actors.fleet.FleetReply;
+import io.mycelium.actors.fleet.FleetState;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.node.NodeActor;
+import io.mycelium.actors.node.NodeCommand;
+import io.mycelium.actors.node.NodeDescription;
+import io.mycelium.actors.node.NodeKind;
+import io.mycelium.actors.node.NodeReply;
+import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.worker.LeaseGrants;
+import io.mycelium.api.NodeId;
+import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.fleet.operator.WardenException;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.join.JoinRules;
+import io.mycelium.machine.join.Roster;
+import io.mycelium.node.link.Frame;
+import io.mycelium.node.link.Frame.Remedy;
+import io.mycelium.persistence.JournalUnavailableException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * Decides whether a worker's process may open a session, and gives a new one its incarnation.
+ *
+ * @param revoked whether the root has revoked a node
+ * @param register enters a worker in the roster; blocks
+ * @param obstacle why the fleet takes no workers now; blocks
+ */
+public record WorkerAdmission(
+    Entities entities,
+    LeaseGrants grants,
+    Predicate<NodeId> revoked,
+    Consumer<FleetMember> register,
+    Supplier<Optional<String>> obstacle,
+    InstantSource clock,
+    LongSupplier nanos) {
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
+
+  /** The answer to a hello; a welcome counts as a grant. Blocks for a new process only. */
+  Frame answer(NodeId worker, Frame.Hello hello) {
+    Optional<Frame.Refused> revocation = revocation(worker);
+    if (revocation.isPresent()) {
+      return revocation.get();
+    }
+    try {
+      JoinRules.requireVersion(hello.version(), ProgramVersion.CURRENT.toString());
+      return hello.incarnation() > 0 ? welcome(worker, hello.incarnation()) : start(worker, hello);
+    } catch (ApiException | JournalUnavailableException e) {
+      return new Frame.Refused(Remedy.RETRY, String.valueOf(e.getMessage()));
+    } catch (WardenException e) {
+      return new Frame.Refused(Remedy.OPERATOR, String.valueOf(e.getMessage()));
+    } catch (CompletionException e) {
+      return new Frame.Refused(
+          Remedy.RETRY,
+          "the fleet can't record the worker's start now; see 'mycelium status' on a member");
+    }
+  }
+
+  Optional<Frame.Refused> revocation(NodeId worker) {
+    return revoked.test(worker)
+        ? Optional.of(
+            new Frame.Refused(
+                Remedy.OPERATOR,
+                "this worker was removed from the fleet; to add the machine again, move its directory away and join with a new token"))
+        : Optional.empty();
+  }
+
+  private Frame start(NodeId worker, Frame.Hello hello) {
+    JoinRules.requireClock(hello.timeMs(), clock.instant());
+    Optional<String> refusal = obstacle.get();
+    if (refusal.isPresent()) {
+      return new Frame.Refused(Remedy.RETRY, refusal.get());
+    }
+    Roster.requireName(hello.name());
+    register.accept(
+        new FleetMember(hello.name(), worker.value(), "", hello.warden(), false, false, true, ""));
+    NodeState known = describe(worker).toCompletableFuture().join().state();
+    // A new incarnation frees the old one's tasks at once, so that one must have ended for certain.
+    if (known.incarnation() > 0 && !known.lost() && !known.start().equals(hello.start())) {
+      // A gateway may have failed between the two writes; the supervisor loses only what it knows.
+      var _ = join(worker, known.incarnation());
+      return new Frame.Refused(
+          Remedy.RETRY,
+          "an earlier process of this worker still holds its lease. That ends within %d s of its last contact; if it does not, this directory is a copy of a running worker's: move it away and join with a new token"
+              .formatted(grants.lease().toSeconds() + 5));
+    }
+    NodeReply reply =
+        this.<NodeReply>askNode(
+                worker,
+                replyTo ->
+                    new NodeCommand.Start(
+                        hello.start(),
+                        NodeKind.RHIZOMORPH,
+                        hello.zone(),
+                        hello.capacity(),
+                        replyTo))
+            .toCompletableFuture()
+            .join();
+    if (!(reply instanceof NodeReply.Started started)) {
+      return new Frame.Refused(Remedy.OPERATOR, "the worker may not start: " + reply);
+    }
+    // The grant comes first, or the supervisor could find the new incarnation silent.
+    Frame welcome = welcome(worker, started.incarnation());
+    return join(worker, started.incarnation()) instanceof FleetReply.Refused(String reason)
+        ? new Frame.Refused(Remedy.RETRY, reason)
+        : welcome;
+  }
+
+  private FleetReply join(NodeId worker, long incarnation) {
+    return entities
+        .<FleetCommand, FleetReply>ask(
+            FleetSupervisor.KEY,
+            FleetSupervisor.ID,
+            replyTo ->
+                new FleetCommand.NodeJoined(
+                    worker, incarnation, NodeKind.RHIZOMORPH, FleetState.WORKER_UID, replyTo),
+            ANSWER_LIMIT)
+        .toCompletableFuture()
+        .join();
+  }
+
+  private Frame welcome(NodeId worker, long incarnation) {
+    grants.granted(worker, incarnation, nanos.getAsLong());
+    return new Frame.Welcome(incarnation, grants.lease().toMillis());
+  }
+
+  /** What the worker's entity has recorded. */
+  CompletionStage<NodeDescription> describe(NodeId worker) {
+    return askNode(worker, NodeCommand.Describe::new);
+  }
+
+  private <R> CompletionStage<R> askNode(
+      NodeId worker, Function<ActorRef<R>, NodeCommand> command) {
+    return entities.ask(NodeActor.KEY, worker.value(), command, ANSWER_LIMIT);
+  }
+
+  /** Why the process with this start name and incarnation must exit; empty if it may go on. */
+  static Optional<Frame.Refused> ended(NodeState known, String start, long incarnation) {
+    if (known.incarnation() != incarnation || !known.start().equals(start)) {
+      return Optional.of(
+          new Frame.Refused(
+              Remedy.RESTART,
+              "this process is incarnation %d, but the fleet knows another process, incarnation %d: the journal was restored, or a copy of this worker runs"
+                  .formatted(incarnation, known.incarnation())));
+    }
+    return known.lost()
+        ? Optional.of(
+            new Frame.Refused(
+                Remedy.RESTART,
+                "incarnation %d of this worker was declared lost".formatted(incarnation)))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,38 @@
+package io.mycelium.node.worker;
+
+import io.mycelium.fleet.operator.OperatorWords;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/** Says what a failed connection to a gateway means for the operator. */
+final class DialFailures {
+  private DialFailures() {}
+
+  static String explain(IOException failure) {
+    String remedy =
+        switch (failure) {
+          case ConnectException _, SocketTimeoutException _ ->
+              "is the member running, and its port open to this machine?";
+          case SSLException _
+              when hasCause(failure, CertPathValidatorException.class)
+                  || hasCause(failure, CertificateException.class) ->
+              "check this machine's clock, and that no proxy ends TLS";
+          case SSLException _, EOFException _ ->
+              "the member may be starting, or run a release without workers; its log has the cause";
+          default -> "";
+        };
+    return OperatorWords.reason(failure) + (remedy.isEmpty() ? "" : " (" + remedy + ")");
+  }
+
+  private static boolean hasCause(Throwable failure, Class<?> type) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(type::isInstance);
+  }
+}

@@ -1,0 +1,90 @@
+package io.mycelium.node.worker;
+
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.api.NotAvailableException.Facility;
+import io.mycelium.distribution.bundle.Extras;
+import io.mycelium.distribution.bundle.Manifest;
+import io.mycelium.fleet.api.UnavailableException;
+import io.mycelium.node.api.PolicyGate;
+import io.mycelium.node.attempt.LateLogs;
+import io.mycelium.node.link.Recipient;
+import io.mycelium.runtime.port.SlotPorts;
+import io.mycelium.runtime.services.PortCalls;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The facilities that a worker's gateway runs for it. Calls block. */
+public record LinkFacilities(LinkCalls calls) implements PolicyGate, LateLogs.Tasks {
+  /** The ports of a new slot; the gateway checks the permissions again. */
+  public Map<Facility, Object> ports(Manifest manifest) {
+    List<String> permissions = manifest.declaration().extras().permissions();
+    List<Facility> provided =
+        new ArrayList<>(List.of(Facility.SECRETS, Facility.AUDIT, Facility.ENDPOINTS));
+    if (permissions.contains(Extras.SUBMIT_TASKS)) {
+      provided.add(Facility.TASKS);
+    }
+    if (permissions.contains(Extras.MANAGE_UPDATES)) {
+      provided.add(Facility.UPDATES);
+    }
+    Map<Facility, Object> ports = new EnumMap<>(Facility.class);
+    provided.forEach(facility -> ports.put(facility, port(manifest, facility)));
+    return ports;
+  }
+
+  private Object port(Manifest manifest, Facility facility) {
+    return PortCalls.proxy(
+        SlotPorts.typeOf(facility),
+        (method, arguments) ->
+            (byte[])
+                calls.call(
+                    Recipient.FACILITY,
+                    manifest.component().value(),
+                    new Recipient.FacilityCall(manifest.version(), facility, method, arguments),
+                    // All other calls can be repeated, as the component API says.
+                    !method.equals("append")));
+  }
+
+  @Override
+  public long version() {
+    return judge(List.of()).version();
+  }
+
+  @Override
+  public Optional<String> denial(List<Map<String, String>> checks) {
+    return checks.isEmpty() ? Optional.empty() : judge(checks).denial();
+  }
+
+  private Recipient.PolicyVerdict judge(List<Map<String, String>> checks) {
+    try {
+      return (Recipient.PolicyVerdict)
+          calls.call(Recipient.POLICY, "", new Recipient.PolicyChecks(checks), true);
+    } catch (UncheckedIOException | IllegalStateException e) {
+      throw new UnavailableException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public LateLogs.Need need(LeaseHolder attempt) {
+    return log(attempt, null);
+  }
+
+  @Override
+  public void keep(LeaseHolder attempt, TaskFile log) {
+    var _ = log(attempt, log);
+  }
+
+  private LateLogs.Need log(LeaseHolder attempt, @Nullable TaskFile log) {
+    return (LateLogs.Need)
+        calls.call(
+            Recipient.LOG,
+            attempt.task().value(),
+            new Recipient.LateLog(attempt.attempt(), log),
+            true);
+  }
+}

@@ -1,0 +1,222 @@
+package io.mycelium.node.worker;
+
+import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
+import io.mycelium.distribution.download.Progress;
+import io.mycelium.distribution.file.FileCopy;
+import io.mycelium.distribution.file.FileFolder;
+import io.mycelium.distribution.file.FileStore;
+import io.mycelium.distribution.file.FileStoreException;
+import io.mycelium.distribution.file.FileStoreException.Reason;
+import io.mycelium.distribution.file.StoredFile;
+import io.mycelium.fleet.operator.OperatorWords;
+import io.mycelium.node.link.LinkCodec;
+import io.mycelium.node.link.Upload;
+import io.mycelium.runtime.port.StreamPort;
+import io.mycelium.runtime.stream.TimedLink;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * The fleet's files on a worker. Its folder is only a cache: a file is kept once a member has taken
+ * it, and no node downloads from a worker.
+ */
+public final class WorkerFiles implements FileStore {
+  /** A link is reused for this long, since a handshake costs more than a small file. */
+  private static final Duration REUSED_FOR = Upload.LIMIT.dividedBy(2);
+
+  private static final int MAX_LINKS = 4;
+
+  private final FileFolder folder;
+  private final FileStore downloads;
+  private final Members members;
+  private final LongSupplier nanos;
+  private final Semaphore permits = new Semaphore(MAX_LINKS, true);
+  private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
+
+  /** The files that no member has taken yet; they are not deleted to make room. */
+  private final Set<Digest> unsent = ConcurrentHashMap.newKeySet();
+
+  /** The members that take uploads. */
+  public interface Members {
+    /** The reachable ones, in the order in which to try them. */
+    List<NodeId> reachable();
+
+    /** Opens a link for uploads. */
+    TimedLink connect(NodeId member) throws IOException;
+  }
+
+  private record Idle(TimedLink link, long sinceNanos) {}
+
+  /** Files in this folder, into which {@code downloads} fetches. */
+  public WorkerFiles(FileFolder folder, FileStore downloads, Members members, LongSupplier nanos) {
+    this.folder = folder;
+    this.downloads = downloads;
+    this.members = members;
+    this.nanos = nanos;
+    folder.whenFull(
+        enough -> delete(copy -> !enough.getAsBoolean() && !unsent.contains(copy.file().digest())));
+  }
+
+  @Override
+  public StoredFile add(Path file) {
+    StoredFile stored = folder.add(file);
+    unsent.add(stored.digest());
+    return stored;
+  }
+
+  @Override
+  public void keep(Collection<StoredFile> files) {
+    for (StoredFile file : new LinkedHashSet<>(files)) {
+      try {
+        permits.acquire();
+        try {
+          upload(file);
+        } finally {
+          permits.release();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw FileStoreException.io("upload file " + file.digest(), e);
+      }
+      unsent.remove(file.digest());
+    }
+  }
+
+  private void upload(StoredFile file) {
+    closeIdle();
+    Idle reused = idle.pollFirst();
+    if (reused != null && tryUpload(file, reused::link).isEmpty()) {
+      return;
+    }
+    FileStoreException failure =
+        new FileStoreException(Reason.UNAVAILABLE, "the worker reaches no member");
+    for (NodeId member : members.reachable()) {
+      Optional<FileStoreException> failed = tryUpload(file, () -> members.connect(member));
+      if (failed.isEmpty()) {
+        return;
+      }
+      failure = failed.get();
+    }
+    throw failure;
+  }
+
+  @FunctionalInterface
+  private interface Opener {
+    TimedLink open() throws IOException;
+  }
+
+  private Optional<FileStoreException> tryUpload(StoredFile file, Opener opener) {
+    TimedLink link = null;
+    try {
+      link = opener.open();
+      link.write(LinkCodec.write(StoredFile.class, file), Upload.LIMIT);
+      long offset = answer(link);
+      if (offset < file.sizeBytes()) {
+        send(file, offset, link);
+      }
+      var _ = answer(link);
+      idle.addFirst(new Idle(link, nanos.getAsLong()));
+      link = null;
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          new FileStoreException(
+              Reason.UNAVAILABLE,
+              "the upload of file %s to a member failed: %s"
+                  .formatted(file.digest(), OperatorWords.reason(e)),
+              e));
+    } catch (FileStoreException e) {
+      return Optional.of(e);
+    } finally {
+      if (link != null) {
+        link.close();
+      }
+    }
+  }
+
+  private void send(StoredFile file, long offset, TimedLink link) throws IOException {
+    Path path =
+        folder
+            .open(file.digest())
+            .orElseThrow(
+                () ->
+                    new FileStoreException(
+                        Reason.ABSENT,
+                        "file %s is gone from the worker's disk; run the task again"
+                            .formatted(file.digest())));
+    try (InputStream in = Files.newInputStream(path)) {
+      in.skipNBytes(offset);
+      for (byte[] part = in.readNBytes(StreamPort.MAX_CHUNK_BYTES);
+          part.length > 0;
+          part = in.readNBytes(StreamPort.MAX_CHUNK_BYTES)) {
+        link.write(part, Upload.LIMIT);
+      }
+    }
+  }
+
+  private static long answer(TimedLink link) throws IOException {
+    Upload answer =
+        LinkCodec.read(link.read(Upload.LIMIT).orElseThrow(EOFException::new), Upload.class);
+    if (answer.failure() != null) {
+      throw new FileStoreException(answer.failure(), answer.reason());
+    }
+    return answer.offset();
+  }
+
+  /** Closes the links that have been idle for too long. */
+  public void closeIdle() {
+    for (Idle each : idle) {
+      if (nanos.getAsLong() - each.sinceNanos() > REUSED_FOR.toNanos() && idle.remove(each)) {
+        each.link().close();
+      }
+    }
+  }
+
+  /** Deletes the files that were last stored or fetched before this time. Blocks. */
+  public void expire(Duration retention) {
+    delete(copy -> folder.nowMs() - copy.keptAtMs() >= retention.toMillis());
+    unsent.removeIf(digest -> folder.find(digest).isEmpty());
+  }
+
+  private void delete(Predicate<FileCopy> due) {
+    IntStream.range(0, FileFolder.GROUPS)
+        .mapToObj(folder::list)
+        .flatMap(List::stream)
+        .sorted(Comparator.comparingLong(FileCopy::keptAtMs))
+        .forEachOrdered(
+            copy -> {
+              if (due.test(copy)) {
+                folder.remove(copy);
+              }
+            });
+  }
+
+  @Override
+  public Path fetch(StoredFile file, Progress progress) {
+    return downloads.fetch(file, progress);
+  }
+
+  @Override
+  public Map<NodeId, Long> holders(Collection<StoredFile> files) {
+    return downloads.holders(files);
+  }
+}
