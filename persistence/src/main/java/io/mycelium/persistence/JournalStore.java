@@ -1,8 +1,6 @@
 package io.mycelium.persistence;
 
-import java.util.Optional;
-
-/** A connection to the store of a journal. Its three ports are closed with it. */
+/** A connection to the store of a journal. Its ports are closed with it. */
 public interface JournalStore extends AutoCloseable {
   /** Reads entities and the feed. */
   JournalReader reader();
@@ -13,10 +11,8 @@ public interface JournalStore extends AutoCloseable {
   /** Reads and writes snapshots. */
   SnapshotStore snapshots();
 
-  /** The records that machines share; none in a store that serves one machine. */
-  default Optional<SharedRecords> records() {
-    return Optional.empty();
-  }
+  /** The records that the fleet keeps outside of its events. */
+  SharedRecords records();
 
   @Override
   void close();

@@ -4,6 +4,7 @@ import io.mycelium.fleet.client.ApiClient;
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.warden.WardenState;
 import java.net.URI;
 import java.nio.file.Path;
@@ -27,6 +28,22 @@ public final class DirectoryAccess {
       throw new RefusedException("no node is ready in " + data);
     }
     return ApiClient.ofAny(ready, state.orElseThrow().machineToken());
+  }
+
+  /** Refuses the directory of a worker. */
+  public static void requireApi(FleetDirectory here) {
+    if (here.isWorker()) {
+      String url =
+          here.nodeNames().stream()
+              .flatMap(name -> FleetMember.readCopy(here.node(name)).stream())
+              .filter(FleetMember::takesWorkers)
+              .map(FleetMember::api)
+              .findFirst()
+              .orElse("URL");
+      throw new RefusedException(
+          "%s belongs to a worker, which has no API and no tokens; run the command on a member of the fleet, or create a token there, run 'mycelium login %s --token-file FILE --ca-file %s' here, and leave --data out"
+              .formatted(here.root(), url, here.authority().resolve("authority.crt")));
+    }
   }
 
   /**

@@ -158,6 +158,11 @@ public final class FleetOptions implements NameSource {
     return url != null && "https".equalsIgnoreCase(url.getScheme());
   }
 
+  /** Whether the command is about the directory of a worker, which has no API to ask. */
+  public boolean isWorker() {
+    return !isRemote() && directory().filter(FleetDirectory::isWorker).isPresent();
+  }
+
   /** Whether the directory knows of nodes on other machines. */
   public boolean hasOtherMachines() {
     return directory()
@@ -290,6 +295,7 @@ public final class FleetOptions implements NameSource {
 
   /** A client of one node of the directory. */
   public ApiClient clientOf(WardenState.NodeState ready) {
+    directory().ifPresent(DirectoryAccess::requireApi);
     return ApiClient.impatient(URI.create(ready.http()), token(), PATIENCE);
   }
 
@@ -472,6 +478,7 @@ public final class FleetOptions implements NameSource {
     if (context().isPresent()) {
       return context().get().urls();
     }
+    directory().ifPresent(DirectoryAccess::requireApi);
     // Nodes answer without their warden too, so what counts is the nodes.
     List<WardenState.NodeState> running = running();
     if (running.isEmpty()) {

@@ -73,6 +73,12 @@ public final class BackupCommand implements Callable<Integer> {
     FleetDirectory directory =
         FleetDirectory.open(fleet.data())
             .orElseThrow(() -> new WardenException("there is no fleet in " + fleet.data()));
+    if (directory.isWorker()) {
+      throw new WardenException(
+          "%s belongs to a worker, which has no journal and no key of the fleet; run 'mycelium backup' on a member, and copy %s for the data of this machine's components"
+              .formatted(
+                  fleet.data(), directory.node(directory.nodeNames().getFirst()).resolve("data")));
+    }
     List<String> leftOut = new ArrayList<>();
     String done;
     // INVARIANT: the components before the journal, which must know what their files refer to.
@@ -97,7 +103,9 @@ public final class BackupCommand implements Callable<Integer> {
       throw new WardenException(
           "the fleet in %s can't be backed up to %s: %s".formatted(fleet.data(), target, e), e);
     }
-    if (Machine.of(fleet.data()).isPresent()) {
+    if (Machine.of(fleet.data()).filter(Machine::embedded).isPresent()) {
+      leftOut.add("the components' files of workers: copy the folder nodes/NODE/data of each");
+    } else if (Machine.of(fleet.data()).isPresent()) {
       leftOut.add(
           "the keys and the components' files of other machines: run 'mycelium backup' on each");
     }

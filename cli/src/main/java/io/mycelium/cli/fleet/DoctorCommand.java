@@ -20,8 +20,10 @@ import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ResourcesApi;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.WriteProbe;
+import io.mycelium.machine.join.JoinClient;
 import io.mycelium.machine.journal.CassandraHealth;
 import io.mycelium.machine.warden.OrphanNodes;
 import io.mycelium.machine.warden.WardenClient;
@@ -97,18 +99,43 @@ public final class DoctorCommand implements Callable<Integer> {
     checks.add(settings());
     CassandraHealth.of(fleet.data()).map(DoctorCommand::journal).ifPresent(checks::add);
     checks.add(root());
-    checks.add(keys());
-    checks.add(certificates());
-    checks.add(nodes());
-    checks.add(readiness());
-    checks.add(releases());
-    checks.add(checkpoints());
-    checks.addAll(capabilities());
+    if (isWorker()) {
+      checks.addAll(List.of(certificates(), nodes(), gateways()));
+    } else {
+      checks.addAll(
+          List.of(keys(), certificates(), nodes(), readiness(), releases(), checkpoints()));
+      checks.addAll(capabilities());
+    }
     List<Resource> items = checks.stream().map(Check::resource).toList();
     spec.commandLine().getOut().println(output.list(Json.MAPPER.valueToTree(items), COLUMNS));
     return checks.stream().anyMatch(check -> check.finding() == Finding.BAD)
         ? ExitCodes.FAILED
         : ExitCodes.DONE;
+  }
+
+  private boolean isWorker() {
+    try {
+      return FleetDirectory.open(fleet.data()).filter(FleetDirectory::isWorker).isPresent();
+    } catch (WardenException damaged) {
+      // The check of the directory reports it.
+      return false;
+    }
+  }
+
+  /** Whether a worker can connect to one of the members that it knows. */
+  private Check gateways() {
+    try {
+      FleetDirectory here = FleetDirectory.open(fleet.data()).orElseThrow();
+      List<String> gateways =
+          FleetMember.readCopy(here.node(here.nodeNames().getFirst())).stream()
+              .filter(FleetMember::takesWorkers)
+              .map(FleetMember::gateway)
+              .toList();
+      return new Check(
+          "gateways", true, "this worker reaches " + JoinClient.requireGateway(gateways));
+    } catch (WardenException e) {
+      return new Check("gateways", false, OperatorWords.of(e));
+    }
   }
 
   private static Check journal(CassandraHealth health) {

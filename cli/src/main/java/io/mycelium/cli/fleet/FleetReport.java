@@ -39,7 +39,8 @@ final class FleetReport {
       if (node.isReady() && shown.add(node.name() + " " + node.pid())) {
         out.println(
             "READY %s %s process %d %s"
-                .formatted(node.name(), node.node(), node.pid(), node.http()));
+                .formatted(node.name(), node.node(), node.pid(), node.http())
+                .strip());
         warnOfOtherPort(new KeptPort(root, node.name()), node.http());
         if (advertised) {
           showUrl(root, node.name());
@@ -82,7 +83,7 @@ final class FleetReport {
 
   private void showUrl(Path root, String name) {
     FleetMember.readCopy(FleetDirectory.open(root).orElseThrow().node(name)).stream()
-        .filter(member -> member.name().equals(name))
+        .filter(member -> member.name().equals(name) && !member.worker())
         .forEach(
             member ->
                 err.println("%s is at %s%s".formatted(name, member.api(), joinHint(root, member))));
@@ -90,10 +91,11 @@ final class FleetReport {
 
   /** Only the founder has a token for the first command. */
   private static String joinHint(Path root, FleetMember member) {
+    String worker = Machine.of(root).filter(Machine::embedded).isPresent() ? " --worker" : "";
     return Files.notExists(root.resolve("client.json"))
         ? ""
-        : "; to add a machine, run 'mycelium join-token create >token', copy that file, and run there 'mycelium join %s --token-file token'"
-            .formatted(member.api());
+        : "; to add a machine, run 'mycelium join-token create%s >token', copy that file, and run there 'mycelium join %s --token-file token%s'"
+            .formatted(worker, member.api(), worker);
   }
 
   private void warnOfOtherPort(KeptPort kept, String address) {

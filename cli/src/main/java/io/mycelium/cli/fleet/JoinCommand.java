@@ -58,7 +58,7 @@ public final class JoinCommand implements Callable<Integer> {
   @Option(
       names = "--name",
       paramLabel = "NAME",
-      description = "The node's name (default: the next free node-N).")
+      description = "The node's name (default: the next free node-N or worker-N).")
   private String name = "";
 
   @Option(
@@ -67,6 +67,12 @@ public final class JoinCommand implements Callable<Integer> {
       description = "This machine's directory (default: ${DEFAULT-VALUE}).",
       defaultValue = "${env:MYCELIUM_DATA:-${sys:user.home}/.mycelium/fleet}")
   private Path data = Path.of("");
+
+  @Option(
+      names = "--worker",
+      description =
+          "Joins as a worker, which opens no port and has no access to the journal (default: as a member, unless the token or the embedded journal admits only workers).")
+  private boolean worker;
 
   @Mixin private final MachineOptions address = new MachineOptions();
 
@@ -80,6 +86,9 @@ public final class JoinCommand implements Callable<Integer> {
     Path root = data.toAbsolutePath().normalize();
     URI server = JoinClient.url(url);
     String wanted = name.toLowerCase(Locale.ROOT);
+    if (worker) {
+      address.refuseForWorker();
+    }
     Optional<FleetDirectory> member =
         Files.isDirectory(root) ? FleetDirectory.open(root) : Optional.empty();
     if (member.isPresent()) {
@@ -92,10 +101,14 @@ public final class JoinCommand implements Callable<Integer> {
                       new RefusedException(
                           "a join token is needed: get one with 'mycelium join-token create', and pass it with --token-file, %s or --token"
                               .formatted(JoinToken.VARIABLE)));
-      String joined =
+      JoinClient.Joined joined =
           new JoinClient(root, given, wanted, InstantSource.system())
-              .join(server, address.advertise, address.bind);
-      spec.commandLine().getErr().println("admitted as %s; starting the node".formatted(joined));
+              .join(server, address.advertise, address.bind, worker);
+      String why =
+          worker || joined.worker() == null ? "" : ", a worker, because " + joined.worker();
+      spec.commandLine()
+          .getErr()
+          .println("admitted as %s%s; starting the node".formatted(joined.name(), why));
       spec.commandLine().getErr().flush();
     }
     // The machine is a member now, so its warden keeps trying.
@@ -120,12 +133,21 @@ public final class JoinCommand implements Callable<Integer> {
           "%s has joined as %s and can't be renamed; leave --name out, or choose another directory with --data"
               .formatted(root, String.join(", ", fleet.nodeNames())));
     }
+    if (worker && !fleet.isWorker()) {
+      throw new RefusedException(
+          "%s belongs to a member, which can't become a worker; leave --worker out, or choose another directory with --data"
+              .formatted(root));
+    }
     WardenStart.requireStopped(root);
+    if (fleet.isWorker()) {
+      address.refuseForWorker();
+      return;
+    }
     Machine machine = before.get().with(address.advertise, address.bind, null);
-    MachineStart.requireCassandra(root, null);
+    MachineStart.requireOwnJournal(root, null);
     MachineStart.requireFree(machine, root);
     var _ = MachineStart.keepsJournal(root, null);
-    machine.write(root);
+    MachineStart.store(machine, root);
   }
 
   private boolean hasTokenOfAnother(FleetDirectory fleet) {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 public final class JoinTokenCommand implements Runnable {
 
   private static final List<String> COLUMNS =
-      List.of("id", "expires", "uses", "used", "zone", "authority", "creator");
+      List.of("id", "expires", "uses", "used", "zone", "authority", "worker", "creator");
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -60,6 +60,11 @@ public final class JoinTokenCommand implements Runnable {
         description =
             "Gives them the key of the certificate authority, so that they can admit machines and renew certificates.")
     private boolean authority;
+
+    @Option(
+        names = "--worker",
+        description = "Admits only workers, so that the token never yields the login of Cassandra.")
+    private boolean worker;
   }
 
   @Command(
@@ -67,8 +72,14 @@ public final class JoinTokenCommand implements Runnable {
       description = "Prints a new join token. It is shown only once.",
       mixinStandardHelpOptions = true)
   int create(@Mixin FleetOptions fleet, @Mixin OutputOptions output, @Mixin Limits limits) {
+    // A version without workers refuses the field, even if it is false.
     var order =
-        new JoinTokenOrder(limits.ttl.toSeconds(), limits.uses, limits.zone, limits.authority);
+        new JoinTokenOrder(
+            limits.ttl.toSeconds(),
+            limits.uses,
+            limits.zone,
+            limits.authority,
+            limits.worker ? true : null);
     JsonNode token = fleet.client().json(MachinesApi.CREATE_JOIN_TOKEN.at().body(order));
     return print(output.done(token, Names.fact(token, "token")));
   }

@@ -1,5 +1,6 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.fleet.operator.RefusedException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -18,4 +19,12 @@ final class MachineOptions {
       description =
           "The IP address to listen on, 0.0.0.0 or :: for all (default: as before, or the advertised address).")
   @Nullable String bind;
+
+  /** Refuses both options. */
+  void refuseForWorker() {
+    if (advertise != null || bind != null) {
+      throw new RefusedException(
+          "a worker listens on no address; leave --advertise and --bind out");
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.mycelium.cli.fleet;
 
 import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetDirectory;
+import io.mycelium.machine.identity.FleetLock;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.PortProbe;
@@ -15,6 +16,8 @@ import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import io.mycelium.persistence.cassandra.CassandraStore;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +36,27 @@ final class MachineStart {
     }
   }
 
-  /** Refuses a machine whose journal would be the embedded one. */
-  static void requireCassandra(Path data, @Nullable String journal) {
-    if (journal == null && CassandraSetup.current(data).isEmpty()) {
+  /**
+   * Refuses a machine of a fleet on Cassandra that was restored with an embedded journal. It would
+   * run beside the other members, as a second fleet with the same keys.
+   */
+  static void requireOwnJournal(Path data, @Nullable String journal) {
+    if (journal == null
+        && CassandraSetup.current(data).isEmpty()
+        && Machine.of(data).filter(last -> !last.embedded()).isPresent()) {
       throw new RefusedException(
-          "a fleet with an advertised address needs Cassandra, because the embedded H2 journal serves one machine; "
-              + (FleetDirectory.open(data).isPresent()
-                  ? "move the journal with 'mycelium journal migrate --to cassandra://HOST/KEYSPACE', or return a restored machine to its running fleet with 'mycelium restore FILE --journal cassandra://HOST/KEYSPACE' into a new directory"
-                  : "add --journal cassandra://HOST/KEYSPACE"));
+          "this machine last ran on Cassandra, and has the embedded H2 journal now; move the journal with 'mycelium journal migrate --to cassandra://HOST/KEYSPACE', or return a restored machine to its running fleet with 'mycelium restore FILE --journal cassandra://HOST/KEYSPACE' into a new directory");
     }
+  }
+
+  /** Stores the address of a member, and founds its fleet if there is none. */
+  static void store(Machine machine, Path data) {
+    if (FleetDirectory.open(data).isEmpty()) {
+      try (FleetLock _ = FleetLock.take(data)) {
+        var _ = FleetDirectory.openOrFound(data, InstantSource.system(), new SecureRandom());
+      }
+    }
+    machine.withEmbedded(CassandraSetup.current(data).isEmpty()).write(data);
   }
 
   /**
@@ -79,7 +94,7 @@ final class MachineStart {
     }
     try (CassandraStore store =
         new CassandraStore(next, JournalSettings.defaults(FleetStore.connectionFile(fleet)))) {
-      Roster roster = new Roster(store.records().orElseThrow(), _ -> false);
+      Roster roster = new Roster(store.records(), _ -> false);
       return fleet.nodeNames().stream()
           .anyMatch(name -> roster.hasForgotten(name, FleetMember.readCopy(fleet.node(name))));
     } catch (JournalUnavailableException e) {

@@ -20,6 +20,9 @@ import io.mycelium.fleet.routes.Call;
 import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,6 +40,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,6 +73,36 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() {
     fleet.needNoLogin();
     List<WardenState.NodeState> local = fleet.isRemote() ? List.of() : localNodes();
+    if (fleet.isWorker()) {
+      local.forEach(this::localWorker);
+    } else {
+      askFleet(local);
+    }
+    print();
+    return status.problems().isEmpty() ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+
+  /** A worker has no API. It is ready only while it holds its lease, so a member answers it. */
+  private void localWorker(WardenState.NodeState node) {
+    Path folder = fleet.directory().orElseThrow().node(node.name());
+    status.fact("role", "worker");
+    status.fact(
+        "gateways",
+        FleetMember.readCopy(folder).stream()
+            .filter(FleetMember::takesWorkers)
+            .map(FleetMember::gateway)
+            .collect(Collectors.joining(", ")));
+    status.note(
+        "this is only the worker's own state; 'mycelium status' on a member shows the fleet");
+    if (node.isReady() && node.isRunning()) {
+      status.localNode(node.name(), "up", "", "");
+    } else {
+      localNode(node, null);
+      status.note("%s says why the worker is not ready".formatted(folder.resolve("node.log")));
+    }
+  }
+
+  private void askFleet(List<WardenState.NodeState> local) {
     Map<String, CompletableFuture<JsonNode>> readiness = new HashMap<>();
     local.stream()
         .filter(node -> node.isReady() && node.isRunning())
@@ -92,13 +126,16 @@ public final class StatusCommand implements Callable<Integer> {
     local.forEach(node -> localNode(node, readiness.get(node.name())));
     answers.forEach(this::take);
     components.filter(asked -> failure(asked).isEmpty()).ifPresent(asked -> bundled(asked.join()));
-    print();
-    return status.problems().isEmpty() ? ExitCodes.DONE : ExitCodes.FAILED;
   }
 
   private List<WardenState.NodeState> localNodes() {
     status.fact("directory", fleet.data().toString());
     fleet.directory().flatMap(FleetOptions::caDigest).ifPresent(ca -> status.fact("ca-digest", ca));
+    if (Machine.of(fleet.data()).filter(Machine::embedded).isPresent()
+        && CassandraSetup.current(fleet.data()).isEmpty()) {
+      status.note(
+          "this machine has the embedded journal, so it is a single point of failure: while it is down, workers run no tasks; 'mycelium journal migrate --to cassandra://HOST/KEYSPACE' allows further members");
+    }
     Optional<WardenState> state =
         WardenState.read(fleet.data())
             .filter(

@@ -139,7 +139,10 @@ public final class TokenCommand implements Runnable {
     if (!fleet.isRemote() && fleet.directory().isEmpty()) {
       throw fleet.noFleet();
     }
-    return fleet.sharedDirectory().filter(_ -> !fleet.isForeignUrl()).map(FleetDirectory::tokens);
+    return fleet
+        .sharedDirectory()
+        .filter(here -> !fleet.isForeignUrl() && !here.isWorker())
+        .map(FleetDirectory::tokens);
   }
 
   /** Has a node merge this machine's changed copy; returns why other machines can't know of it. */
@@ -155,12 +158,13 @@ public final class TokenCommand implements Runnable {
     }
   }
 
-  /** A restored machine does not know the others before its first start. */
+  /** Workers have no tokens. A restored machine does not know the others before its first start. */
   private static boolean mayHaveOtherMachines(FleetOptions fleet) {
     FleetDirectory here = fleet.directory().orElseThrow();
-    return fleet.hasOtherMachines()
-        || (Machine.of(here.root()).isPresent()
-            && here.nodeNames().stream()
-                .allMatch(node -> FleetMember.readCopy(here.node(node)).isEmpty()));
+    return Machine.of(here.root()).filter(Machine::embedded).isEmpty()
+        && (fleet.hasOtherMachines()
+            || (Machine.of(here.root()).isPresent()
+                && here.nodeNames().stream()
+                    .allMatch(node -> FleetMember.readCopy(here.node(node)).isEmpty())));
   }
 }

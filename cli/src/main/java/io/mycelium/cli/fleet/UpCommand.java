@@ -104,8 +104,12 @@ public final class UpCommand implements Callable<Integer> {
         new WardenProgram.Settings(data, count(data, machine.isPresent()), new HttpPorts(httpPort));
     Optional<String> named = name(data);
     WardenStart.requireStopped(data);
+    if (FleetDirectory.open(data).filter(FleetDirectory::isWorker).isPresent()) {
+      startWorker(settings, machine.orElseThrow());
+      return ExitCodes.DONE;
+    }
     if (machine.isPresent()) {
-      MachineStart.requireCassandra(data, journal);
+      MachineStart.requireOwnJournal(data, journal);
       MachineStart.requireFree(machine.get(), data);
     }
     if (journal != null && MachineStart.movesToRestored(data, journal)) {
@@ -119,7 +123,7 @@ public final class UpCommand implements Callable<Integer> {
     } else {
       CassandraSetup.beforeStart(data, journal, () -> foundUnderRoot(data));
     }
-    machine.ifPresent(each -> each.write(data));
+    machine.ifPresent(each -> MachineStart.store(each, data));
     named.ifPresent(
         each ->
             FleetDirectory.open(data)
@@ -127,6 +131,19 @@ public final class UpCommand implements Callable<Integer> {
                 .admit(each, InstantSource.system(), new SecureRandom()));
     WardenStart.run(settings, detach, before.isPresent(), spec.commandLine());
     return ExitCodes.DONE;
+  }
+
+  private void startWorker(WardenProgram.Settings settings, Machine machine)
+      throws InterruptedException {
+    address.refuseForWorker();
+    if (journal != null || httpPort != 0) {
+      throw new RefusedException(
+          "%s belongs to a worker, which has no journal and no API; leave --journal and --http-port out"
+              .formatted(settings.root()));
+    }
+    foundUnderRoot(settings.root());
+    machine.write(settings.root());
+    WardenStart.run(settings, detach, true, spec.commandLine());
   }
 
   /** The advertised address of this start, if the machine has one. */

@@ -63,6 +63,7 @@ public final class AcceptRestoreCommand implements Callable<Integer> {
     FleetDirectory here =
         FleetDirectory.open(data)
             .orElseThrow(() -> new RefusedException("there is no fleet in " + data));
+    here.requireMember("journal");
     Optional<CassandraSettings> current = CassandraSetup.current(data);
     CassandraSettings keyspace =
         CassandraSetup.settings(

@@ -59,7 +59,8 @@ public final class MachinesApi {
       @Field(name = "ttlSeconds", min = 1, max = 31_536_000, orElse = "86400") long ttlSeconds,
       @Field(min = 1, max = 1_024, orElse = "1") int uses,
       String zone,
-      @Field("Whether its machines receive the authority's key") boolean authority)
+      @Field("Whether its machines receive the authority's key") boolean authority,
+      @Field("Whether it admits only workers") @Nullable Boolean worker)
       implements ApiRecord {}
 
   /** A join token. */
@@ -71,6 +72,7 @@ public final class MachinesApi {
       int used,
       String zone,
       boolean authority,
+      boolean worker,
       String creator)
       implements ApiRecord {}
 

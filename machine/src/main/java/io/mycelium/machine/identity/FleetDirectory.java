@@ -196,6 +196,22 @@ public final class FleetDirectory {
     return fleet.fleet();
   }
 
+  /** Whether the machine has joined as a worker, as its certificate says; refuses a damaged one. */
+  public boolean isWorker() {
+    // The founder is never a worker, and its status must not depend on its certificates.
+    return Machine.of(root).filter(machine -> !machine.peer().isEmpty()).isPresent()
+        && nodeNames().stream().anyMatch(name -> identity(name).isWorker());
+  }
+
+  /** Refuses a worker's directory, which lacks what the command needs. */
+  public void requireMember(String needed) {
+    if (isWorker()) {
+      throw new WardenException(
+          "%s belongs to a worker, which has no %s; run the command on a member of the fleet"
+              .formatted(root, needed));
+    }
+  }
+
   /** How its operator reaches it. */
   public Client client() {
     return PrivateFiles.read(root.resolve("client.json"), Client.class)

@@ -41,6 +41,11 @@ public record FleetMember(
     this(name, id, api, warden, authority, removed, false, "");
   }
 
+  /** Whether workers can connect to it. */
+  public boolean takesWorkers() {
+    return !removed && !gateway.isEmpty();
+  }
+
   /** The same member, marked as revoked. */
   public FleetMember asRemoved() {
     return new FleetMember(name, id, api, warden, authority, true, worker, gateway);

@@ -40,13 +40,15 @@ public final class JoinedDirectory {
    *
    * @param endorsement the root's signature of the authority; may be empty
    * @param authority with its key, if this machine may admit nodes
+   * @param roster for a worker, the members and itself; otherwise empty
    */
   public record Admitted(
       String name,
       NodeIdentity identity,
       PublicKeySet root,
       byte[] endorsement,
-      @Nullable FleetAuthority authority) {}
+      @Nullable FleetAuthority authority,
+      List<FleetMember> roster) {}
 
   /** Refuses a directory that holds anything but settings or an interrupted join. */
   public JoinedDirectory(Path root) {
@@ -109,6 +111,9 @@ public final class JoinedDirectory {
         node.resolve(FleetDirectory.NODE_ROOT),
         new FleetDirectory.NodeRoot(admitted.root().id().hex()));
     IdentityFiles.save(identity, node);
+    if (!admitted.roster().isEmpty()) {
+      FleetMember.writeCopy(node, admitted.roster());
+    }
     WardenKey.createIn(root, random);
     PrivateFiles.write(root.resolve(FleetTokens.FILE), List.of());
     for (Path folder : List.of(directory.authority(), node, root.resolve("nodes"))) {

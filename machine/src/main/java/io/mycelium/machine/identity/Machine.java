@@ -1,5 +1,6 @@
 package io.mycelium.machine.identity;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.mycelium.fleet.operator.WardenException;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -26,8 +27,15 @@ import org.jspecify.annotations.Nullable;
  * @param bind the IP address to listen on; empty for the advertised one
  * @param zone the zone of its nodes; empty for that of the settings
  * @param peer the IP address through which the machine joined; empty for the founder
+ * @param embedded whether its last start was on the embedded journal, so that its fleet has no
+ *     member on another machine
  */
-public record Machine(String advertise, String bind, String zone, String peer) {
+public record Machine(
+    String advertise,
+    String bind,
+    String zone,
+    String peer,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean embedded) {
   static final String FILE = "machine.json";
 
   private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
@@ -46,6 +54,16 @@ public record Machine(String advertise, String bind, String zone, String peer) {
     advertise = advertise.isEmpty() ? "" : host(advertise);
     bind = bind.isEmpty() ? "" : bindAddress(bind);
     requireZone(zone);
+  }
+
+  /** A machine that has not started on the embedded journal. */
+  public Machine(String advertise, String bind, String zone, String peer) {
+    this(advertise, bind, zone, peer, false);
+  }
+
+  /** The same for a start on the embedded journal, or on Cassandra. */
+  public Machine withEmbedded(boolean now) {
+    return new Machine(advertise, bind, zone, peer, now);
   }
 
   /** The machine of a fleet directory, if it has an advertised address. */
@@ -68,7 +86,8 @@ public record Machine(String advertise, String bind, String zone, String peer) {
         host,
         Objects.requireNonNullElse(newBind, keepsBind ? bind : ""),
         Objects.requireNonNullElse(newZone, zone),
-        peer);
+        peer,
+        embedded);
   }
 
   /** Refuses a zone that is no plain name. */

@@ -1,12 +1,16 @@
 package io.mycelium.machine.identity;
 
+import java.util.function.Supplier;
+import java.time.InstantSource;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.fleet.api.NodeNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads the names of nodes from a fleet directory. It opens certificates only, no keys. */
 public final class NodeNameFiles {
@@ -22,11 +26,17 @@ public final class NodeNameFiles {
     return new NodeNames(names);
   }
 
+  /** The same for each request of a node; a long roster is parsed only when it has changed. */
+  public static Supplier<NodeNames> cached(FleetDirectory fleet, String node, InstantSource clock) {
+    return new CachedFile<>(FleetMember.copyIn(fleet.node(node)), () -> read(fleet.root()), clock);
+  }
+
   private static void add(Path node, String name, Map<String, String> names) {
     id(node).ifPresent(id -> names.put(id, name));
+    Set<String> taken = new HashSet<>(names.values());
     FleetMember.readCopy(node).stream()
         // A node that was just replaced here is still in the copy, under the same name.
-        .filter(member -> !names.containsValue(member.name()))
+        .filter(member -> !taken.contains(member.name()))
         .forEach(member -> names.put(member.id(), member.name()));
   }
 

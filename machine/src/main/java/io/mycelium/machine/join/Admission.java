@@ -7,6 +7,8 @@ import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.client.AuthorityPin;
+import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
@@ -23,12 +25,12 @@ import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,7 @@ public final class Admission {
   private final SecureRandom random = new SecureRandom();
   private final RateLimit failures;
   private final RateLimit requests;
+  private final RateLimit workers;
   private volatile List<JoinTokens.Entry> lastRead = List.of();
 
   /** Admits on behalf of the node at this address. */
@@ -62,6 +65,8 @@ public final class Admission {
     LongSupplier nanos = System::nanoTime;
     this.failures = new RateLimit(10, Duration.ofSeconds(3), nanos);
     this.requests = new RateLimit(100, Duration.ofMillis(100), nanos);
+    // The machines of one token may come at once, and each asks at least twice.
+    this.workers = new RateLimit(4 * JoinTokens.MAX_USES, Duration.ofMillis(10), nanos);
   }
 
   public JoinTokens tokens() {
@@ -69,7 +74,10 @@ public final class Admission {
   }
 
   /** A new join token of this fleet, not stored yet. */
-  public JoinToken newToken() throws IOException {
+  public JoinToken newToken(JoinTokenOrder order) throws IOException {
+    if (Boolean.TRUE.equals(order.worker())) {
+      JoinRules.requireWorkersKnown(roster.all());
+    }
     return JoinToken.generate(
         AuthorityPin.digestOf(IdentityFiles.loadAuthorityCertificate(fleet.authority())), random);
   }
@@ -78,18 +86,55 @@ public final class Admission {
   public JoinMessages.Checked check(JoinMessages.Request request) {
     PublicKey key = applicant(request);
     String node = NodeIdentity.nodeIdOf(key);
-    var _ = token(request.secret(), node);
-    List<FleetMember> members = roster.all();
+    Optional<String> worker = whyWorker(request, token(request.secret(), node));
+    List<FleetMember> members = worker.isPresent() ? roster.recent() : roster.all();
     if (!IdentityFiles.hasAuthority(fleet.authority())) {
-      return new JoinMessages.Checked(authorities(members), List.of(), List.of());
+      return new JoinMessages.Checked(authorities(members), List.of(), List.of(), null);
     }
-    var _ = Roster.nameFor(members, request.name(), node);
+    var _ = Roster.nameFor(members, request.name(), node, worker.isPresent());
+    if (worker.isPresent()) {
+      List<String> gateways =
+          members.stream().filter(FleetMember::takesWorkers).map(FleetMember::gateway).toList();
+      return new JoinMessages.Checked(List.of(), List.of(), gateways, worker.get());
+    }
     requireReachable(request);
     String own = NodeAddress.bracketed(address.ip());
     return new JoinMessages.Checked(
         List.of(),
         CassandraSetup.current(fleet.root()).orElseThrow().address().contactPoints(),
-        List.of(own + ":" + address.clusterPort(), own + ":" + address.dataPort()));
+        List.of(own + ":" + address.clusterPort(), own + ":" + address.dataPort()),
+        null);
+  }
+
+  /** Why the machine becomes a worker; nothing for a member. Counts the request. */
+  private Optional<String> whyWorker(JoinMessages.Request request, JoinTokens.Entry token) {
+    Optional<String> demand =
+        CassandraSetup.current(fleet.root()).isEmpty()
+            ? Optional.of("the fleet has the embedded H2 journal, which only its founder reaches")
+            : Optional.of("the join token admits only workers").filter(_ -> token.forWorkers());
+    Optional<String> why =
+        switch (request.role()) {
+          case JoinMessages.WORKER -> Optional.of("--worker was given");
+          case JoinMessages.ANY, JoinMessages.MEMBER -> demand;
+          default ->
+              throw new ApiException(
+                  ApiError.INVALID,
+                  "the role is '%.50s'; send member, worker or any".formatted(request.role()));
+        };
+    requireCapacity(why.isPresent() ? workers : requests);
+    if (why.isPresent() && request.role().equals(JoinMessages.MEMBER)) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "the machine can only be a worker, because %s; install version %s on it, and run 'mycelium join --worker'"
+              .formatted(why.get(), ProgramVersion.CURRENT));
+    }
+    if (why.isPresent() && token.authority()) {
+      throw new ApiException(
+          ApiError.FORBIDDEN,
+          "the machine would be a worker, because %s, but join token %s gives the authority's key; create another with 'mycelium join-token create --worker'"
+              .formatted(why.get(), token.id()));
+    }
+    return why;
   }
 
   /** Uses the token, reserves the name and issues the certificate. */
@@ -97,25 +142,27 @@ public final class Admission {
     PublicKey key = applicant(request);
     String node = NodeIdentity.nodeIdOf(key);
     JoinTokens.Entry token = token(request.secret(), node);
+    boolean worker = whyWorker(request, token).isPresent();
     // Whatever can fail comes before the first change.
     FleetAuthority authority = authority();
-    X509Certificate certificate =
-        authority.admit(key, Machine.host(request.host()), clock.instant(), random);
-    FleetSettings settings = FleetSettings.of(fleet.root());
+    X509Certificate certificate = certify(authority, key, worker, request.host());
+    FleetSettings settings =
+        worker ? FleetSettings.forWorker(fleet.root()) : FleetSettings.of(fleet.root());
     byte[] endorsement =
         Files.exists(fleet.endorsement()) ? Files.readAllBytes(fleet.endorsement()) : new byte[0];
     Map<String, String> revoked = RevokedNodes.reasons(fleet.revoked());
-    String name = reserve(request, node);
+    List<FleetMember> members =
+        roster.recent().stream().filter(each -> !each.worker() && !each.removed()).toList();
+    FleetMember admitted = reserve(request, node, worker);
     LOG.info(
-        "admitted {} as node {} at {}, with join token {}{}",
-        name,
-        node,
-        Machine.host(request.host()),
+        "admitted {} as {}, with join token {}{}",
+        admitted.name(),
+        worker ? "worker " + node : "node %s at %s".formatted(node, Machine.host(request.host())),
         token.id(),
         token.authority() ? " and the authority's key" : "");
     return new JoinMessages.Grant(
         fleet.fleet(),
-        name,
+        admitted.name(),
         token.zone(),
         NodeCertificates.encoded(certificate),
         NodeCertificates.encoded(authority.certificate()),
@@ -123,30 +170,45 @@ public final class Admission {
         fleet.rootPublicKey().encoded(),
         endorsement,
         revoked,
-        settings);
+        settings,
+        worker ? Stream.concat(members.stream(), Stream.of(admitted)).toList() : List.of());
   }
 
-  private String reserve(JoinMessages.Request request, String node) {
-    var _ = Roster.nameFor(roster.all(), request.name(), node);
+  private X509Certificate certify(
+      FleetAuthority authority, PublicKey key, boolean worker, String host) {
+    return worker
+        ? authority.admitWorker(key, clock.instant(), random)
+        : authority.admit(key, Machine.host(host), clock.instant(), random);
+  }
+
+  /** One at a time: requests that race for the same token and name would repeat their writes. */
+  private synchronized FleetMember reserve(
+      JoinMessages.Request request, String node, boolean worker) {
+    var _ = Roster.nameFor(worker ? roster.recent() : roster.all(), request.name(), node, worker);
     tokens.use(request.secret(), node);
     try {
-      return roster.reserve(request.name(), node);
+      return roster.reserve(request.name(), node, worker);
     } catch (ApiException taken) {
       tokens.giveBack(request.secret(), node);
       throw taken;
     }
   }
 
-  /** Issues a new certificate for the key of a member, even if its last one has expired. */
+  /**
+   * Issues a new certificate of the same kind for the key of a node, even if its last one has
+   * expired.
+   */
   public JoinMessages.Renewed renew(JoinMessages.Renewal renewal) throws IOException {
     JoinRules.requireClock(renewal.timeMs(), clock.instant());
     FleetAuthority authority = authority();
     PublicKey key;
+    boolean worker;
     try {
-      Instant issued = NodeCertificates.decoded(renewal.certificate()).getNotBefore().toInstant();
+      X509Certificate last = NodeCertificates.decoded(renewal.certificate());
+      worker = NodeCertificates.isOfWorker(fleet.fleet(), last);
       key =
           new NodeCertificates(fleet.fleet(), authority.certificate())
-              .keyOf(renewal.certificate(), issued);
+              .keyOfMemberOrWorker(renewal.certificate(), last.getNotBefore().toInstant());
     } catch (CertificateException e) {
       throw new ApiException(
           ApiError.FORBIDDEN, "the certificate is not one of this fleet: " + e.getMessage());
@@ -154,14 +216,14 @@ public final class Admission {
     String statement =
         JoinMessages.renewalStatement(fleet.fleet(), renewal.host(), renewal.timeMs());
     String node = NodeIdentity.nodeIdOf(signer(key.getEncoded(), statement, renewal.signature()));
-    requireCapacity(requests);
-    if (roster.all().stream().noneMatch(member -> member.id().equals(node) && !member.removed())) {
+    requireCapacity(worker ? workers : requests);
+    List<FleetMember> members = worker ? roster.recent() : roster.all();
+    if (members.stream().noneMatch(member -> member.id().equals(node) && !member.removed())) {
       throw new ApiException(
           ApiError.FORBIDDEN, "node %s is not a member of the fleet".formatted(node));
     }
     return new JoinMessages.Renewed(
-        NodeCertificates.encoded(
-            authority.admit(key, Machine.host(renewal.host()), clock.instant(), random)));
+        NodeCertificates.encoded(certify(authority, key, worker, renewal.host())));
   }
 
   private PublicKey applicant(JoinMessages.Request request) {
@@ -182,19 +244,18 @@ public final class Admission {
    * Beyond the limit of failures the store is spared, but a token that was seen before still works.
    */
   private JoinTokens.Entry token(String secret, String node) {
-    if (failures.isOpen()) {
-      lastRead = tokens.all();
-    }
-    JoinTokens.Entry token;
+    boolean reads = failures.isOpen();
     try {
-      token = JoinTokens.usable(lastRead, secret, node, clock.instant());
+      return JoinTokens.usable(
+          reads ? tokens.named(secret) : lastRead, secret, node, clock.instant());
     } catch (ApiException refused) {
+      if (reads) {
+        lastRead = tokens.all();
+      }
       requireCapacity(failures);
       LOG.warn("refused a machine: {}", refused.getMessage());
       throw refused;
     }
-    requireCapacity(requests);
-    return token;
   }
 
   private static void requireCapacity(RateLimit limit) {
@@ -210,7 +271,8 @@ public final class Admission {
         || request.nonce().length() > MAX_NONCE_LENGTH) {
       throw new ApiException(
           ApiError.INVALID,
-          "send three ports, and a nonce of 1 to %d characters".formatted(MAX_NONCE_LENGTH));
+          "%s, and a nonce of 1 to %d characters"
+              .formatted(JoinRules.NEEDS_PORTS, MAX_NONCE_LENGTH));
     }
     String ip = Machine.host(request.ip());
     JoinRules.requireSameScope(InetAddress.ofLiteral(ip), InetAddress.ofLiteral(address.ip()));

@@ -37,7 +37,7 @@ public record CertificateRenewal(
     }
     try {
       X509Certificate renewed =
-          IdentityFiles.hasAuthority(fleet.authority())
+          !identity.isWorker() && IdentityFiles.hasAuthority(fleet.authority())
               ? IdentityFiles.loadAuthority(fleet.fleet(), fleet.authority())
                   .admit(
                       identity.certificate().getPublicKey(),
@@ -86,8 +86,11 @@ public record CertificateRenewal(
       throw new IOException(answer.message());
     }
     byte[] renewed = answer.as(JoinMessages.Renewed.class).certificate();
+    NodeCertificates certificates = new NodeCertificates(fleet.fleet(), identity.authority());
     PublicKey key =
-        new NodeCertificates(fleet.fleet(), identity.authority()).keyOf(renewed, clock.instant());
+        identity.isWorker()
+            ? certificates.keyOfMemberOrWorker(renewed, clock.instant())
+            : certificates.keyOf(renewed, clock.instant());
     if (!key.equals(identity.certificate().getPublicKey())) {
       throw new CertificateException("the certificate is for another key");
     }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  *
  * @param config what is set on the admitting machine, in JSON, without what describes that machine
  * @param files the content of the files that the settings name, by their path there
- * @param journal the journal's address
+ * @param journal the journal's address; empty for a worker
  * @param password the journal's password
  */
 record FleetSettings(String config, Map<String, byte[]> files, String journal, String password) {
@@ -47,7 +48,30 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
           "mycelium.data-plane.port",
           CASSANDRA + ".password-file");
 
-  /** The settings of the machine with this fleet directory. */
+  /** The sections of {@code mycelium} that a worker must not know, or has no use for. */
+  private static final List<String> OF_MEMBERS =
+      List.of("journal", "kubernetes", "api");
+
+  /** The settings of the machine with this fleet directory, for a worker. */
+  static FleetSettings forWorker(Path root) throws IOException {
+    Config config =
+        OperatorFile.readSet(root.resolve(FleetDirectory.OPERATOR_FILE)).withOnlyPath("mycelium");
+    List<String> scopes = new ArrayList<>(List.of("mycelium"));
+    if (config.hasPath("mycelium.nodes")) {
+      config
+          .getObject("mycelium.nodes")
+          .keySet()
+          .forEach(node -> scopes.add(ConfigUtil.joinPath("mycelium", "nodes", node)));
+    }
+    for (String scope : scopes) {
+      for (String section : OF_MEMBERS) {
+        config = config.withoutPath(scope + "." + section);
+      }
+    }
+    return of(config, "", "");
+  }
+
+  /** The same for a member. */
   static FleetSettings of(Path root) throws IOException {
     CassandraSettings journal = CassandraSetup.current(root).orElseThrow();
     Config config =
@@ -63,6 +87,11 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
                     journal.authorities()))
             .atPath(CASSANDRA)
             .withFallback(OperatorFile.readSet(root.resolve(FleetDirectory.OPERATOR_FILE)));
+    return of(config, journal.address().toString(), journal.password());
+  }
+
+  private static FleetSettings of(Config set, String journal, String password) throws IOException {
+    Config config = set;
     for (String path : OF_ONE_MACHINE) {
       config = config.withoutPath(path);
     }
@@ -73,8 +102,8 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
     return new FleetSettings(
         config.root().render(ConfigRenderOptions.concise().setFormatted(true)),
         files,
-        journal.address().toString(),
-        journal.password());
+        journal,
+        password);
   }
 
   private static List<String> namedFiles(Config config) {
@@ -89,7 +118,11 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
                             .filter(object::containsKey)
                             .map(object.toConfig()::getString)
                         : Stream.empty());
-    return Stream.concat(ofSources, Stream.of(config.getString(CASSANDRA + ".tls.authorities")))
+    return Stream.concat(
+            ofSources,
+            Stream.of(CASSANDRA + ".tls.authorities")
+                .filter(config::hasPath)
+                .map(config::getString))
         .filter(file -> !file.isEmpty())
         .toList();
   }
@@ -113,6 +146,9 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
         root.resolve(FleetDirectory.FLEET_SETTINGS),
         (header + text).getBytes(StandardCharsets.UTF_8),
         DurableFile.OWNER_ONLY);
+    if (journal.isEmpty()) {
+      return;
+    }
     Config cassandra =
         OperatorFile.read(root.resolve(FleetDirectory.OPERATOR_FILE)).getConfig(CASSANDRA);
     PrivateFiles.createDirectories(root.resolve("journal"));

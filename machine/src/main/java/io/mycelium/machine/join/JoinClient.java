@@ -1,5 +1,6 @@
 package io.mycelium.machine.join;
 
+import com.typesafe.config.ConfigException;
 import io.mycelium.cluster.FleetAuthority;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
@@ -15,6 +16,7 @@ import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.identity.PinnedPost;
 import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.settings.NodeAddress;
+import io.mycelium.machine.settings.OperatorFile;
 import io.mycelium.persistence.JournalUnavailableException;
 import io.mycelium.persistence.cassandra.CassandraSettings;
 import java.io.IOException;
@@ -34,6 +36,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -58,9 +61,18 @@ public final class JoinClient {
     }
   }
 
-  private record Applicant(KeyPair keys, NodeAddress address, String nonce) {}
+  /** The address is null where the machine does not ask to be a member. */
+  private record Applicant(
+      KeyPair keys, String role, @Nullable NodeAddress address, String nonce) {}
 
-  private record Approved(URI server, JoinMessages.Checked checked) {}
+  /**
+   * The outcome of a join.
+   *
+   * @param worker why the node is a worker; null for a member
+   */
+  public record Joined(String name, @Nullable String worker) {}
+
+  private record Approved(Applicant self, URI server, JoinMessages.Checked checked) {}
 
   /** Joins the directory under this name, which is empty to let the fleet choose. */
   public JoinClient(Path root, JoinToken token, String name, InstantSource clock) {
@@ -96,36 +108,40 @@ public final class JoinClient {
 
   private static WardenException notUrl() {
     return new WardenException(
-        "the URL must be like https://HOST:7480, as 'mycelium up --journal cassandra://... --advertise HOST' prints it; a fleet on the embedded H2 journal or on loopback takes no other machines");
+        "the URL must be like https://HOST:7480, as 'mycelium up --advertise HOST' prints it; a fleet on loopback takes no other machines");
   }
 
-  /** Makes the directory a member of the fleet at the URL; returns the node's name. */
-  public String join(URI url, @Nullable String advertise, @Nullable String bind) {
+  /**
+   * Adds the directory to the fleet at the URL.
+   *
+   * @param worker false for a member, unless the fleet or the token admits only workers
+   */
+  public Joined join(URI url, @Nullable String advertise, @Nullable String bind, boolean worker) {
     if (!name.isEmpty()) {
       Roster.requireName(name);
     }
     JoinedDirectory directory = new JoinedDirectory(root);
     Machine machine = new Machine("", "", "", resolve(url)).with(advertise, bind, null);
-    byte[] nonce = new byte[NONCE_BYTES];
-    random.nextBytes(nonce);
-    Applicant self =
-        new Applicant(
-            directory.keys(random),
-            NodeAddress.of(machine, root, 0),
-            HexFormat.of().formatHex(nonce));
-    Approved approved = check(url, self);
-    requireReachable(approved.checked());
+    KeyPair keys = directory.keys(random);
+    Approved approved =
+        checkAsWorker(url, keys, worker).orElseGet(() -> checkAsMember(url, keys, machine));
+    String whyWorker = approved.checked().worker();
+    if (whyWorker != null && (advertise != null || bind != null)) {
+      throw new WardenException(
+          "the machine would be a worker, because %s, and a worker listens on no address; leave --advertise and --bind out"
+              .formatted(whyWorker));
+    }
     try (FleetLock _ = FleetLock.take(root)) {
       if (FleetDirectory.open(root).isPresent()) {
         throw new WardenException("another command has made %s a member meanwhile".formatted(root));
       }
-      directory.keep(self.keys());
-      JoinMessages.Grant grant = commit(approved.server(), self, directory);
+      directory.keep(keys);
+      JoinMessages.Grant grant = commit(approved.server(), approved.self(), directory);
       grant.settings().install(root);
       RevokedNodes.install(root.resolve("revoked"), grant.revoked());
       machine.with(null, null, grant.zone()).write(root);
-      directory.complete(admitted(grant, self.keys()), random);
-      return grant.name();
+      directory.complete(admitted(grant, keys), random);
+      return new Joined(grant.name(), whyWorker);
     } catch (IOException | GeneralSecurityException e) {
       throw new WardenException(
           "the join was interrupted (%s); repeat the command to finish it".formatted(e), e);
@@ -141,11 +157,69 @@ public final class JoinClient {
     }
   }
 
+  /** Asks without opening a port; returns nothing if the machine is to be a member. */
+  private Optional<Approved> checkAsWorker(URI url, KeyPair keys, boolean demanded) {
+    Approved approved;
+    try {
+      // INVARIANT: no host. A version without workers ignores the role, but can't certify that.
+      approved =
+          check(
+              url,
+              new Applicant(keys, demanded ? JoinMessages.WORKER : JoinMessages.ANY, null, ""));
+    } catch (WardenException refused) {
+      if (!String.valueOf(refused.getMessage()).contains(JoinRules.NEEDS_PORTS)) {
+        throw refused;
+      }
+      if (demanded) {
+        throw new WardenException(
+            "the fleet at %s runs a version without workers; upgrade its members to %s first"
+                .formatted(url, ProgramVersion.CURRENT),
+            refused);
+      }
+      return Optional.empty();
+    }
+    try {
+      var _ = OperatorFile.read(root.resolve(FleetDirectory.OPERATOR_FILE));
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw new WardenException(String.valueOf(e.getMessage()), e);
+    }
+    var _ = requireGateway(approved.checked().ports());
+    return Optional.of(approved);
+  }
+
+  /** The first of these gateways that this machine can connect to; refuses if there is none. */
+  public static String requireGateway(List<String> gateways) {
+    List<String> failures = new ArrayList<>();
+    for (String gateway : gateways) {
+      Optional<String> failure = failure(gateway);
+      if (failure.isEmpty()) {
+        return gateway;
+      }
+      failures.add("%s (%s)".formatted(gateway, failure.get()));
+    }
+    throw new WardenException(
+        "this machine can't reach a member of the fleet at %s; start one, open the port in the firewall, or correct --advertise there"
+            .formatted(String.join(", ", failures)));
+  }
+
+  private Approved checkAsMember(URI url, KeyPair keys, Machine machine) {
+    byte[] bytes = new byte[NONCE_BYTES];
+    random.nextBytes(bytes);
+    String nonce = HexFormat.of().formatHex(bytes);
+    NodeAddress address = NodeAddress.of(machine, root, 0);
+    Approved approved;
+    try (PortProbe _ = PortProbe.listen(address, nonce)) {
+      approved = check(url, new Applicant(keys, JoinMessages.MEMBER, address, nonce));
+    }
+    requireReachable(approved.checked());
+    return approved;
+  }
+
   private Approved check(URI url, Applicant self) {
-    try (PortProbe _ = PortProbe.listen(self.address(), self.nonce())) {
+    try {
       JoinMessages.Checked checked = ask(url, request(self, false), JoinMessages.Checked.class);
       return checked.authorities().isEmpty()
-          ? new Approved(url, checked)
+          ? new Approved(self, url, checked)
           : checkAtAny(checked.authorities(), self);
     } catch (NoAnswerException e) {
       throw new WardenException(
@@ -162,7 +236,7 @@ public final class JoinClient {
         JoinMessages.Checked checked =
             ask(server, request(self, false), JoinMessages.Checked.class);
         if (checked.authorities().isEmpty()) {
-          return new Approved(server, checked);
+          return new Approved(self, server, checked);
         }
         failures.add(authority + " no longer has it");
       } catch (NoAnswerException e) {
@@ -222,11 +296,12 @@ public final class JoinClient {
         name,
         self.keys().getPublic().getEncoded(),
         JoinMessages.sign(self.keys().getPrivate(), JoinMessages.joinStatement(token.secret())),
-        address.host(),
-        address.ip(),
-        address.ports(),
+        address == null ? "" : address.host(),
+        address == null ? "" : address.ip(),
+        address == null ? List.of() : address.ports(),
         self.nonce(),
-        commit);
+        commit,
+        self.role());
   }
 
   private <T> T ask(URI server, JoinMessages.Request request, Class<T> type)
@@ -278,6 +353,7 @@ public final class JoinClient {
                 grant.fleet(),
                 KeyFactory.getInstance("Ed25519")
                     .generatePrivate(new PKCS8EncodedKeySpec(grant.authorityKey())),
-                authority));
+                authority),
+        Objects.requireNonNullElse(grant.roster(), List.of()));
   }
 }

@@ -1,5 +1,6 @@
 package io.mycelium.machine.join;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import static io.mycelium.fleet.api.ApiError.CONFLICT;
 import static io.mycelium.fleet.api.ApiError.FORBIDDEN;
 import static io.mycelium.fleet.api.ApiError.INVALID;
@@ -11,6 +12,7 @@ import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.routes.Body;
 import io.mycelium.fleet.routes.MachinesApi;
 import io.mycelium.fleet.routes.Operation;
+import io.mycelium.machine.identity.FleetMember;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -21,6 +23,7 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON bodies of joining and renewal. Byte arrays are written in base64. */
 public final class JoinMessages {
@@ -46,6 +49,14 @@ public final class JoinMessages {
           .takes(Body.json(Renewal.class), MachinesApi.MAX_BYTES)
           .fails(INVALID, FORBIDDEN, CONFLICT, OVERLOADED, UNAVAILABLE);
 
+  /** The role of a machine that can only be a member, as all of versions without workers. */
+  public static final String MEMBER = "member";
+
+  static final String WORKER = "worker";
+
+  /** The role of a machine that becomes a worker if the fleet or the token demands that. */
+  static final String ANY = "any";
+
   private static final String ALGORITHM = "Ed25519";
 
   private JoinMessages() {}
@@ -59,6 +70,7 @@ public final class JoinMessages {
    * @param signature by the node's key, over {@link #joinStatement}
    * @param nonce what the machine answers on its ports during the check
    * @param commit false to check only
+   * @param role a worker sends no host, address, ports and nonce
    */
   @Field(schema = "JoinRequest")
   public record Request(
@@ -72,7 +84,8 @@ public final class JoinMessages {
       String ip,
       List<Integer> ports,
       String nonce,
-      boolean commit) {
+      boolean commit,
+      @Field(oneOf = "member worker any", orElse = "\"member\"") @JsonInclude(JsonInclude.Include.NON_NULL) String role) {
     @Override
     public String toString() {
       return "Request[" + host + "]";
@@ -84,16 +97,23 @@ public final class JoinMessages {
    *
    * @param authorities the URLs to ask instead, if this node can't admit; otherwise empty
    * @param cassandra the contact points, of which the machine must reach one
-   * @param ports the node's cluster and data ports as HOST:PORT, which the machine must reach
+   * @param ports the node's cluster and data ports as HOST:PORT, which the machine must reach; for
+   *     a worker the gateways, of which it must reach one
+   * @param worker why the machine becomes a worker; null for a member
    */
   @Field(schema = "JoinCheck")
-  public record Checked(List<String> authorities, List<String> cassandra, List<String> ports) {}
+  public record Checked(
+      List<String> authorities,
+      List<String> cassandra,
+      List<String> ports,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String worker) {}
 
   /**
    * The answer to a request that commits.
    *
    * @param authorityKey in PKCS #8; empty unless the token grants it
    * @param revoked the reason for each revoked node id
+   * @param roster for a worker, the members and itself; null from a version without workers
    */
   @Field(schema = "JoinGrant")
   public record Grant(
@@ -106,7 +126,8 @@ public final class JoinMessages {
       byte[] root,
       byte[] endorsement,
       Map<String, String> revoked,
-      FleetSettings settings) {
+      FleetSettings settings,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<FleetMember> roster) {
     @Override
     public String toString() {
       return "Grant[" + name + "]";

@@ -3,6 +3,8 @@ package io.mycelium.machine.join;
 import io.mycelium.cluster.NeighbouringVersions;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
+import io.mycelium.fleet.operator.ProgramVersion;
+import io.mycelium.machine.identity.FleetMember;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +16,25 @@ public final class JoinRules {
   /** Beyond this, nodes would not accept the time stamps of each other's messages. */
   static final Duration MAX_SKEW = Duration.ofMinutes(1);
 
+  /**
+   * Begins the refusal of a member's request without ports. Frozen: versions without workers answer
+   * a worker's request with it.
+   */
+  static final String NEEDS_PORTS = "send three ports";
+
   private JoinRules() {}
+
+  /** Refuses an older member, which would not know a worker's token. */
+  static void requireWorkersKnown(List<FleetMember> roster) {
+    for (FleetMember each : roster) {
+      if (!each.removed() && !each.api().isEmpty() && !each.takesWorkers()) {
+        throw new ApiException(
+            ApiError.CONFLICT,
+            "%s last ran a version without workers; upgrade it to %s, or remove it with 'mycelium node remove %s'"
+                .formatted(each.name(), ProgramVersion.CURRENT, each.name()));
+      }
+    }
+  }
 
   /** Only neighbouring minor versions run side by side. */
   public static void requireVersion(String machine, String fleet) {

@@ -6,6 +6,7 @@ import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.ApiToken;
 import io.mycelium.fleet.routes.MachinesApi.JoinTokenOrder;
 import io.mycelium.machine.identity.Machine;
+import io.mycelium.machine.journal.RecordCopies;
 import io.mycelium.persistence.SharedRecords;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,9 @@ public final class JoinTokens {
 
   private static final int ID_LENGTH = 12;
   private static final String REMEDY = "; create another with 'mycelium join-token create'";
+
+  /** Ends the hash of a worker's token, so that a version without workers matches no secret. */
+  private static final String FOR_WORKERS = ":worker";
 
   private final Records<Entry> records;
   private final InstantSource clock;
@@ -50,6 +54,11 @@ public final class JoinTokens {
       return sha256.substring(0, ID_LENGTH);
     }
 
+    /** Whether it admits only workers. */
+    public boolean forWorkers() {
+      return sha256.endsWith(FOR_WORKERS);
+    }
+
     boolean hasExpired(Instant now) {
       return !now.isBefore(Instant.parse(expires));
     }
@@ -60,7 +69,7 @@ public final class JoinTokens {
   }
 
   public JoinTokens(SharedRecords store, InstantSource clock) {
-    this.records = new Records<>(store, "join-token", Entry.class);
+    this.records = new Records<>(store, RecordCopies.JOIN_TOKENS, Entry.class);
     this.clock = clock;
   }
 
@@ -84,10 +93,16 @@ public final class JoinTokens {
           "the token would have %d uses; choose 1 to %d".formatted(order.uses(), MAX_USES));
     }
     Machine.requireZone(order.zone());
+    boolean worker = Boolean.TRUE.equals(order.worker());
+    if (worker && order.authority()) {
+      throw new ApiException(
+          ApiError.INVALID,
+          "a worker never gets the authority's key; give --worker or --authority, not both");
+    }
     makeRoom();
     Entry entry =
         new Entry(
-            ApiToken.hash(secret),
+            ApiToken.hash(secret) + (worker ? FOR_WORKERS : ""),
             clock.instant().plus(ttl).truncatedTo(ChronoUnit.MILLIS).toString(),
             order.uses(),
             order.zone(),
@@ -121,6 +136,11 @@ public final class JoinTokens {
     return records.all().values().stream().map(Records.Read::value).toList();
   }
 
+  /** The token that this secret names, if there is one. */
+  List<Entry> named(String secret) {
+    return records.get(idOf(secret)).map(Records.Read::value).stream().toList();
+  }
+
   /** Deletes a token; the machines that it has admitted stay. */
   public Entry revoke(String id) {
     while (true) {
@@ -143,7 +163,7 @@ public final class JoinTokens {
     String hash = ApiToken.hash(secret);
     Entry token =
         tokens.stream()
-            .filter(each -> each.sha256().equals(hash))
+            .filter(each -> each.sha256().startsWith(hash))
             .findFirst()
             .orElseThrow(
                 () ->

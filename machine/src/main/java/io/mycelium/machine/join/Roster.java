@@ -4,26 +4,35 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetMember;
+import io.mycelium.machine.journal.RecordCopies;
 import io.mycelium.persistence.SharedRecords;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The nodes of all machines, by name. The name of a removed node is free again. */
 public final class Roster {
   private static final Pattern NAME = Pattern.compile("[a-z]([a-z0-9-]{0,61}[a-z0-9])?");
 
+  private static final Duration RECENT = Duration.ofSeconds(2);
+
+  private final Map<String, FleetMember> known = new ConcurrentSkipListMap<>();
+  private volatile long readNanos = System.nanoTime() - RECENT.toNanos();
   private final Records<FleetMember> records;
   private final Predicate<String> revoked;
 
   /** A roster in the store; {@code revoked} says which node ids the root has revoked. */
   public Roster(SharedRecords store, Predicate<String> revoked) {
-    this.records = new Records<>(store, "member", FleetMember.class);
+    this.records = new Records<>(store, RecordCopies.ROSTER, FleetMember.class);
     this.revoked = revoked;
   }
 
@@ -49,13 +58,34 @@ public final class Roster {
                 var _ = records.put(name, read, member);
               }
               members.add(member);
+              known.put(name, member);
             });
+    known.keySet().retainAll(members.stream().map(FleetMember::name).collect(Collectors.toSet()));
+    readNanos = System.nanoTime();
     return members;
   }
 
   /**
+   * The same, but changes by other nodes may be 2 s late. A thousand workers that join or connect
+   * together must not each read the whole roster.
+   */
+  synchronized List<FleetMember> recent() {
+    return System.nanoTime() - readNanos >= RECENT.toNanos()
+        ? all()
+        : known.values().stream().map(each -> isRemoved(each) ? each.asRemoved() : each).toList();
+  }
+
+  private boolean put(Records.@Nullable Read<FleetMember> before, FleetMember member) {
+    boolean written = records.put(member.name(), before, member);
+    if (written) {
+      known.put(member.name(), member);
+    }
+    return written;
+  }
+
+  /**
    * Whether the roster lacks a node that it had, which shows that the keyspace was emptied or
-   * restored: names are never deleted, and a backup has none.
+   * restored: names are never deleted, and a restore brings back only those of workers.
    *
    * @param before the roster as the node read it last
    */
@@ -81,33 +111,57 @@ public final class Roster {
   public void register(FleetMember self) {
     while (true) {
       Records.Read<FleetMember> read = records.get(self.name()).orElse(null);
+      if (self.worker() && (read == null || !read.value().id().equals(self.id()))) {
+        requireUnlisted(self);
+      }
       if (read != null) {
-        FleetMember known = read.value();
-        boolean same = known.id().equals(self.id());
+        FleetMember listed = read.value();
+        boolean same = listed.id().equals(self.id());
         // The same warden means that 'keys renew' has replaced the node on its machine.
-        boolean free = isRemoved(known) || known.warden().equals(self.warden());
-        if (same ? known.removed() : !free) {
+        // A worker can't do that, and could name any warden.
+        boolean free =
+            isRemoved(listed) || (!self.worker() && listed.warden().equals(self.warden()));
+        if (same ? listed.removed() : !free) {
           throw new WardenException(
               "%s was removed from the fleet%s; to add this machine again, move its directory away, which may hold volumes, and join with a new token"
                   .formatted(self.name(), same ? "" : ", and another node has its name"));
         }
-        if (known.equals(self)) {
+        if (listed.equals(self)) {
           return;
         }
       }
-      if (records.put(self.name(), read, self)) {
+      if (put(read, self)) {
         return;
       }
     }
   }
 
+  /** A worker states its own name, and must not take a second one. */
+  private void requireUnlisted(FleetMember worker) {
+    requireName(worker.name());
+    for (FleetMember each : recent()) {
+      if (each.id().equals(worker.id()) && !each.name().equals(worker.name())) {
+        throw new WardenException(
+            "%s has joined as %s and can't be renamed; give its folder in nodes/ that name again"
+                .formatted(worker.name(), each.name()));
+      }
+    }
+  }
+
   /** The name that a joining node gets: the one it has, the wanted one, or the next free number. */
-  static String nameFor(List<FleetMember> members, String wanted, String id) {
+  static String nameFor(List<FleetMember> members, String wanted, String id, boolean worker) {
     Optional<FleetMember> own = members.stream().filter(each -> each.id().equals(id)).findFirst();
     if (own.filter(FleetMember::removed).isPresent()) {
       throw new ApiException(
           ApiError.FORBIDDEN,
           "this machine's key was removed from the fleet; move its directory away, which may hold volumes, and join again");
+    }
+    if (own.filter(each -> each.worker() != worker).isPresent()) {
+      throw new ApiException(
+          ApiError.CONFLICT,
+          "this machine's key was admitted as a %s, %s; finish that join %s --worker, or delete joining.json in its directory and join with an unused token"
+              .formatted(
+                  worker ? "member" : "worker", own.get().name(), worker ? "without" : "with"));
     }
     if (own.isPresent()) {
       return own.get().name();
@@ -115,7 +169,7 @@ public final class Roster {
     if (wanted.isEmpty()) {
       Set<String> taken = members.stream().map(FleetMember::name).collect(Collectors.toSet());
       return Stream.iterate(1, i -> i + 1)
-          .map(i -> "node-" + i)
+          .map(i -> (worker ? "worker-" : "node-") + i)
           .filter(name -> !taken.contains(name))
           .findFirst()
           .orElseThrow();
@@ -134,16 +188,16 @@ public final class Roster {
   }
 
   /** Reserves a name for a joining node, once; {@code wanted} may be empty. */
-  String reserve(String wanted, String id) {
-    while (true) {
-      String name = nameFor(all(), wanted, id);
+  FleetMember reserve(String wanted, String id, boolean worker) {
+    for (List<FleetMember> members = recent(); ; members = all()) {
+      String name = nameFor(members, wanted, id, worker);
       Records.Read<FleetMember> read = records.get(name).orElse(null);
-      if (read != null && read.value().id().equals(id)) {
-        return name;
+      FleetMember reserved = new FleetMember(name, id, "", "", false, false, worker, "");
+      if (read != null && read.value().id().equals(id) && read.value().worker() == worker) {
+        return read.value();
       }
-      if ((read == null || isRemoved(read.value()))
-          && records.put(name, read, new FleetMember(name, id, "", "", false, false))) {
-        return name;
+      if ((read == null || isRemoved(read.value())) && put(read, reserved)) {
+        return reserved;
       }
     }
   }

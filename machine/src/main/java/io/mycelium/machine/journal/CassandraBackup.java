@@ -34,6 +34,7 @@ final class CassandraBackup {
         source.reader().check();
         copyEvents(source, scratch, progress);
         JournalCopies.snapshots(source, copy, progress);
+        RecordCopies.copy(source.records(), copy.records());
         server.backup(file);
       } finally {
         FileTree.delete(scratch);

@@ -6,6 +6,7 @@ import io.mycelium.persistence.EventStore;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.JournalUnavailableException;
+import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.SnapshotStore;
 import io.mycelium.persistence.h2.server.JournalServer;
 import io.mycelium.persistence.plugin.JournalStores;
@@ -30,6 +31,7 @@ public final class FleetStore implements JournalStore {
     FleetDirectory fleet =
         FleetDirectory.open(root)
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
+    fleet.requireMember("journal");
     boolean remote = CassandraSetup.current(root).isPresent();
     JournalStore store = CassandraSetup.refusing(() -> JournalStores.open(connectionFile(fleet)));
     try {
@@ -73,6 +75,11 @@ public final class FleetStore implements JournalStore {
   @Override
   public SnapshotStore snapshots() {
     return store.snapshots();
+  }
+
+  @Override
+  public SharedRecords records() {
+    return store.records();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.mycelium.machine.journal;
 import io.mycelium.fleet.operator.WardenException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetLock;
+import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.persistence.JournalCopies;
 import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
@@ -51,6 +52,7 @@ public final class JournalMigration {
     FleetDirectory fleet =
         FleetDirectory.open(root)
             .orElseThrow(() -> new WardenException("there is no fleet in " + root));
+    fleet.requireMember("journal");
     try (FleetLock _ = FleetLock.take(root)) {
       Optional<CassandraSettings> current = CassandraSetup.current(root);
       if (current.isEmpty()) {
@@ -82,6 +84,8 @@ public final class JournalMigration {
       var _ = keyspace.createTables();
       keyspace.claim(new Keyspace.Owner(fleet.fleet(), false));
       copy();
+      // The keyspace lists no member yet, which a node with its old roster takes for a restore.
+      fleet.nodeNames().forEach(name -> FleetMember.writeCopy(fleet.node(name), List.of()));
       // INVARIANT: before the switch, so that no fleet runs on a keyspace that counts as
       // unfinished.
       keyspace.claim(new Keyspace.Owner(fleet.fleet(), true));
@@ -98,6 +102,8 @@ public final class JournalMigration {
         CassandraStore target =
             new CassandraStore(settings, JournalSettings.defaults(server.connectionFile()))) {
       new CassandraImport(source, target, progress).run(JournalFiles.lastIndex(fleet.journal()));
+      progress.accept("copying the workers and join tokens");
+      RecordCopies.copy(source.records(), target.records());
       compareFeeds(source.reader(), target.reader());
       ChainVerifier verifier = new ChainVerifier(target.reader());
       JournalCopies.forEachId(

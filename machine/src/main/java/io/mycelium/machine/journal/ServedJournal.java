@@ -16,11 +16,11 @@ public final class ServedJournal implements AutoCloseable {
     this.server = server;
   }
 
-  /** Starts the embedded server, unless the journal is in Cassandra. */
+  /** Starts the embedded server, unless the journal is in Cassandra or the machine is a worker. */
   public static ServedJournal start(FleetDirectory fleet) {
     return new ServedJournal(
         fleet,
-        CassandraSetup.current(fleet.root()).isPresent()
+        fleet.isWorker() || CassandraSetup.current(fleet.root()).isPresent()
             ? Optional.empty()
             : Optional.of(JournalServer.start(fleet.journal(), 0)));
   }
@@ -38,6 +38,7 @@ public final class ServedJournal implements AutoCloseable {
 
   /** The same for a journal that this machine does not serve now. */
   public static void backupStopped(FleetDirectory fleet, Path file, Consumer<String> progress) {
+    fleet.requireMember("journal");
     CassandraSetup.current(fleet.root())
         .ifPresentOrElse(
             cassandra -> {

@@ -50,6 +50,9 @@ public record HttpPorts(int first) {
   void requireFree(Collection<String> names) {
     for (String name : names) {
       int port = of(name);
+      if (port == 0) {
+        continue;
+      }
       try (ServerSocket free =
           new ServerSocket(port, 1, InetAddress.ofLiteral(FleetDirectory.HOST))) {
         assert free.isBound();

@@ -120,9 +120,11 @@ public record WardenState(
       return ready == null ? "" : ready.node();
     }
 
-    /** Where its API is, empty while it is not ready. */
+    /** Where its API is, empty while it is not ready and for a worker. */
     public String http() {
-      return ready == null ? "" : "http://" + FleetDirectory.HOST + ":" + ready.httpPort();
+      return ready == null || ready.httpPort() == 0
+          ? ""
+          : "http://" + FleetDirectory.HOST + ":" + ready.httpPort();
     }
   }
 }

@@ -133,7 +133,7 @@ public final class BootstrapAgent {
       machineRoutes = machine.routes();
     } else {
       awaitUp(networking, networking.join(order.seeds()), "at " + order.seeds());
-      machineRoutes = JoinRoutes.refusing(embedded);
+      machineRoutes = JoinRoutes.refusing();
     }
     LiveNode node =
         LiveNode.start(
@@ -150,7 +150,7 @@ public final class BootstrapAgent {
                 tokens(fleet, order.name()),
                 HttpSettings.loopback(order.httpPort()),
                 new KeptPort(fleet.root(), order.name()),
-                () -> NodeNameFiles.read(fleet.root()),
+                NodeNameFiles.cached(fleet, order.name(), InstantSource.system()),
                 address,
                 machineRoutes),
             ended,

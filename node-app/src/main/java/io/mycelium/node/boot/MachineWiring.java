@@ -12,6 +12,7 @@ import io.mycelium.machine.identity.RevokedNodes;
 import io.mycelium.machine.join.Admission;
 import io.mycelium.machine.join.CertificateRenewal;
 import io.mycelium.machine.join.Roster;
+import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.machine.settings.MemberSettings;
 import io.mycelium.machine.warden.DeathNotice;
@@ -65,13 +66,7 @@ final class MachineWiring {
     this.member = member;
     this.networking = networking;
     this.revoked = revoked;
-    this.store =
-        SystemStore.of(networking.system())
-            .records()
-            .orElseThrow(
-                () ->
-                    new WardenException(
-                        "a node with an advertised address needs its journal in Cassandra"));
+    this.store = SystemStore.of(networking.system()).records();
     this.roster = new Roster(store, id -> revoked.has(new NodeId(id)));
   }
 
@@ -153,7 +148,9 @@ final class MachineWiring {
   }
 
   private boolean isJournalReplaced() {
-    return roster.hasForgotten(member.name(), FleetMember.readCopy(fleet.node(member.name())));
+    // An embedded journal is restored together with its machine.
+    return CassandraSetup.current(fleet.root()).isPresent()
+        && roster.hasForgotten(member.name(), FleetMember.readCopy(fleet.node(member.name())));
   }
 
   /** A removed node may never read that in the release log, because the others refuse it. */

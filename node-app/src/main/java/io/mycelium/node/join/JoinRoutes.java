@@ -3,6 +3,7 @@ package io.mycelium.node.join;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import io.mycelium.fleet.api.Json;
@@ -53,11 +54,9 @@ public final class JoinRoutes {
   }
 
   /** The routes of a node on loopback, which say how its fleet can take other machines. */
-  public static List<Route> refusing(boolean embeddedJournal) {
+  public static List<Route> refusing() {
     String why =
-        embeddedJournal
-            ? "this fleet has the embedded H2 journal, which serves one machine; stop it, move the journal with 'mycelium journal migrate --to cassandra://HOST/KEYSPACE', and start it with 'mycelium up --advertise HOST'"
-            : "this fleet listens on loopback only; stop it, and start it with 'mycelium up --advertise HOST'";
+        "this fleet listens on loopback only; stop it, and start it with 'mycelium up --advertise HOST'";
     return new JoinRoutes(
             () -> {
               throw new ApiException(ApiError.CONFLICT, why);
@@ -105,7 +104,7 @@ public final class JoinRoutes {
   private Resource create(ApiRequest request) throws IOException {
     Admission desk = admission.get();
     JoinTokenOrder order = MachinesApi.CREATE_JOIN_TOKEN.request().read(request.body());
-    JoinToken token = desk.newToken();
+    JoinToken token = desk.newToken(order);
     return resource(
         desk.tokens().create(token.secret(), order, request.who().name()), token.text());
   }
@@ -121,14 +120,16 @@ public final class JoinRoutes {
             token.usedBy().size(),
             token.zone(),
             token.authority(),
+            token.forWorkers(),
             token.creator()));
   }
 
   private Object join(ApiRequest request) throws IOException {
     Admission desk = admission.get();
-    JsonNode body = body(request);
+    ObjectNode body = (ObjectNode) body(request);
     // First, because another version may send other fields.
     JoinRules.requireVersion(body.path("version").asText(), ProgramVersion.CURRENT.toString());
+    body.putIfAbsent("role", body.textNode(JoinMessages.MEMBER));
     JoinMessages.Request asked = read(body, JoinMessages.Request.class);
     return asked.commit() ? desk.admit(asked) : desk.check(asked);
   }

@@ -1,5 +1,11 @@
 package io.mycelium.machine.join;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import io.mycelium.node.api.http.Route;
+import io.mycelium.node.api.http.ApiRequest;
+import io.mycelium.fleet.api.Json;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.NodeIdentity;
@@ -28,6 +34,7 @@ final class AdmittingNode implements AutoCloseable {
   private final URI url;
   private final Admission admission;
   private final ServerSocket otherPorts;
+  private volatile boolean ignoresRoles;
 
   /** Serves the only node of the directory, and lists it in the roster. */
   AdmittingNode(FleetDirectory fleet, SharedRecords store, Roster roster, InstantSource clock)
@@ -55,7 +62,7 @@ final class AdmittingNode implements AutoCloseable {
                         Set.of(),
                         new MutualTls(identity, _ -> true).context())),
             new Tokens(List::of),
-            JoinRoutes.over(admission, _ -> false));
+            JoinRoutes.over(admission, _ -> false).stream().map(this::withOldJoin).toList());
     url = api.address();
     roster.register(
         new FleetMember(
@@ -64,7 +71,32 @@ final class AdmittingNode implements AutoCloseable {
             url.toString(),
             name,
             IdentityFiles.hasAuthority(fleet.authority()),
-            false));
+            false,
+            false,
+            "127.0.0.1:" + port));
+  }
+
+  private Route withOldJoin(Route route) {
+    if (!route.template().equals(JoinMessages.JOIN.name().path())) {
+      return route;
+    }
+    return Route.responding(
+        JoinMessages.JOIN,
+        request -> {
+          ObjectNode body = (ObjectNode) Json.readObject(request.body(), "the body");
+          if (ignoresRoles) {
+            body.remove("role");
+          }
+          byte[] bytes = Json.write(body).getBytes(StandardCharsets.UTF_8);
+          return route
+              .handler()
+              .handle(new ApiRequest(Map.of(), Map.of(), bytes, false, request.who()));
+        });
+  }
+
+  /** Drops the role of each request to join, as if one side had a version without workers. */
+  void ignoreRoles() {
+    ignoresRoles = true;
   }
 
   FleetDirectory fleet() {

@@ -141,7 +141,7 @@ final class JoinTest {
   }
 
   private static String join(Path root, JoinToken token, String name, AdmittingNode at) {
-    return new JoinClient(root, token, name, CLOCK).join(at.url(), null, null);
+    return new JoinClient(root, token, name, CLOCK).join(at.url(), null, null, false).name();
   }
 
   /** The message of a refusal, which must leave no trace on the machine or in the fleet. */
@@ -226,13 +226,15 @@ final class JoinTest {
             refusal(
                 root ->
                     new JoinClient(root, token, "", CLOCK)
-                        .join(founder.url(), "127.0.0.9", "127.0.0.1")))
+                        .join(founder.url(), "127.0.0.9", "127.0.0.1", false)))
         .contains("can't reach this machine at 127.0.0.9:", "--advertise");
     for (int days : new int[] {-1, 1}) {
       InstantSource wrong = InstantSource.offset(CLOCK, Duration.ofDays(days));
       assertThat(
               refusal(
-                  root -> new JoinClient(root, token, "", wrong).join(founder.url(), null, null)))
+                  root ->
+                      new JoinClient(root, token, "", wrong)
+                          .join(founder.url(), null, null, false)))
           .contains("clock shows", "NTP");
     }
     founder.closeClusterPort();
@@ -291,7 +293,8 @@ final class JoinTest {
         "127.0.0.1",
         List.of(),
         "",
-        true);
+        true,
+        JoinMessages.MEMBER);
   }
 
   @Test
@@ -375,7 +378,7 @@ final class JoinTest {
         .forEach((order, why) -> assertThatThrownBy(() -> token(order)).hasMessageContaining(why));
     ApiRequest request =
         new ApiRequest(Map.of(), Map.of(), new byte[0], false, new Principal("admin", Role.ADMIN));
-    assertThat(JoinRoutes.refusing(true))
+    assertThat(JoinRoutes.refusing())
         .filteredOn(
             route ->
                 Set.of(JoinMessages.JOIN.name().path(), MachinesApi.LIST_JOIN_TOKENS.name().path())
@@ -384,6 +387,6 @@ final class JoinTest {
         .allSatisfy(
             route ->
                 assertThatThrownBy(() -> route.handler().handle(request))
-                    .hasMessageContainingAll("H2", "journal migrate"));
+                    .hasMessageContainingAll("loopback only", "up --advertise HOST"));
   }
 }

@@ -12,7 +12,6 @@ import io.mycelium.persistence.SnapshotStore;
 import io.mycelium.persistence.StoredRow;
 import io.mycelium.persistence.Stub;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
@@ -54,8 +53,8 @@ public final class CassandraStore implements JournalStore, EventStore {
   }
 
   @Override
-  public Optional<SharedRecords> records() {
-    return Optional.of(new RecordTable(cql));
+  public SharedRecords records() {
+    return new RecordTable(cql);
   }
 
   @Override

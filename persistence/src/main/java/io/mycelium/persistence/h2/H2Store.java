@@ -7,6 +7,7 @@ import io.mycelium.persistence.JournalReader;
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.NewEvent;
+import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.SnapshotStore;
 import io.mycelium.persistence.Stub;
 import java.nio.file.Path;
@@ -46,6 +47,11 @@ public final class H2Store implements JournalStore, EventStore, SnapshotStore {
   @Override
   public SnapshotStore snapshots() {
     return this;
+  }
+
+  @Override
+  public SharedRecords records() {
+    return new RecordTable(sessions);
   }
 
   @Override

@@ -37,7 +37,7 @@ final class OpenApiTest {
       OpenApi.serving(
           Stream.of(
                   FakeRemote.routes(new FakeFleet().api()),
-                  JoinRoutes.refusing(true),
+                  JoinRoutes.refusing(),
                   TableRoutes.over(FakeRemote.port(FleetTables.class, new FakeFleet().api())),
                   ViewRoutes.over(
                       FakeRemote.port(FleetViews.class, new FakeFleet().api()),

@@ -52,6 +52,13 @@ final class JournalSchema {
             SEQUENCE_NR BIGINT NOT NULL,
             ENCODED VARBINARY(65536) NOT NULL
           )""",
+          """
+          CREATE TABLE IF NOT EXISTS JOURNAL.RECORDS (
+            KIND VARCHAR NOT NULL,
+            NAME VARCHAR NOT NULL,
+            CONTENT VARCHAR NOT NULL,
+            PRIMARY KEY (KIND, NAME)
+          )""",
           // Of an earlier layout, whose nodes inserted by themselves.
           "DROP TABLE IF EXISTS JOURNAL.TURN",
           "CREATE TABLE IF NOT EXISTS JOURNAL.OPEN (PERSISTENCE_ID VARCHAR(255) PRIMARY KEY)");
@@ -61,6 +68,7 @@ final class JournalSchema {
           "REVOKE INSERT ON JOURNAL.EVENTS FROM " + NODE_USER,
           "GRANT SELECT ON JOURNAL.EVENTS TO " + NODE_USER,
           "GRANT SELECT, INSERT, DELETE ON JOURNAL.SNAPSHOTS TO " + NODE_USER,
+          "GRANT SELECT, INSERT, UPDATE, DELETE ON JOURNAL.RECORDS TO " + NODE_USER,
           "GRANT SELECT ON JOURNAL.STUBS TO " + NODE_USER,
           "GRANT SELECT ON JOURNAL.OPEN TO " + NODE_USER);
 

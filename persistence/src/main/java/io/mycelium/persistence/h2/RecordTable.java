@@ -1,0 +1,81 @@
+package io.mycelium.persistence.h2;
+
+import io.mycelium.persistence.SharedRecords;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The shared records in H2. Every write is one conditional statement, and is forced to disk. */
+record RecordTable(JournalSessions sessions) implements SharedRecords {
+  private static final String SELECT = "SELECT NAME, CONTENT FROM JOURNAL.RECORDS WHERE KIND = ?";
+  private static final String INSERT =
+      "INSERT INTO JOURNAL.RECORDS (KIND, NAME, CONTENT) VALUES (?, ?, ?)";
+  private static final String EXPECTED = " WHERE KIND = ? AND NAME = ? AND CONTENT = ?";
+  private static final String UPDATE = "UPDATE JOURNAL.RECORDS SET CONTENT = ?" + EXPECTED;
+  private static final String DELETE = "DELETE FROM JOURNAL.RECORDS" + EXPECTED;
+
+  @Override
+  public Map<String, String> all(String kind) {
+    return select(SELECT, kind);
+  }
+
+  @Override
+  public String get(String kind, String name) {
+    return select(SELECT + " AND NAME = ?", kind, name).getOrDefault(name, "");
+  }
+
+  @Override
+  public boolean swap(String kind, String name, String expected, String next) {
+    boolean applied;
+    if (expected.isEmpty()) {
+      applied = !next.isEmpty() && write(INSERT, kind, name, next);
+    } else if (next.isEmpty()) {
+      applied = write(DELETE, kind, name, expected);
+    } else {
+      applied = write(UPDATE, next, kind, name, expected);
+    }
+    return applied || get(kind, name).equals(next);
+  }
+
+  private Map<String, String> select(String sql, String... values) {
+    return sessions.call(
+        "read the shared records",
+        session -> {
+          Map<String, String> records = new TreeMap<>();
+          try (ResultSet rows = bound(session, sql, values).executeQuery()) {
+            while (rows.next()) {
+              records.put(rows.getString(1), rows.getString(2));
+            }
+          }
+          return records;
+        });
+  }
+
+  private boolean write(String sql, String... values) {
+    return sessions.call(
+        "write a shared record",
+        session -> {
+          boolean applied;
+          try {
+            applied = bound(session, sql, values).executeUpdate() == 1;
+          } catch (SQLIntegrityConstraintViolationException exists) {
+            applied = false;
+          }
+          // Also after a refusal: a repeated write may find its own value, not yet forced.
+          EventTable.force(session);
+          return applied;
+        });
+  }
+
+  private static PreparedStatement bound(JournalSession session, String sql, String... values)
+      throws SQLException {
+    PreparedStatement statement = session.prepared(sql);
+    for (int i = 0; i < values.length; i++) {
+      statement.setString(i + 1, values[i]);
+    }
+    return statement;
+  }
+}
