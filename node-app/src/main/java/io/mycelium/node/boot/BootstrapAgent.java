@@ -143,7 +143,7 @@ public final class BootstrapAgent implements RunningNode {
       workers = machine.workers();
     } else {
       awaitUp(networking, networking.join(order.seeds()), "at " + order.seeds());
-      machineRoutes = JoinRoutes.refusing(embedded);
+      machineRoutes = JoinRoutes.refusing();
     }
     LiveNode node =
         LiveNode.start(
@@ -160,7 +160,7 @@ public final class BootstrapAgent implements RunningNode {
                 tokens(fleet, order.name()),
                 HttpSettings.loopback(order.httpPort()),
                 new KeptPort(fleet.root(), order.name()),
-                () -> NodeNameFiles.read(fleet.root()),
+                NodeNameFiles.cached(fleet, order.name(), InstantSource.system()),
                 address,
                 machineRoutes,
                 workers),
