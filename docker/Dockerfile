@@ -24,7 +24,7 @@ RUN set -e; \
     ln -s "/opt/mycelium-${VERSION}/bin/mycelium" /usr/local/bin/mycelium; \
     echo 'mycelium:x:7480:7480::/var/lib/mycelium:/bin/false' >>/etc/passwd; \
     echo 'mycelium:x:7480:' >>/etc/group; \
-    install -d -o 7480 -g 7480 -m 700 /var/lib/mycelium /var/lib/mycelium-shared
+    install -d -o 7480 -g 7480 -m 700 /var/lib/mycelium /var/lib/mycelium-shared /var/lib/mycelium-workers
 
 # Making the start-up cache takes five more JVMs, which a memory limit does not allow for.
 ENV MYCELIUM_DATA=/var/lib/mycelium/fleet \

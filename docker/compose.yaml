@@ -1,4 +1,5 @@
-# Cassandra and a fleet of three nodes on one Docker engine. docs/operating/deploy.md has the steps.
+# Cassandra and a fleet of three nodes on one Docker engine; the profile "workers" adds two workers.
+# docs/operating/deploy.md has the steps.
 name: mycelium
 
 x-node: &node
@@ -24,6 +25,20 @@ x-node: &node
 x-environment: &environment
   MYCELIUM_JOIN: https://node-1:7480 https://node-2:7480
   MYCELIUM_SECOND_AUTHORITY: node-2
+
+x-worker: &worker
+  <<: *node
+  profiles: [workers]
+  depends_on: [node-1]
+  environment:
+    MYCELIUM_JOIN: https://node-1:7480 https://node-2:7480
+    MYCELIUM_WORKER: "yes"
+  healthcheck:
+    # A worker opens no port.
+    test: [CMD, mycelium, status]
+    interval: 30s
+    timeout: 20s
+    start_period: 5m
 
 services:
   cassandra:
@@ -52,7 +67,11 @@ services:
     environment:
       <<: *environment
       MYCELIUM_JOURNAL: cassandra://cassandra:9042/mycelium
-    volumes: ["node-1:/var/lib/mycelium", "shared:/var/lib/mycelium-shared"]
+      MYCELIUM_WORKER_SHARED: /var/lib/mycelium-workers
+    volumes:
+      - node-1:/var/lib/mycelium
+      - shared:/var/lib/mycelium-shared
+      - worker-token:/var/lib/mycelium-workers
 
   node-2:
     <<: *node
@@ -66,10 +85,24 @@ services:
     environment: *environment
     volumes: ["node-3:/var/lib/mycelium", "shared:/var/lib/mycelium-shared"]
 
+  worker-1:
+    <<: *worker
+    hostname: worker-1
+    volumes: ["worker-1:/var/lib/mycelium", "worker-token:/var/lib/mycelium-shared:ro"]
+
+  worker-2:
+    <<: *worker
+    hostname: worker-2
+    volumes: ["worker-2:/var/lib/mycelium", "worker-token:/var/lib/mycelium-shared:ro"]
+
 volumes:
   cassandra:
   node-1:
   node-2:
   node-3:
+  worker-1:
+  worker-2:
   # The join tokens, which the founder writes and the others read.
   shared:
+  # The only token that workers can read.
+  worker-token:

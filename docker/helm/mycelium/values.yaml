@@ -6,7 +6,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The number of nodes. Three survive the loss of one.
+# The number of members. Three survive the loss of one.
 replicas: 3
 
 journal:
@@ -16,7 +16,7 @@ journal:
   password: ""
   existingSecret: ""
 
-# The text of mycelium.conf for all nodes. A change restarts them one at a time.
+# The text of mycelium.conf for all members. A change restarts them one at a time.
 settings: ""
 
 # Half of the memory limit becomes the heap, and a quarter is for components.
@@ -51,3 +51,19 @@ nodeSelector: {}
 tolerations: []
 # Empty prefers one pod on each machine.
 affinity: {}
+
+# Workers run tasks, but are no members: they open no port and have no access to the journal.
+# They share only image, storage and clusterDomain with the members.
+workers:
+  replicas: 0
+  # Empty for those of the members.
+  resources: {}
+  # The text of their mycelium.conf, which overrides what the fleet had when they joined.
+  settings: ""
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  podAnnotations: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}

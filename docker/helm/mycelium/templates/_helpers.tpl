@@ -19,6 +19,55 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
+{{/* The members through which other pods join. */}}
+{{- define "mycelium.urls" -}}
+{{- $name := include "mycelium.name" . }}
+{{- $domain := include "mycelium.domain" . -}}
+https://{{ $name }}-0.{{ $domain }}:7480 https://{{ $name }}-1.{{ $domain }}:7480
+{{- end }}
+
+{{/* What the pods of members and of workers have in common. */}}
+{{- define "mycelium.pod" -}}
+# They would be variables that begin with MYCELIUM_.
+enableServiceLinks: false
+terminationGracePeriodSeconds: 45
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 7480
+  runAsGroup: 7480
+  fsGroup: 7480
+  # Otherwise each start would make the private keys readable by the group.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+{{- end }}
+
+{{- define "mycelium.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities:
+    drop: [ALL]
+{{- end }}
+
+{{- define "mycelium.claims" -}}
+- apiVersion: v1
+  kind: PersistentVolumeClaim
+  metadata:
+    name: data
+  spec:
+    accessModes: [ReadWriteOnce]
+    {{- with .Values.storage.className }}
+    storageClassName: {{ . | quote }}
+    {{- end }}
+    resources:
+      requests:
+        storage: {{ .Values.storage.size }}
+{{- end }}
+
 {{/* The kubelet asks the pod's IP address, which is not among the host names that a node allows. */}}
 {{- define "mycelium.probe" -}}
 httpGet:

@@ -1,4 +1,4 @@
-# The founder writes the join tokens, ca.crt and metrics-token into it.
+# The founder writes the join tokens, worker-token, ca.crt and metrics-token into it.
 apiVersion: v1
 kind: Secret
 metadata:

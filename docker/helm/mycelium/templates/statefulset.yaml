@@ -23,19 +23,7 @@ spec:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: {{ $name }}
-      # They would be variables that begin with MYCELIUM_.
-      enableServiceLinks: false
-      terminationGracePeriodSeconds: 45
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 7480
-        runAsGroup: 7480
-        fsGroup: 7480
-        # Otherwise each start would make the private keys readable by the group.
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile:
-          type: RuntimeDefault
-      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+      {{- include "mycelium.pod" . | nindent 6 }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
       affinity:
@@ -50,8 +38,7 @@ spec:
         {{- end }}
       containers:
         - name: node
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- include "mycelium.container" . | nindent 10 }}
           env:
             - name: MYCELIUM_NAME
               valueFrom:
@@ -64,7 +51,7 @@ spec:
             - name: MYCELIUM_SECOND_AUTHORITY
               value: {{ $name }}-1
             - name: MYCELIUM_JOIN
-              value: https://{{ $name }}-0.{{ $domain }}:7480 https://{{ $name }}-1.{{ $domain }}:7480
+              value: {{ include "mycelium.urls" . }}
             - name: MYCELIUM_JOURNAL
               value: {{ .Values.journal.address | quote }}
             - name: MYCELIUM_SHARED_SECRET
@@ -98,11 +85,6 @@ spec:
             periodSeconds: 15
             failureThreshold: 12
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            readOnlyRootFilesystem: true
-            allowPrivilegeEscalation: false
-            capabilities:
-              drop: [ALL]
           volumeMounts:
             - {name: data, mountPath: /var/lib/mycelium}
             - {name: shared, mountPath: /var/lib/mycelium-shared, readOnly: true}
@@ -120,16 +102,4 @@ spec:
         - name: tmp
           emptyDir: {}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
-  volumeClaimTemplates:
-    - apiVersion: v1
-      kind: PersistentVolumeClaim
-      metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ . | quote }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+  volumeClaimTemplates: {{- include "mycelium.claims" . | nindent 4 }}

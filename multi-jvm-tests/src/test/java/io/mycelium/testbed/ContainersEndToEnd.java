@@ -155,7 +155,7 @@ final class ContainersEndToEnd {
     service
         .path("environment")
         .forEachEntry((key, value) -> options.add("--env=" + key + "=" + value.asText()));
-    options.add(volume(service.at("/volumes/1")));
+    service.path("volumes").valueStream().skip(1).forEach(each -> options.add(volume(each)));
     // These three are set by the chart only.
     options.add("--env=MYCELIUM_NAME=" + node.replace("node-1", "founder"));
     options.add("--env=MYCELIUM_SHARE_METRICS=yes");

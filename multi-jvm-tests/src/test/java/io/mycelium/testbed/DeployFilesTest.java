@@ -28,6 +28,28 @@ final class DeployFilesTest {
   }
 
   @Test
+  void compose_withTheProfile_addsWorkersThatHaveNoPortAndOnlyTheirOwnToken() {
+    JsonNode services = DeployFiles.compose(Map.of("COMPOSE_PROFILES", "workers")).path("services");
+    JsonNode founder = services.path("node-1");
+
+    assertThat(founder.at("/volumes/2/source").asText()).isEqualTo("worker-token");
+    assertThat(founder.at("/volumes/2/target"))
+        .isEqualTo(founder.at("/environment/MYCELIUM_WORKER_SHARED"));
+    for (String name : List.of("worker-1", "worker-2")) {
+      JsonNode worker = services.path(name);
+      assertThat(worker.path("hostname").asText()).isEqualTo(name);
+      assertThat(worker.path("environment").fieldNames())
+          .toIterable()
+          .containsExactly("MYCELIUM_JOIN", "MYCELIUM_WORKER");
+      assertThat(worker.path("volumes").findValuesAsText("source"))
+          .containsExactly(name, "worker-token");
+      assertThat(worker.at("/volumes/1/read_only").asBoolean()).isTrue();
+      assertThat(worker.path("read_only").asBoolean()).isTrue();
+      assertThat(worker.has("ports")).isFalse();
+    }
+  }
+
+  @Test
   void unit_passesSystemdsCheck_andDelegatesItsControlGroup(@TempDir Path temp) throws Exception {
     String unit = Files.readString(DeployFiles.DOCKER.resolve("mycelium.service"));
     // The check wants the program to exist.

@@ -35,6 +35,16 @@ final class HelmChartTest {
       extraEnv: [{name: MYCELIUM_LOG, value: DEBUG}]
       extraVolumes: [{name: more, emptyDir: {}}]
       extraVolumeMounts: [{name: more, mountPath: /more}]
+      workers:
+        replicas: 2
+        resources: {limits: {memory: 640Mi}}
+        settings: mycelium.zone = edge
+        podAnnotations: {team: b}
+        nodeSelector: {pool: work}
+        tolerations: [{key: spot, operator: Exists}]
+        extraEnv: [{name: MYCELIUM_LOG, value: WARN}]
+        extraVolumes: [{name: own, emptyDir: {}}]
+        extraVolumeMounts: [{name: own, mountPath: /own}]
       """;
 
   /** The namespace enforces the strictest pod security. The operator's schema is not checked. */
@@ -83,6 +93,7 @@ final class HelmChartTest {
   void chart_withItsDefaults_passesTheLint_andIsAccepted() {
     assertThat(api.done("helm", "lint", "--strict", CHART)).contains("0 chart(s) failed");
     assertThat(api.done("helm", "install", "plain", CHART)).contains("STATUS: deployed");
+    assertThat(api.done("kubectl", "get", "statefulsets")).doesNotContain("plain-worker");
   }
 
   @Test
@@ -100,6 +111,36 @@ final class HelmChartTest {
     assertThat(pod.findValuesAsText("claimName")).containsExactly("data-m-2");
     assertThat(service.path("clusterIP").asText()).isEqualTo("None");
     assertThat(service.path("publishNotReadyAddresses").asBoolean()).isTrue();
+  }
+
+  @Test
+  void workers_haveOwnVolumes_noPort_andOfAllSecretsOnlyTheirToken() {
+    Waiting.awaitTrue(
+        "two workers",
+        Waiting.LIMIT,
+        () -> api.get("statefulset/m-worker", NAMESPACE).at("/status/replicas").asInt() == 2);
+    JsonNode pod = api.get("pod/m-worker-1", NAMESPACE);
+    JsonNode container = pod.at("/spec/containers/0");
+
+    assertThat(pod.at("/metadata/labels/app.kubernetes.io~1name").asText())
+        .isEqualTo("mycelium-worker");
+    assertThat(pod.path("spec").findValuesAsText("claimName")).containsExactly("data-m-worker-1");
+    assertThat(pod.at("/spec/volumes").findValuesAsText("key")).containsExactly("worker-token");
+    assertThat(pod.at("/spec/automountServiceAccountToken").asText()).isEqualTo("false");
+    assertThat(pod.toString()).doesNotContain("m-journal", "cassandra://", "containerPort");
+    assertThat(container.path("env").findValuesAsText("name"))
+        .contains("MYCELIUM_WORKER", "MYCELIUM_JOIN", "MYCELIUM_LOG");
+    assertThat(container.at("/resources/limits/memory").asText()).isEqualTo("640Mi");
+    assertThat(api.get("configmap/m-worker", NAMESPACE).at("/data/mycelium.conf").asText())
+        .isEqualTo("mycelium.zone = edge");
+  }
+
+  @Test
+  void workers_whenAdded_leaveTheMembersAsTheyAre() {
+    String members = "--show-only=templates/statefulset.yaml";
+
+    assertThat(api.done("helm", "template", "m", CHART, members, "--set=workers.replicas=2"))
+        .isEqualTo(api.done("helm", "template", "m", CHART, members, "--set=workers=null"));
   }
 
   @Test
@@ -141,6 +182,8 @@ final class HelmChartTest {
     "journal.address=cassandra://app:secret@db/fleet, put a password into journal.password",
     "'journal.password=a,journal.existingSecret=b', not both",
     "resources.limits=null, resources.limits.memory is missing",
+    "'workers.replicas=1,workers.resources.requests.cpu=1', workers.resources.limits.memory is",
+    "workers.replicas=-1, replicas",
     "replicaCount=5, replicaCount"
   })
   void values_thatCanNotWork_areRefused(String value, String message) {
