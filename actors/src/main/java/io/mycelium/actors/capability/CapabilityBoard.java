@@ -1,6 +1,7 @@
 package io.mycelium.actors.capability;
 
 import io.mycelium.api.NodeId;
+import io.mycelium.distribution.Digest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,11 @@ public final class CapabilityBoard {
         .filter(name -> name.startsWith(Capability.PLATFORM))
         .map(name -> name.substring(Capability.PLATFORM.length()))
         .findFirst();
+  }
+
+  /** Which JDK module a bundle needs and the node lacks; empty if the node has reported none. */
+  public Optional<String> missingModule(NodeId node, Digest root) {
+    return MissingModules.remedyIn(reported.getOrDefault(node, List.of()), root);
   }
 
   /** Which of the required capabilities the node lacks, with remedies; empty if it has them all. */

@@ -66,7 +66,9 @@ public sealed interface Target {
   private static Target of(NodeId node, FleetView.ReleaseFacts release, FleetView view) {
     Optional<String> lack = view.noBundle(node, release);
     if (lack.isEmpty()) {
-      return new Wanted(release.version());
+      return view.noModule(node, release)
+          .<Target>map(Skipped::new)
+          .orElseGet(() -> new Wanted(release.version()));
     }
     return view.capabilities().platformOf(node).stream()
             .allMatch(platform -> view.releases().runsOn(release.component(), platform))

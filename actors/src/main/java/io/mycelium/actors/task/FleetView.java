@@ -46,6 +46,24 @@ public record FleetView(
                 Platform.mismatch(release.component() + " " + release.version(), platforms, own));
   }
 
+  /** Which JDK module a release needs, if the node has found that it lacks one. */
+  public Optional<String> noModule(NodeId node, ReleaseFacts release) {
+    return capabilities
+        .missingModule(node, release.root())
+        .map(lack -> "%s %s %s".formatted(release.component(), release.version(), lack));
+  }
+
+  /** Why a release does not run on a node, by {@link #noBundle} or {@link #noModule}. */
+  Optional<String> cannotRun(NodeId node, ReleaseFacts release) {
+    return noBundle(node, release).or(() -> noModule(node, release));
+  }
+
+  /** The same view without the workers. */
+  FleetView ofMembers() {
+    return new FleetView(
+        nodes.stream().filter(node -> !node.worker()).toList(), releases, load, capabilities);
+  }
+
   /** The bundle of a release that a node would fetch. */
   ReleaseFacts bundleOn(NodeId node, ReleaseFacts release) {
     Map<String, ReleaseFacts> bundles = releases.bundles(release);

@@ -76,7 +76,7 @@ sealed interface Loads {
       return this;
     }
     for (ReleaseFacts release : releases) {
-      Optional<String> lack = view.noBundle(node, release);
+      Optional<String> lack = view.cannotRun(node, release);
       if (lack.isPresent()) {
         return new Not(
             lack.get(),
@@ -85,7 +85,7 @@ sealed interface Loads {
                 .anyMatch(
                     other ->
                         view.capabilities().of(other).isEmpty()
-                            || view.noBundle(other, release).isEmpty()));
+                            || view.cannotRun(other, release).isEmpty()));
       }
     }
     return new These(releases.stream().map(each -> view.bundleOn(node, each)).toList(), besides);

@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.capability.MissingModules;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
@@ -235,12 +236,25 @@ final class TaskDecisions {
    * or settings, so a node that has not been tried comes next; without one the task fails.
    */
   static List<TaskEvent> loadFailed(TaskState.Attempting current, String reason, FleetView view) {
+    // Workers tend to have the same Java runtime, and many of them would use up the attempts.
+    if (MissingModules.namedIn(reason).isPresent()
+        && view.nodes().stream().anyMatch(is -> is.worker() && is.node().equals(current.node()))) {
+      List<TaskEvent> uncounted =
+          lost(current, current.attempt(), reason + "; the attempt does not count", true);
+      if (hasUntriedNode(fold(current, uncounted), view.ofMembers())) {
+        return andPlaced(current, uncounted, view.ofMembers());
+      }
+    }
     List<TaskEvent> lost = lost(current, current.attempt(), reason);
-    return fold(current, lost) instanceof TaskState.Waiting waiting
-            && placement(waiting, view.with(FleetView.Load.NONE)) instanceof Placement.Here next
-            && !waiting.losses().on().contains(next.node())
+    return hasUntriedNode(fold(current, lost), view)
         ? andPlaced(current, lost, view)
         : List.of(lost.getFirst(), new TaskEvent.Failed(current.attempt(), cut(reason)));
+  }
+
+  private static boolean hasUntriedNode(TaskState state, FleetView view) {
+    return state instanceof TaskState.Waiting waiting
+        && placement(waiting, view.with(FleetView.Load.NONE)) instanceof Placement.Here next
+        && !waiting.losses().on().contains(next.node());
   }
 
   static boolean isNamed(TaskState state, Lease lease) {

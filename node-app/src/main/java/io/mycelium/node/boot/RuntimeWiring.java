@@ -26,10 +26,12 @@ import io.mycelium.runtime.leak.RetainedHeap;
 import io.mycelium.runtime.program.Programs;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +50,7 @@ final class RuntimeWiring implements AutoCloseable {
   private final Sandbox sandbox;
   private final ProgramTier programTier;
   private final Tiers tiers;
+  private volatile Supplier<List<Capability>> ofSlots = List::of;
 
   RuntimeWiring(NodeContext context) {
     this.context = context;
@@ -118,13 +121,15 @@ final class RuntimeWiring implements AutoCloseable {
 
   /** Loads bundles of this cache into slots. */
   RuntimeSlots slots(NodeCache cache, FacilityWiring facilities) {
-    return new RuntimeSlots(
+    RuntimeSlots slots = new RuntimeSlots(
         context.node(),
         tiers,
         cache.disk(),
         context::manifest,
         facilities::of,
         context.folders().slots(StorageQuotas.from(context.system().settings().config())));
+    ofSlots = slots::capabilities;
+    return slots;
   }
 
   /** How the agent keeps components within their memory limits. */
@@ -166,12 +171,14 @@ final class RuntimeWiring implements AutoCloseable {
     return CompletableFuture.allOf(programs.end(), programTier.end());
   }
 
-  /** How this node can confine programs. May block. */
+  /** How this node can confine programs, and the JDK modules that it lacks. May block. */
   List<Capability> capabilities() {
-    return List.of(
-        new Capability(Sandbox.CAPABILITY, sandbox.remedy()),
+    List<Capability> all = new ArrayList<>(ofSlots.get());
+    all.add(new Capability(Sandbox.CAPABILITY, sandbox.remedy()));
+    all.add(
         new Capability(
             Confinement.CAPABILITY, confinement.hasLimits() ? "" : confinement.describe()));
+    return all;
   }
 
   @Override

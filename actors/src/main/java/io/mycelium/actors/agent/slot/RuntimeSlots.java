@@ -2,6 +2,8 @@ package io.mycelium.actors.agent.slot;
 
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.capability.Capability;
+import io.mycelium.actors.capability.MissingModules;
 import io.mycelium.api.Component;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -80,6 +82,7 @@ public final class RuntimeSlots implements Slots {
   private final Function<Wanted, Optional<VerifiedManifest>> releases;
   private final Function<Manifest, NodeFacilities> facilities;
   private final Folders folders;
+  private final MissingModules missingModules = new MissingModules();
 
   /**
    * @param tiers where components are loaded
@@ -157,7 +160,7 @@ public final class RuntimeSlots implements Slots {
         deleteTree(unpacked);
       }
       throw new SlotException(
-          e.reason() + ": " + e.getMessage(),
+          missingModules.failed(wanted.root(), e.reason() + ": " + e.getMessage()),
           choice.isolation() == Isolation.LAYER
               && e.reason() == LoadException.Reason.START_TIMED_OUT,
           e.left()
@@ -174,6 +177,11 @@ public final class RuntimeSlots implements Slots {
       Thread.currentThread().interrupt();
       throw new SlotException("the load was interrupted");
     }
+  }
+
+  /** The bundles that need a JDK module which this node lacks, as missing capabilities. */
+  public List<Capability> capabilities() {
+    return missingModules.capabilities();
   }
 
   /** The files of a bundle; those that are encrypted are deciphered here and nowhere else. */
