@@ -1,5 +1,6 @@
 package io.mycelium.cli.fleet;
 
+import io.mycelium.machine.identity.FleetDirectory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.BundledComponents;
 import io.mycelium.cli.client.FleetOptions;
@@ -74,7 +75,7 @@ public final class StatusCommand implements Callable<Integer> {
     fleet.needNoLogin();
     List<WardenState.NodeState> local = fleet.isRemote() ? List.of() : localNodes();
     if (fleet.isWorker()) {
-      local.forEach(this::localWorker);
+      showWorker(fleet.directory().orElseThrow(), local);
     } else {
       askFleet(local);
     }
@@ -83,8 +84,8 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /** A worker has no API. It is ready only while it holds its lease, so a member answers it. */
-  private void localWorker(WardenState.NodeState node) {
-    Path folder = fleet.directory().orElseThrow().node(node.name());
+  private void showWorker(FleetDirectory here, List<WardenState.NodeState> local) {
+ Path folder = here.node(here.nodeNames().getFirst());
     status.fact("role", "worker");
     status.fact(
         "gateways",
@@ -94,12 +95,11 @@ public final class StatusCommand implements Callable<Integer> {
             .collect(Collectors.joining(", ")));
     status.note(
         "this is only the worker's own state; 'mycelium status' on a member shows the fleet");
-    if (node.isReady() && node.isRunning()) {
-      status.localNode(node.name(), "up", "", "");
+    for (WardenState.NodeState node : local) {
+ if (node.isReady() && node.isRunning()) { status.localNode(node.name(), "up", "", "");
     } else {
       localNode(node, null);
-      status.note("%s says why the worker is not ready".formatted(folder.resolve("node.log")));
-    }
+      status.note("%s says why the worker is not ready".formatted(folder.resolve("node.log"))); }}
   }
 
   private void askFleet(List<WardenState.NodeState> local) {

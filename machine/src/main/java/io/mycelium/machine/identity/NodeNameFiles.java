@@ -1,16 +1,16 @@
 package io.mycelium.machine.identity;
 
-import java.util.function.Supplier;
-import java.time.InstantSource;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.fleet.api.NodeNames;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Reads the names of nodes from a fleet directory. It opens certificates only, no keys. */
 public final class NodeNameFiles {

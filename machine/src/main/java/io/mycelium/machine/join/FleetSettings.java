@@ -49,8 +49,7 @@ record FleetSettings(String config, Map<String, byte[]> files, String journal, S
           CASSANDRA + ".password-file");
 
   /** The sections of {@code mycelium} that a worker must not know, or has no use for. */
-  private static final List<String> OF_MEMBERS =
-      List.of("journal", "kubernetes", "api");
+  private static final List<String> OF_MEMBERS = List.of("journal", "kubernetes", "api");
 
   /** The settings of the machine with this fleet directory, for a worker. */
   static FleetSettings forWorker(Path root) throws IOException {

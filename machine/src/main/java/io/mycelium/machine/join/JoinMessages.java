@@ -1,12 +1,12 @@
 package io.mycelium.machine.join;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import static io.mycelium.fleet.api.ApiError.CONFLICT;
 import static io.mycelium.fleet.api.ApiError.FORBIDDEN;
 import static io.mycelium.fleet.api.ApiError.INVALID;
 import static io.mycelium.fleet.api.ApiError.OVERLOADED;
 import static io.mycelium.fleet.api.ApiError.UNAVAILABLE;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.mycelium.fleet.api.Access;
 import io.mycelium.fleet.api.Field;
 import io.mycelium.fleet.routes.Body;
@@ -85,7 +85,9 @@ public final class JoinMessages {
       List<Integer> ports,
       String nonce,
       boolean commit,
-      @Field(oneOf = "member worker any", orElse = "\"member\"") @JsonInclude(JsonInclude.Include.NON_NULL) String role) {
+      @Field(oneOf = "member worker any", orElse = "\"member\"")
+          @JsonInclude(JsonInclude.Include.NON_NULL)
+          String role) {
     @Override
     public String toString() {
       return "Request[" + host + "]";

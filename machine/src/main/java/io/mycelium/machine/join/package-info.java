@@ -1,8 +1,9 @@
 /**
  * A fleet of several machines: admission, the roster, and forming the cluster.
  *
- * <p>Machines share three kinds of records in the journal's store: join tokens ({@code JoinTokens}), names
- * and URLs of nodes ({@code Roster}), and the members of the one cluster ({@code ClusterRecord}).
+ * <p>Machines share three kinds of records in the journal's store: join tokens ({@code
+ * JoinTokens}), names and URLs of nodes ({@code Roster}), and the members of the one cluster
+ * ({@code ClusterRecord}).
  *
  * <p>{@code JoinClient} sends the same signed request twice, over TLS pinned to the authority in
  * the token. The first time {@code Admission} checks everything and changes nothing. The second
