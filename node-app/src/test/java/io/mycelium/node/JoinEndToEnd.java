@@ -50,7 +50,7 @@ final class JoinEndToEnd {
   @Test
   void fleet_ofThreeMachines_joinsSurvivesPowerLossAndRemovesANode() throws Exception {
     String journal = CassandraServer.shared().newJournal();
-    
+
     String[] up = {"up", "--journal", journal, "--advertise", "127.0.0.2", "--detach"};
     assertThat(a.done(up)).contains("READY node-1", FOUNDER);
     a.doneAlone("keys", "generate", temp.resolve("publisher").toString());

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.Test;
@@ -108,6 +110,45 @@ public abstract class StoreContract extends JournalContract {
         .pollDelay(Duration.ZERO)
         .ignoreExceptions()
         .until(() -> client.events().highest(id) >= 0);
+  }
+
+  @Test
+  void records_changeOnlyFromTheExpectedText_andARepeatedWriteSucceeds() {
+    SharedRecords records = store().records();
+
+    assertThat(records.get(prefix, "a")).isEmpty();
+    assertThat(records.swap(prefix, "a", "missing", "one")).isFalse();
+    assertThat(records.swap(prefix, "a", "", "one")).isTrue();
+    assertThat(records.swap(prefix, "a", "", "one")).isTrue();
+    assertThat(records.swap(prefix, "a", "", "two")).isFalse();
+    assertThat(records.swap(prefix, "a", "ONE", "two")).isFalse();
+    assertThat(records.swap(prefix, "a", "one", "é".repeat(70_000))).isTrue();
+    assertThat(records.swap(prefix, "b", "", "three")).isTrue();
+    assertThat(records.swap(id, "b", "", "of another kind")).isTrue();
+    assertThat(records.all(prefix)).isEqualTo(Map.of("a", "é".repeat(70_000), "b", "three"));
+
+    assertThat(records.swap(prefix, "b", "one", "")).isFalse();
+    assertThat(records.swap(prefix, "b", "three", "")).isTrue();
+    assertThat(records.swap(prefix, "b", "three", "")).isTrue();
+    assertThat(records.all(prefix)).containsOnlyKeys("a");
+  }
+
+  @Test
+  void records_underRacingWriters_haveOneWinner() {
+    SharedRecords records = store().records();
+    for (String expected : List.of("", "taken")) {
+      List<CompletableFuture<Boolean>> writes =
+          Stream.of("a", "b", "c")
+              .map(
+                  text ->
+                      CompletableFuture.supplyAsync(
+                          () -> records.swap(prefix, "name", expected, text),
+                          task -> Thread.ofPlatform().start(task)))
+              .toList();
+
+      assertThat(writes.stream().map(CompletableFuture::join)).containsOnlyOnce(true);
+      assertThat(records.swap(prefix, "name", records.get(prefix, "name"), "taken")).isTrue();
+    }
   }
 
   @Test

@@ -1,20 +1,18 @@
 package io.mycelium.machine.join;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import io.mycelium.node.api.http.Route;
-import io.mycelium.node.api.http.ApiRequest;
-import io.mycelium.fleet.api.Json;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.MutualTls;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.fleet.api.Json;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.settings.NodeAddress;
 import io.mycelium.machine.settings.TlsListener;
+import io.mycelium.node.api.http.ApiRequest;
 import io.mycelium.node.api.http.HttpApi;
 import io.mycelium.node.api.http.HttpSettings;
+import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
 import io.mycelium.node.join.JoinRoutes;
 import io.mycelium.persistence.SharedRecords;
@@ -22,8 +20,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** A node's API over TLS with the routes for joining, and without a cluster. */

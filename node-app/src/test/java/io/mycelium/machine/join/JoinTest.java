@@ -372,9 +372,9 @@ final class JoinTest {
             "{\"zone\":\"a b\"}",
             "the zone 'a b'",
             "{\"use\":2}",
-            "no field 'use'",
+            "unknown field 'use'",
             "{\"uses\":\"many\"}",
-            "wrong type")
+            "field 'uses' is not an integer")
         .forEach((order, why) -> assertThatThrownBy(() -> token(order)).hasMessageContaining(why));
     ApiRequest request =
         new ApiRequest(Map.of(), Map.of(), new byte[0], false, new Principal("admin", Role.ADMIN));
