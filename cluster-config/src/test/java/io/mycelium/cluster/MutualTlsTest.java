@@ -85,6 +85,21 @@ class MutualTlsTest {
         .contains("mycelium://home/");
   }
 
+  @Test
+  void worker_isRefusedByTheCluster_andToldApartOnTheDataPlane() throws Exception {
+    NodeIdentity worker = fleet.newWorker();
+    NodeIdentity member = fleet.newNode();
+    MutualTls self = new MutualTls(member, _ -> true);
+    SSLEngine server = self.createServerSSLEngine("127.0.0.1", 1);
+    shakeHands(new MutualTls(worker, _ -> true).createClientSSLEngine("127.0.0.1", 1), server);
+
+    assertThat(self.verifyServerSession("127.0.0.1", server.getSession()).get())
+        .hasMessageContaining("/worker/");
+    assertThat(self.memberOrWorkerOf(worker.certificate())).isEqualTo(worker.nodeId());
+    assertThat(self.isWorker(worker.nodeId())).isTrue();
+    assertThat(self.isWorker(self.memberOrWorkerOf(member.certificate()))).isFalse();
+  }
+
   private static void shakeHands(SSLEngine client, SSLEngine server) throws SSLException {
     client.beginHandshake();
     server.beginHandshake();

@@ -27,4 +27,13 @@ final class TestFleet {
         authority.admit(keys.getPublic(), "127.0.0.1", NOW, RANDOM),
         authority.certificate());
   }
+
+  NodeIdentity newWorker() {
+    KeyPair keys = FleetAuthority.newKeyPair(RANDOM);
+    return new NodeIdentity(
+        authority.fleet(),
+        keys.getPrivate(),
+        authority.admitWorker(keys.getPublic(), NOW, RANDOM),
+        authority.certificate());
+  }
 }

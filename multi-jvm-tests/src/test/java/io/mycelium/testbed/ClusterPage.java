@@ -7,6 +7,7 @@ import io.mycelium.testbed.Tutorial.Block;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,9 +25,15 @@ final class ClusterPage {
     this.fleet = fleet;
   }
 
+  static List<Block> blocks() throws IOException {
+    return Tutorial.read(Fleet.home().resolve("docs/operating/cluster.md")).blocks();
+  }
+
   void run() throws IOException {
     String output = "";
-    for (Block block : Tutorial.read(Fleet.home().resolve("docs/operating/cluster.md")).blocks()) {
+    // WorkersEndToEnd runs the blocks before the installation.
+    for (Block block :
+        blocks().stream().dropWhile(each -> !each.argument().equals("install")).toList()) {
       if (block.language().equals("text")) {
         assertThat(Tutorial.missing(block.text(), output))
             .as("line %d: %s", block.line(), output)

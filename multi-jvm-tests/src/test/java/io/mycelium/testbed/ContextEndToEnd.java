@@ -3,7 +3,6 @@ package io.mycelium.testbed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,8 +30,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("context")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ContextEndToEnd {
-  private static final String SAMPLE =
-      "component-kit/src/test/java/io/mycelium/kit/harness/sample/ContextSample.java";
   private static final String PASSWORD = "correct horse";
 
   @RegisterExtension
@@ -53,19 +50,7 @@ final class ContextEndToEnd {
   @BeforeAll
   static void publishAndLoad() throws IOException {
     Fleet fleet = FLEET.fleet();
-    String source =
-        Files.readString(fleet.projectHome().resolve(SAMPLE))
-            .replaceFirst("package .*;", "package demo;")
-            .replaceAll("import org.jspecify.*;|@Nullable ", "")
-            .replace("ContextSample", "Main");
-    Path prepared =
-        new WrittenComponent("sample", "1.0.0", source, "", "", "")
-            .prepare(fleet.projectHome(), fleet.work());
-    Path file = prepared.resolve("declaration.json");
-    ObjectNode declared = (ObjectNode) Json.parse(Files.readString(file));
-    declared.put("dataBytes", 2L << 30).putArray("permissions").add("submit-tasks");
-    declared.putObject("operations");
-    Files.writeString(file, Json.write(declared));
+    Path prepared = ContextSampleBundle.prepare(fleet.projectHome(), fleet.work());
     Path bundle = fleet.publisher().sign(prepared, "10m", "sample.bundle");
     fleet
         .verbs()

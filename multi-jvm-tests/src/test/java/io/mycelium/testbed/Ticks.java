@@ -87,6 +87,11 @@ record Ticks(Path folder) {
     return in(work);
   }
 
+  /** The component's prepared folder, for a test that publishes it itself. */
+  static Path prepare(Path work) {
+    return WRITTEN.prepare(Fleet.home(), work);
+  }
+
   private static Ticks in(Path work) {
     try {
       return new Ticks(Files.createDirectories(work.resolve("ticks")));

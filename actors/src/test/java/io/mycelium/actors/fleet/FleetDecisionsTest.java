@@ -14,6 +14,7 @@ import io.mycelium.api.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
@@ -159,5 +160,25 @@ class FleetDecisionsTest {
             new FleetEvent.WitnessesAdopted(new WitnessSet(2, 1, List.of(node(1)))),
             new FleetEvent.WitnessesProposed(List.of(node(2))),
             new FleetEvent.WitnessesGranted(RoleFleet.GRANT)));
+  }
+
+  @Test
+  void joined_ofAWorker_makesNoSclerotiumAndNoMemberToMiss() {
+    FleetCommand.NodeJoined worker =
+        new FleetCommand.NodeJoined(
+            node(1),
+            4,
+            NodeKind.RHIZOMORPH,
+            FleetState.WORKER_UID,
+            TestInbox.<FleetReply>create().getRef());
+
+    FleetState state = fold(FleetState.EMPTY, FleetDecisions.joined(FleetState.EMPTY, worker));
+
+    assertThat(state.sclerotia()).isEmpty();
+    assertThat(FleetDecisions.present(state)).isEmpty();
+    assertThat(FleetDecisions.presentWorkers(state)).isEqualTo(Map.of(node(1), 4L));
+    assertThat(
+            FleetDecisions.presentWorkers(fold(state, FleetDecisions.removed(state, node(1), 4))))
+        .isEmpty();
   }
 }

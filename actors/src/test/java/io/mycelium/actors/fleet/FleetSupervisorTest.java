@@ -181,6 +181,7 @@ class FleetSupervisorTest {
             new FleetCommand.MemberRemoved(NODE, 1),
             new FleetCommand.MemberGone(NODE, 11),
             new FleetCommand.Describe(replyTo),
+            new FleetCommand.AskWitnesses(WitnessSet.NONE, roles),
             new FleetCommand.Stop(),
             new FleetCommand.FromNode(new NodeDescription(NODE, NodeState.EMPTY)),
             new FleetCommand.Configure(5, cause, roles),

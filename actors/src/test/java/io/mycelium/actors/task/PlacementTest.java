@@ -245,4 +245,30 @@ class PlacementTest {
     assertThat(counts).hasSize(4);
     assertThat(counts.values()).allMatch(count -> count > 60 && count < 140);
   }
+
+  @Test
+  void of_onAWorker_placesOnlyWhatKeepsNoData() {
+    FleetView.NodeFacts member = facts(node(1));
+    FleetView.NodeFacts worker =
+        new FleetView.NodeFacts(
+            node(1),
+            1,
+            member.kind(),
+            "north",
+            member.capacity(),
+            member.holdings(),
+            true,
+            false,
+            true);
+    FleetView view = fleet(List.of(worker), SEARCH, Tasks.KEEPER);
+
+    assertThat(place(view, search())).isEqualTo(new Placement.Here(node(1), 1, List.of()));
+    assertThat(
+            place(
+                view,
+                new NetworkTask.RunComponent(Tasks.KEEPER, VersionRange.ANY, Tasks.work("run"))))
+        .isEqualTo(
+            new Placement.Nowhere(
+                List.of(new Placement.NotHere(node(1), Placement.NO_DATA_ON_WORKERS))));
+  }
 }

@@ -45,6 +45,7 @@ class TaskMessagesTest {
                 CAUSE,
                 replyTo),
             new TaskCommand.Cancel(CAUSE, replyTo),
+            new TaskCommand.FromWorker(Tasks.node(1), new RunnerReport.NotRunning(Tasks.TASK, 1)),
             new TaskCommand.Describe(replyTo),
             new TaskCommand.KeepLog(1, Tasks.LOG, replyTo),
             new TaskCommand.AwaitEnd(replyTo),

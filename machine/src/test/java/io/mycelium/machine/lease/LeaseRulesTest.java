@@ -55,4 +55,12 @@ class LeaseRulesTest {
   private static NodeLease lease(long untilMs, NodeLease.Continuing... continuing) {
     return new NodeLease("node", 1, untilMs * 1_000_000, List.of(continuing));
   }
+
+  @Test
+  void ofWorker_endsBeforeALeaseOnASlotCan() {
+    Duration slot = Duration.ofSeconds(30);
+
+    assertThat(LeaseRules.ofWorker(Duration.ofSeconds(13), slot)).hasSeconds(13);
+    assertThat(LeaseRules.ofWorker(Duration.ofSeconds(28), slot)).hasSeconds(18);
+  }
 }

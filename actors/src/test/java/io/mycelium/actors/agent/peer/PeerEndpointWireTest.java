@@ -103,6 +103,8 @@ class PeerEndpointWireTest {
         PeerEndpoint.Command.class,
         List.of(
             new PeerEndpoint.Command.AskHolding(Digest.of(new byte[] {1}), reply.getRef()),
+            new PeerEndpoint.Command.AskHoldingFor(
+                new NodeId("1".repeat(64)), Digest.of(new byte[] {1}), reply.getRef()),
             new PeerEndpoint.Command.AskNote(Digest.of(new byte[] {1}), 7, noted.getRef()),
             new PeerEndpoint.Command.AskInventory(inventory.getRef())));
     RoundTrips.verify(

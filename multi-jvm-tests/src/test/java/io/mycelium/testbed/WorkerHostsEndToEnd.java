@@ -1,0 +1,186 @@
+package io.mycelium.testbed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A worker behind a NAT, with loss and delay, in a fleet of three members on Cassandra. */
+@Tag("worker-hosts")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class WorkerHostsEndToEnd {
+  private static final Duration LONG = Duration.ofMinutes(20);
+  private static final Pattern CONNECTED = Pattern.compile("connected to (\\S+) at");
+
+  /** Gives the host a private network, whose only way out is the host's masquerading. */
+  private static final String NAT =
+      """
+      touch private
+      unshare --net=private ip link set lo up
+      ip link add lan type veth peer name inner netns "$PWD/private"
+      ip address add 192.168.77.1/24 dev lan
+      ip link set lan up
+      nsenter --net=private sh -ec 'ip address add 192.168.77.2/24 dev inner
+        ip link set inner up; ip route add default via 192.168.77.1'
+      echo 1 >/proc/sys/net/ipv4/ip_forward
+      nft 'add table ip nat
+        add chain ip nat out { type nat hook postrouting priority 100; }
+        add rule ip nat out oifname eth0 masquerade random'
+      """;
+
+  @RegisterExtension
+  static final HostFleetExtension FLEET = HostFleetExtension.of(FleetPlan.aFleet().withNodes(3));
+
+  private final HostFleet fleet = FLEET.fleet();
+  private final Tasks tasks = fleet.tasks();
+  private final Ticks ticks = new Ticks(fleet.work().resolve("ticks"));
+
+  @BeforeAll
+  static void joinAndStartATask() {
+    HostFleet fleet = FLEET.fleet();
+    Ticks ticks = Ticks.publish(fleet);
+    Host nat = fleet.network().add("nat");
+    nat.done("sh", "-ec", NAT);
+    HostNode founder = fleet.nodes().getFirst();
+    String token =
+        founder
+            .verbs()
+            .done("join-token", "create", "--worker")
+            .lines()
+            .filter(line -> line.matches("\\S+"))
+            .findFirst()
+            .orElseThrow();
+    nat.done(
+        "env",
+        "MYCELIUM_SKIP_BUILD=1",
+        "nsenter",
+        "--net=private",
+        fleet.verbs().launcher().toString(),
+        "join",
+        HostNode.url(founder.host()),
+        "--token",
+        token,
+        "--worker",
+        "--detach");
+    String worker = WardenFile.read(nat.file(HostNode.DATA)).nodes().getFirst().id();
+    fleet.nodes().forEach(node -> fleet.verbs().done("node", "drain", node.name()));
+    try (Fault _ = nat.delay(Duration.ofMillis(50));
+        Fault _ = nat.losePackets(5)) {
+      JsonNode task =
+          fleet.tasks().awaitProgress(fleet.tasks().submit(ticks.withProgram("lasting", LONG)));
+      assertThat(task.path("node").asText()).isEqualTo(worker);
+    }
+    fleet.nodes().forEach(node -> fleet.verbs().done("node", "resume", node.name()));
+  }
+
+  private Host nat() {
+    return fleet.network().hosts().stream()
+        .filter(host -> host.name().equals("nat"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private WardenFile.Entry worker() {
+    return WardenFile.read(nat().file(HostNode.DATA)).nodes().getFirst();
+  }
+
+  /** The names of the worker's gateways so far. */
+  private List<String> gateways() {
+    try {
+      String log =
+          Files.readString(nat().file(HostNode.DATA + "/nodes/" + worker().name() + "/node.log"));
+      return CONNECTED.matcher(log).results().map(found -> found.group(1)).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void runOnTheWorker() {
+    tasks.run(
+        ticks.idle("short-" + UUID.randomUUID(), Duration.ZERO).withOption("node", worker().id()));
+  }
+
+  @Test
+  @Order(1)
+  void worker_whoseConnectionsAreDropped_dialsAgain_andKeepsItsTask() {
+    int sessions = gateways().size();
+    HostNode gateway = gateway();
+
+    try (Fault _ = fleet.network().partition(List.of(nat()), List.of(gateway.host()))) {
+      Waiting.awaitTrue("another session", Waiting.LIMIT, () -> gateways().size() > sessions);
+      runOnTheWorker();
+    }
+
+    assertThat(gateway()).isNotEqualTo(gateway);
+    assertThat(ticks.of("lasting")).containsOnlyKeys(1L);
+  }
+
+  private HostNode gateway() {
+    String name = gateways().getLast();
+    return fleet.nodes().stream()
+        .filter(node -> node.name().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  @Order(2)
+  void worker_whoseMemberLosesPower_keepsItsTask() {
+    long pid = worker().pid();
+    HostNode gateway = gateway();
+
+    try (Fault _ = nat().delay(Duration.ofMillis(50));
+        Fault _ = nat().losePackets(5);
+        Fault _ = gateway.host().powerOff()) {
+      Waiting.awaitTrue(
+          "the loss of the member",
+          Waiting.LIMIT,
+          () ->
+              fleet
+                  .anyReady()
+                  .api()
+                  .get("/v1/nodes/" + gateway.id())
+                  .body()
+                  .at("/facts/state")
+                  .asText()
+                  .equals("lost"));
+      runOnTheWorker();
+      assertThat(tasks.awaitProgress("lasting").path("attempt").asLong()).isEqualTo(1);
+    }
+
+    assertThat(worker().pid()).isEqualTo(pid);
+    assertThat(ticks.of("lasting.program")).containsOnlyKeys(1L);
+  }
+
+  @Test
+  @Order(3)
+  void attempt_onAWorkerThatIsCutOff_stopsBeforeTheNextStarts_andTheWorkerReturns() {
+    String id = worker().id();
+
+    try (Fault _ = nat().isolate()) {
+      Waiting.awaitTrue(
+          "the next attempt", Waiting.LIMIT, () -> ticks.of("lasting.program").containsKey(2L));
+    }
+
+    assertThat(ticks.overlaps(_ -> false)).isEmpty();
+    Waiting.awaitTrue(
+        "the worker",
+        Waiting.LIMIT,
+        () -> worker().isReady() && fleet.up(fleet.anyReady()).contains(id));
+    runOnTheWorker();
+    tasks.cancel("lasting");
+  }
+}
