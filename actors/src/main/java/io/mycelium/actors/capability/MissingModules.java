@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The bundles that a node could not load, because its Java runtime lacks a module. No manifest
- * names the JDK's modules, so a node learns this at the first load, and then reports it as a
- * missing capability. Thread-safe.
+ * The bundles that have failed on a node because its Java runtime lacks a module. No manifest names
+ * the JDK's modules, so a node learns this from the first failure, and then reports the bundle as a
+ * missing capability. The tiers and the leases report a cause only as text. Thread-safe.
  */
 public final class MissingModules {
   /** The oldest bundle beyond these is forgotten, which costs one more attempt to load it. */
@@ -19,33 +19,58 @@ public final class MissingModules {
 
   private static final String PREFIX = "jdk-modules.";
   private static final int ROOT_DIGITS = 16;
+  private static final String NEEDS = "needs the JDK module ";
+  private static final String DESKTOP = "java.desktop";
 
-  /** The words of the JDK's resolver. The tiers and the leases report a cause only as text. */
+  /** The words of the JDK's resolver, for a module that declares what it requires. */
   private static final Pattern NOT_FOUND =
       Pattern.compile("MODULES_UNRESOLVABLE.*Module ((?:java|jdk)\\.[\\w.]{1,64}) not found");
 
+  /** Other jars fail at their first use of a class. A worker's archive lacks these packages. */
+  private static final Pattern NO_DESKTOP_CLASS =
+      Pattern.compile(
+          "(NoClassDefFoundError|ClassNotFoundException): (java[./](applet|awt|beans)"
+              + "|javax[./](accessibility|imageio|print|sound|swing))[./]");
+
+  private final boolean hasDesktop;
   private final SequencedMap<Digest, Capability> bundles = new LinkedHashMap<>();
 
-  /** The JDK module that the text of a failed load names as missing. */
-  public static Optional<String> namedIn(String failure) {
-    Matcher matcher = NOT_FOUND.matcher(failure);
-    return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
+  /** Those of this JVM. */
+  public MissingModules() {
+    this(ModuleLayer.boot().findModule(DESKTOP).isPresent());
   }
 
-  /** Remembers the bundle if it failed for a missing module; then returns the text to report. */
-  public synchronized String failed(Digest root, String failure) {
-    Optional<String> module = namedIn(failure);
-    if (module.isEmpty()) {
-      return failure;
+  /** Those of a runtime with or without {@code java.desktop}. */
+  public MissingModules(boolean hasDesktop) {
+    this.hasDesktop = hasDesktop;
+  }
+
+  /** Whether {@link #failed} has found a missing module to be the cause of this failure. */
+  public static boolean caused(String failure) {
+    return failure.contains("; the component " + NEEDS);
+  }
+
+  /** Remembers the bundle if a load or a task failed for a module; returns the text to report. */
+  public String failed(Digest root, String failure) {
+    Matcher unresolved = NOT_FOUND.matcher(failure);
+    if (unresolved.find()) {
+      return remember(root, unresolved.group(1), failure);
     }
+    return !hasDesktop && NO_DESKTOP_CLASS.matcher(failure).find()
+        ? remember(root, DESKTOP, failure)
+        : failure;
+  }
+
+  private synchronized String remember(Digest root, String module, String failure) {
     String remedy =
-        "needs the JDK module %s, which the node's Java runtime lacks; run the node on a JDK 25 that has it"
-            .formatted(module.get());
+        "%s%s, which the node's Java runtime lacks; run the node on a runtime that has it"
+            .formatted(NEEDS, module);
     bundles.putLast(root, new Capability(nameFor(root), remedy));
     if (bundles.size() > MAX_BUNDLES) {
       bundles.pollFirstEntry();
     }
-    return failure + "; the component " + remedy;
+    // Before the stack trace, whose end may be cut off.
+    return failure.replaceFirst("(?m)$", "; the component " + remedy);
   }
 
   /** One missing capability for each bundle. */

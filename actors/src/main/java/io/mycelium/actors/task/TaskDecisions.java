@@ -236,19 +236,31 @@ final class TaskDecisions {
    * or settings, so a node that has not been tried comes next; without one the task fails.
    */
   static List<TaskEvent> loadFailed(TaskState.Attempting current, String reason, FleetView view) {
-    // Workers tend to have the same Java runtime, and many of them would use up the attempts.
-    if (MissingModules.namedIn(reason).isPresent()
-        && view.nodes().stream().anyMatch(is -> is.worker() && is.node().equals(current.node()))) {
-      List<TaskEvent> uncounted =
-          lost(current, current.attempt(), reason + "; the attempt does not count", true);
-      if (hasUntriedNode(fold(current, uncounted), view.ofMembers())) {
-        return andPlaced(current, uncounted, view.ofMembers());
-      }
+    Optional<List<TaskEvent>> moved = movedForModule(current, reason, view);
+    if (moved.isPresent()) {
+      return moved.get();
     }
     List<TaskEvent> lost = lost(current, current.attempt(), reason);
     return hasUntriedNode(fold(current, lost), view)
         ? andPlaced(current, lost, view)
         : List.of(lost.getFirst(), new TaskEvent.Failed(current.attempt(), cut(reason)));
+  }
+
+  /**
+   * Moves the task from a worker that lacks a JDK module; empty if that is not the reason, or no
+   * node is left. Workers tend to have the same runtime, so a member comes first.
+   */
+  private static Optional<List<TaskEvent>> movedForModule(
+      TaskState.Attempting current, String reason, FleetView view) {
+    if (!MissingModules.caused(reason)
+        || view.nodes().stream().noneMatch(is -> is.worker() && is.node().equals(current.node()))) {
+      return Optional.empty();
+    }
+    List<TaskEvent> lost = interrupted(current, current.attempt(), reason);
+    return Stream.of(view.ofMembers(), view)
+        .filter(nodes -> hasUntriedNode(fold(current, lost), nodes))
+        .findFirst()
+        .map(nodes -> andPlaced(current, lost, nodes));
   }
 
   private static boolean hasUntriedNode(TaskState state, FleetView view) {
@@ -324,7 +336,9 @@ final class TaskDecisions {
       case RunnerReport.Failed failed when running.cancelling() ->
           List.of(
               new TaskEvent.Cancelled(attempt, cut("while stopping: " + failed.reason()), files));
-      case RunnerReport.Failed failed -> failed(running, cut(failed.reason()), files);
+      case RunnerReport.Failed failed ->
+          movedForModule(running, failed.reason(), view)
+              .orElseGet(() -> failed(running, cut(failed.reason()), files));
       case RunnerReport.Cancelled ignored when running.cancelling() ->
           List.of(new TaskEvent.Cancelled(attempt, "stopped on request", files));
       case RunnerReport.Cancelled ignored ->

@@ -7,6 +7,7 @@ import static io.mycelium.actors.task.Tasks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mycelium.actors.capability.MissingModules;
+import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.resident.Residents;
 import io.mycelium.actors.resident.Target;
 import io.mycelium.actors.task.FleetView.NodeFacts;
@@ -14,6 +15,7 @@ import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 final class MissingModulesTest {
   private static final String FAILURE =
       "MODULES_UNRESOLVABLE: s-1: FindException: Module jdk.compiler not found, required by s";
+  private static final String REPORTED = new MissingModules().failed(Tasks.rootOf(SEARCH), FAILURE);
   private static final String REASON = "1.0.0 needs the JDK module jdk.compiler";
   private static final NodeFacts MEMBER = Tasks.facts(node(0));
 
@@ -71,7 +74,7 @@ final class MissingModulesTest {
     FleetView view = Tasks.fleet(Stream.concat(Stream.of(MEMBER), workers).toList(), SEARCH);
     TaskState.Placed first = submitted(view);
 
-    var second = (TaskState.Placed) fold(first, TaskDecisions.loadFailed(first, FAILURE, view));
+    var second = (TaskState.Placed) fold(first, TaskDecisions.loadFailed(first, REPORTED, view));
 
     assertThat(first.node()).isNotEqualTo(MEMBER.node());
     assertThat(second.node()).isEqualTo(MEMBER.node());
@@ -83,9 +86,29 @@ final class MissingModulesTest {
     FleetView view = Tasks.fleet(List.of(worker(1)), SEARCH);
     TaskState.Placed first = submitted(view);
 
-    var ended = (TaskState.Ended) fold(first, TaskDecisions.loadFailed(first, FAILURE, view));
+    var ended = (TaskState.Ended) fold(first, TaskDecisions.loadFailed(first, REPORTED, view));
 
-    assertThat(ended.reason()).isEqualTo(FAILURE);
+    assertThat(ended.reason()).startsWith(FAILURE).contains("needs the JDK module jdk.compiler");
+  }
+
+  @Test
+  void runningTask_thatMissesADesktopClass_movesOnlyIfTheRuntimeLacksTheModule() {
+    FleetView view = Tasks.fleet(List.of(MEMBER, worker(1)), SEARCH);
+    TaskState placed = submitted(view);
+    TaskState running =
+        fold(placed, TaskDecisions.granted(placed, 1, List.of(Tasks.lease(1, node(1), SEARCH))));
+    String failure = "java.lang.NoClassDefFoundError: java/beans/Introspector\n  at a.B.c";
+    Function<Boolean, List<TaskEvent>> events =
+        hasDesktop -> {
+          String reason = new MissingModules(hasDesktop).failed(Tasks.rootOf(SEARCH), failure);
+          return TaskDecisions.report(running, new RunnerReport.Failed(TASK, 1, reason), view);
+        };
+
+    assertThat(events.apply(false))
+        .endsWith(new TaskEvent.Placed(2, node(0), 1, List.of()))
+        .asString()
+        .contains("Introspector; the component needs the JDK module java.desktop");
+    assertThat(fold(running, events.apply(true))).isInstanceOf(TaskState.Ended.class);
   }
 
   @Test

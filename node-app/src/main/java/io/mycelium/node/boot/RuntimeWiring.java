@@ -121,13 +121,14 @@ final class RuntimeWiring implements AutoCloseable {
 
   /** Loads bundles of this cache into slots. */
   RuntimeSlots slots(NodeCache cache, FacilityWiring facilities) {
-    RuntimeSlots slots = new RuntimeSlots(
-        context.node(),
-        tiers,
-        cache.disk(),
-        context::manifest,
-        facilities::of,
-        context.folders().slots(StorageQuotas.from(context.system().settings().config())));
+    RuntimeSlots slots =
+        new RuntimeSlots(
+            context.node(),
+            tiers,
+            cache.disk(),
+            context::manifest,
+            facilities::of,
+            context.folders().slots(StorageQuotas.from(context.system().settings().config())));
     ofSlots = slots::capabilities;
     return slots;
   }

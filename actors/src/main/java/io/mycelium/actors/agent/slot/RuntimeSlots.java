@@ -48,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Slots in some tier: each bundle is checked against its chunks, unpacked and loaded by itself. */
 public final class RuntimeSlots implements Slots {
@@ -154,7 +155,8 @@ public final class RuntimeSlots implements Slots {
           new IsolationPolicy.Choice(choice.isolation(), loaded.confinement().orElse(choice.why())),
           mostCounted(wanted, manifest.manifest()),
           manifest.manifest().declaration().healthChecks(),
-          manifest.manifest().program().map(Program::fixedPort).orElse(0));
+          manifest.manifest().program().map(Program::fixedPort).orElse(0),
+          isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text));
     } catch (LoadException e) {
       if (choice.isolation() == Isolation.PROGRAM) {
         deleteTree(unpacked);
@@ -168,7 +170,13 @@ public final class RuntimeSlots implements Slots {
                   left ->
                       new Left(
                           new Working(
-                              left.component(), unpacked, choice, Long.MAX_VALUE, Map.of(), 0),
+                              left.component(),
+                              unpacked,
+                              choice,
+                              Long.MAX_VALUE,
+                              Map.of(),
+                              0,
+                              text -> text),
                           left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
@@ -300,7 +308,8 @@ public final class RuntimeSlots implements Slots {
       IsolationPolicy.Choice isolation,
       long mostCountedBytes,
       Map<String, HealthCheck> checks,
-      int fixedPort)
+      int fixedPort,
+      UnaryOperator<String> explained)
       implements Loaded {
     @Override
     public long ownBytes() {
@@ -365,10 +374,10 @@ public final class RuntimeSlots implements Slots {
       }
     }
 
-    private static void end(TaskOutcome outcome, SlotTasks.Listener listener) {
+    private void end(TaskOutcome outcome, SlotTasks.Listener listener) {
       switch (outcome) {
         case TaskOutcome.Succeeded(byte[] result) -> listener.succeeded(result);
-        case TaskOutcome.Failed(String reason) -> listener.failed(reason);
+        case TaskOutcome.Failed(String reason) -> listener.failed(explained.apply(reason));
         case TaskOutcome.Cancelled() -> listener.cancelled();
       }
     }
