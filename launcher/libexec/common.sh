@@ -10,6 +10,16 @@ need_maven() {
   command -v mvn >/dev/null || fail "no Maven found on PATH; install Maven 3.8 or later, for example with your package manager."
 }
 
+# release JDK KEY: prints a value of the JDK's file "release".
+release() {
+  sed -n "s/^$2=\"\(.*\)\"$/\1/p" "$1/release"
+}
+
+# platform_of JDK: prints the platform that it runs on, such as linux-x86_64.
+platform_of() {
+  echo "$(release "$1" OS_NAME)-$(release "$1" OS_ARCH)" | tr '[:upper:]' '[:lower:]' | sed s/amd64/x86_64/
+}
+
 # lock FILE [MESSAGE]: holds a lock on descriptor 9 until the script ends. If another process has
 # it, prints the message and waits; without a message, fails. Without flock there is no lock.
 lock() {

@@ -3,6 +3,7 @@
 
 trust_store=""
 cassandra_driver=""
+is_worker="${MYCELIUM_WORKER:+true}"
 libexec="${BASH_SOURCE[0]%/*}"
 # shellcheck source=launcher/libexec/common.sh
 source "$libexec/common.sh"
@@ -191,6 +192,10 @@ launch() {
     fi
   fi
   if [[ "$role" == command ]]; then java+=(-XX:CompileThresholdScaling=4); fi
+  # A worker's warden serves no journal. OwnProgram gives a detached one the same flags.
+  if [[ "$role" == warden && ("$is_worker" == true || " $* " == *' --worker '*) ]]; then
+    java+=(-Xms8m -XX:TieredStopAtLevel=1)
+  fi
   if $is_short; then java+=(-XX:TieredStopAtLevel=1); fi
   # The JVMs of the demo and of tests end too soon to repay the C2 compiler for any but the hottest code.
   if [[ "${1:-}" == demo || "${MYCELIUM_SHORT_LIVED:-}" == true ]]; then

@@ -20,7 +20,6 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
-import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +32,7 @@ import scala.Some;
  * fleet's authority; beyond PKIX, the certificate must name this fleet and the very node whose key
  * it holds, and the node must be admitted. Host names are not compared: the key is the identity.
  */
-public final class MutualTls implements SSLEngineProvider {
+public final class MutualTls {
   private static final Logger LOG = LoggerFactory.getLogger(MutualTls.class);
   private static final String PROTOCOL = "TLSv1.3";
   private static final String[] CIPHERS = {"TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256"};
@@ -84,7 +83,7 @@ public final class MutualTls implements SSLEngineProvider {
 
   /** What makes an actor system use this provider. */
   public SSLEngineProviderSetup setup() {
-    return SSLEngineProviderSetup.create(system -> this);
+    return new ArteryTls(this).setup();
   }
 
   /** A context for other connections of the same node. */
@@ -92,28 +91,24 @@ public final class MutualTls implements SSLEngineProvider {
     return context;
   }
 
-  @Override
-  public SSLEngine createServerSSLEngine(String hostname, int port) {
+  SSLEngine createServerSSLEngine(String hostname, int port) {
     SSLEngine engine = engine(hostname, port);
     engine.setUseClientMode(false);
     engine.setNeedClientAuth(true);
     return engine;
   }
 
-  @Override
-  public SSLEngine createClientSSLEngine(String hostname, int port) {
+  SSLEngine createClientSSLEngine(String hostname, int port) {
     SSLEngine engine = engine(hostname, port);
     engine.setUseClientMode(true);
     return engine;
   }
 
-  @Override
-  public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
+  Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
     return verify(hostname, session);
   }
 
-  @Override
-  public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
+  Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
     return verify(hostname, session);
   }
 

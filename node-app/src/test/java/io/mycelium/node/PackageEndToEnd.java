@@ -7,8 +7,10 @@ import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,12 +29,15 @@ final class PackageEndToEnd {
   private static final Path CORE = Program.HOME.resolve("build/" + TOP + ".tar.gz");
   private static final Path COMPONENTS =
       CORE.resolveSibling("components-" + ProgramVersion.CURRENT + ".tar.gz");
+  private static final Path WORKER =
+      CORE.resolveSibling("worker-" + ProgramVersion.CURRENT + ".tar.gz");
   private static final long MAX_CORE_BYTES = 100_000_000;
 
   @TempDir private Path temp;
   private BareShell shell;
   private Path parent;
   private Path installation;
+  private Path worker;
 
   @BeforeAll
   static void pack(@TempDir Path temp) throws Exception {
@@ -40,7 +45,8 @@ final class PackageEndToEnd {
     shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
     shell.environment().put("MYCELIUM_SKIP_BUILD", "1");
     assertThat(shell.done(List.of(Program.HOME.resolve("mycelium").toString(), "package")))
-        .contains(CORE.getFileName().toString(), COMPONENTS.getFileName().toString());
+        .contains(CORE.getFileName().toString(), COMPONENTS.getFileName().toString())
+        .contains(WORKER.getFileName().toString());
   }
 
   @BeforeEach
@@ -50,6 +56,7 @@ final class PackageEndToEnd {
     shell.environment().put("MYCELIUM_DATA", temp.resolve("home/fleet").toString());
     parent = Files.createDirectory(temp.resolve("my programs"));
     installation = parent.resolve(TOP);
+    worker = parent.resolve("mycelium-worker-" + ProgramVersion.CURRENT);
     unpack(CORE);
     Files.createSymbolicLink(temp.resolve("mycelium"), installation.resolve("bin/mycelium"));
     shell.done(List.of("chmod", "a+rx", ".", "tools"));
@@ -58,6 +65,9 @@ final class PackageEndToEnd {
 
   @AfterEach
   void noOrphanSurvives() throws Exception {
+    if (Files.exists(temp.resolve("home/worker"))) {
+      shell.start(command("down", "--data", "home/worker")).waitFor();
+    }
     shell.start(command("down")).waitFor();
     shell.done(List.of("chmod", "-R", "u+w", parent.toString()));
     new Program(temp, "home/fleet").assertNoOrphan();
@@ -104,10 +114,7 @@ final class PackageEndToEnd {
     shell.environment().put("MYCELIUM_ISOLATION_MINIMUM", "process");
     done("up", "--nodes", "1", "--detach");
     done("keys", "generate", "home/publisher");
-    String prepared = installation.resolve("components/empty/target/bundle").toString();
-    done("bundle", "create", prepared, "--key", "home/publisher.key", "-o", "home/empty.bundle");
-    done("release", "delegate", "empty", "home/publisher.pub");
-    done("release", "publish", "home/empty.bundle", "--key", "home/publisher.key");
+    publish("empty", installation.resolve("components/empty/target/bundle"));
 
     done("task", "submit", "--component", "empty", "--operation", "nothing", "--wait");
     assertThat(done("describe", "instances", "empty")).contains("\"isolation\":\"process\"");
@@ -126,6 +133,78 @@ final class PackageEndToEnd {
     assertThat(done("demo")).contains("All steps of the demo passed.");
   }
 
+  @Test
+  void worker_isSmallUnpacked_andNamesTheFullArchiveForWhatItLacks() throws Exception {
+    unpack(WORKER);
+
+    try (Stream<Path> files = Files.walk(worker)) {
+      assertThat(files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum())
+          .isLessThan(MAX_CORE_BYTES);
+    }
+    assertThat(worker.resolve("lib").toFile().list())
+        .noneMatch(jar -> jar.matches("(pekko-remote|pekko-cluster_|h2|jetty|maven).*"));
+    assertThat(shell.refused(onWorker("get", "nodes")))
+        .contains("for 'get', install " + CORE.getFileName());
+    assertThat(shell.refused(onWorker("up")))
+        .contains("holds no worker", "install " + CORE.getFileName());
+  }
+
+  @Test
+  void worker_joins_runsBothTiersAndAScript_andLeavesToAMemberWhatNeedsAModule() throws Exception {
+    unpack(WORKER);
+    String address = "127.47.0." + new SecureRandom().nextInt(2, 255);
+    done("up", "--advertise", address, "--detach");
+    shell.environment().put("MYCELIUM_JOIN_TOKEN", done("join-token", "create").strip());
+    assertThat(shell.done(onWorker("join", address, "--detach"))).contains("READY worker-1");
+    Path sources = Files.createDirectory(temp.resolve("sources"));
+    SampleComponents.script(sources.resolve("copy"));
+    SampleComponents.painter(sources.resolve("painter"), installation.resolve("lib"));
+    Files.writeString(sources.resolve("in.txt"), "through a worker");
+    shell.done(List.of("chmod", "-R", "a+rX", "sources"));
+    done("publish", "sources/copy");
+    done("keys", "generate", "home/publisher");
+    publish("empty", installation.resolve("components/empty/target/bundle"));
+    publish("painter", sources.resolve("painter"));
+
+    done("run", "empty", "nothing", "--on", "worker-1");
+    done("run", "copy", "main", "--on", "worker-1", "--file=sources/in.txt", "--output-dir=home/o");
+    assertThat(temp.resolve("home/o/out.txt")).hasContent("through a worker");
+    assertThat(done("run", "painter", "where", "--on", "worker-1"))
+        .contains(worker.resolve("runtime").toString(), "ChildProgram");
+    assertThat(shell.refused(command("run", "painter", "paint", "--on", "worker-1")))
+        .contains("needs the JDK module java.desktop");
+    done("run", "painter", "paint");
+
+    assertThat(shell.done(onWorker("status", "-o", "yaml"))).contains("worker");
+    assertThat(shell.done(onWorker("doctor"))).contains("this worker reaches " + address);
+    shell.done(onWorker("down"));
+    assertThat(Files.readString(temp.resolve("home/worker/warden.log")))
+        .doesNotContain("NoClassDefFoundError");
+    assertThat(Files.readString(temp.resolve("home/worker/nodes/worker-1/node.log")))
+        .doesNotContainPattern("NoClassDefFoundError: (?!java/awt)");
+  }
+
+  @Test
+  void package_withAJdkOfAnotherPlatformThanNamed_isRefused() throws Exception {
+    shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    Path jdk = Files.createDirectory(temp.resolve("jdk"));
+    Files.writeString(
+        jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\nOS_ARCH=\"x86_64\"\nOS_NAME=\"Linux\"\n");
+    String launcher = Program.HOME.resolve("mycelium").toString();
+
+    assertThat(shell.refused(List.of(launcher, "package", "--platform=linux-aarch64", "--jdk=jdk")))
+        .contains("is a JDK 25 for linux-x86_64; name a JDK 25 for linux-aarch64");
+    assertThat(shell.refused(List.of(launcher, "package", "--platform=linux-x86_64", "--jdk=jdk")))
+        .contains("has no jmods/java.base.jmod");
+  }
+
+  private void publish(String component, Path prepared) throws Exception {
+    String bundle = "home/%s.bundle".formatted(component);
+    done("bundle", "create", prepared.toString(), "--key", "home/publisher.key", "-o", bundle);
+    done("release", "delegate", component, "home/publisher.pub");
+    done("release", "publish", bundle, "--key", "home/publisher.key");
+  }
+
   private void unpack(Path archive) throws Exception {
     shell.done(List.of("chmod", "-R", "u+w", parent.toString()));
     shell.done(List.of("tar", "-xpzf", archive.toString(), "-C", parent.toString()));
@@ -138,13 +217,23 @@ final class PackageEndToEnd {
   }
 
   private List<String> command(String... arguments) {
+    return command(temp.resolve("mycelium"), arguments);
+  }
+
+  private List<String> onWorker(String... arguments) {
+    List<String> command = command(worker.resolve("bin/mycelium"), arguments);
+    command.add("--data=home/worker");
+    return command;
+  }
+
+  private List<String> command(Path launcher, String... arguments) {
     List<String> command = new ArrayList<>();
     // Root could write to read-only files.
     if (new UnixSystem().getUid() == 0) {
       command.add(BareShell.find("setpriv").toString());
       command.addAll(List.of("--reuid=65534", "--regid=65534", "--clear-groups"));
     }
-    command.add(temp.resolve("mycelium").toString());
+    command.add(launcher.toString());
     command.addAll(List.of(arguments));
     return command;
   }

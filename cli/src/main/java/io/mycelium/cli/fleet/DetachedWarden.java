@@ -1,6 +1,7 @@
 package io.mycelium.cli.fleet;
 
 import io.mycelium.fleet.operator.RefusedException;
+import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.warden.OwnProgram;
 import io.mycelium.machine.warden.WardenClient;
 import io.mycelium.machine.warden.WardenProgram;
@@ -61,7 +62,8 @@ final class DetachedWarden {
                               "--nodes",
                               Integer.toString(settings.nodes()),
                               "--http-port",
-                              Integer.toString(settings.ports().first())))))
+                              Integer.toString(settings.ports().first())),
+                          isWorker())))
               .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.file().toFile()))
               .redirectErrorStream(true)
@@ -91,6 +93,10 @@ final class DetachedWarden {
         keep(log);
       }
     }
+  }
+
+  private boolean isWorker() {
+    return FleetDirectory.open(data).filter(FleetDirectory::isWorker).isPresent();
   }
 
   // A directory that is still to be founded must be empty, so the log begins beside it.

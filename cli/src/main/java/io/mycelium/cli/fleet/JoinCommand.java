@@ -86,6 +86,7 @@ public final class JoinCommand implements Callable<Integer> {
     Path root = data.toAbsolutePath().normalize();
     URI server = JoinClient.url(url);
     String wanted = name.toLowerCase(Locale.ROOT);
+    worker |= WorkerArchive.isThis();
     if (worker) {
       address.refuseForWorker();
     }
@@ -134,6 +135,7 @@ public final class JoinCommand implements Callable<Integer> {
               .formatted(root, String.join(", ", fleet.nodeNames())));
     }
     if (worker && !fleet.isWorker()) {
+      WorkerArchive.refuseMember(root);
       throw new RefusedException(
           "%s belongs to a member, which can't become a worker; leave --worker out, or choose another directory with --data"
               .formatted(root));

@@ -108,6 +108,7 @@ public final class UpCommand implements Callable<Integer> {
       startWorker(settings, machine.orElseThrow());
       return ExitCodes.DONE;
     }
+    WorkerArchive.refuseMember(data);
     if (machine.isPresent()) {
       MachineStart.requireOwnJournal(data, journal);
       MachineStart.requireFree(machine.get(), data);

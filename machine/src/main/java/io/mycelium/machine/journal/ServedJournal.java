@@ -54,6 +54,9 @@ public final class ServedJournal implements AutoCloseable {
 
   @Override
   public void close() {
-    server.ifPresent(JournalServer::close);
+    // A method reference would load H2, which a worker's archive lacks.
+    if (server.isPresent()) {
+      server.get().close();
+    }
   }
 }

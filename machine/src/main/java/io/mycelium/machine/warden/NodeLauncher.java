@@ -19,6 +19,11 @@ final class NodeLauncher implements AutoCloseable {
   private static final Duration UNUSED_LIMIT = Duration.ofSeconds(5);
 
   private final Map<Path, Process> ahead = new ConcurrentHashMap<>();
+  private final boolean ofWorker;
+
+  NodeLauncher(boolean ofWorker) {
+    this.ofWorker = ofWorker;
+  }
 
   /** Starts the process that {@link #start} returns next for this node's directory. */
   void startAhead(Path directory) {
@@ -35,9 +40,9 @@ final class NodeLauncher implements AutoCloseable {
     return process != null && process.isAlive() ? process : launch(directory);
   }
 
-  private static Process launch(Path directory) {
+  private Process launch(Path directory) {
     try {
-      return OwnProgram.process(OwnProgram.node(directory))
+      return OwnProgram.process(OwnProgram.node(directory, ofWorker))
           .redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.appendTo(NodeLog.of(directory).toFile()))
           .start();

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The command that runs this program again in another process: the same Java, flags, class path and
- * modules. Only the start-up cache and the compilers differ between command, warden and node.
+ * modules. Only the start-up cache, the compilers and the first heap size differ between command,
+ * warden and node.
  */
 public final class OwnProgram {
   /** The only argument of a node's process. */
@@ -47,6 +48,12 @@ public final class OwnProgram {
           "MYCELIUM_JOIN_TOKEN",
           CassandraSettings.PASSWORD_VARIABLE);
 
+  /** A worker's warden serves no journal. The launcher gives a foreground warden the same flags. */
+  private static final List<String> WORKERS_WARDEN = List.of("-Xms8m", "-XX:TieredStopAtLevel=1");
+
+  /** A worker's node holds no entities; its heap grows with its components. */
+  private static final String WORKERS_NODE = "-Xms16m";
+
   private OwnProgram() {}
 
   /** A process that is to outlive the verb which starts it, and does not get its secrets. */
@@ -74,10 +81,12 @@ public final class OwnProgram {
   }
 
   /** The command of a detached warden. */
-  public static List<String> warden(List<String> options) {
-    return command(
-        cacheFlags(WARDEN_CACHE, true),
-        Stream.concat(Stream.of("warden"), options.stream()).toList());
+  public static List<String> warden(List<String> options, boolean ofWorker) {
+    List<String> flags = new ArrayList<>(cacheFlags(WARDEN_CACHE, true));
+    if (ofWorker) {
+      flags.addAll(WORKERS_WARDEN);
+    }
+    return command(flags, Stream.concat(Stream.of("warden"), options.stream()).toList());
   }
 
   /** The command with further flags of the JVM, and these arguments. */
@@ -95,9 +104,12 @@ public final class OwnProgram {
   }
 
   /** The command of a node; with {@link #CACHE_TO_MAKE} set, the first one makes the cache. */
-  static List<String> node(Path directory) {
+  static List<String> node(Path directory, boolean ofWorker) {
     List<String> flags = new ArrayList<>(List.of("-D%s=%s".formatted(DIRECTORY, directory)));
     flags.addAll(cacheFlags(NODE_CACHE, directory.endsWith(CACHE_MAKER)));
+    if (ofWorker) {
+      flags.add(WORKERS_NODE);
+    }
     return command(flags, List.of(NODE));
   }
 

@@ -141,7 +141,7 @@ public final class WardenProgram {
   /** The first node's JVM starts while the journal opens, unless the node runs or is held. */
   private static NodeLauncher launcher(
       FleetDirectory fleet, List<String> names, List<WardenState.NodeState> before) {
-    NodeLauncher launcher = new NodeLauncher();
+    NodeLauncher launcher = new NodeLauncher(fleet.isWorker());
     String first = Collections.min(names);
     if (before.stream()
         .noneMatch(node -> node.name().equals(first) && (node.isRunning() || node.isHeld()))) {
