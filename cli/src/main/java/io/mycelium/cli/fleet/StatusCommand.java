@@ -1,6 +1,5 @@
 package io.mycelium.cli.fleet;
 
-import io.mycelium.machine.identity.FleetDirectory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.cli.client.BundledComponents;
 import io.mycelium.cli.client.FleetOptions;
@@ -21,6 +20,7 @@ import io.mycelium.fleet.routes.Call;
 import io.mycelium.fleet.routes.NodesApi;
 import io.mycelium.fleet.routes.ReleasesApi;
 import io.mycelium.fleet.routes.ResourcesApi;
+import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.CassandraSetup;
@@ -85,7 +85,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   /** A worker has no API. It is ready only while it holds its lease, so a member answers it. */
   private void showWorker(FleetDirectory here, List<WardenState.NodeState> local) {
- Path folder = here.node(here.nodeNames().getFirst());
+    Path folder = here.node(here.nodeNames().getFirst());
     status.fact("role", "worker");
     status.fact(
         "gateways",
@@ -96,10 +96,13 @@ public final class StatusCommand implements Callable<Integer> {
     status.note(
         "this is only the worker's own state; 'mycelium status' on a member shows the fleet");
     for (WardenState.NodeState node : local) {
- if (node.isReady() && node.isRunning()) { status.localNode(node.name(), "up", "", "");
-    } else {
-      localNode(node, null);
-      status.note("%s says why the worker is not ready".formatted(folder.resolve("node.log"))); }}
+      if (node.isReady() && node.isRunning()) {
+        status.localNode(node.name(), "up", "", "");
+      } else {
+        localNode(node, null);
+        status.note("%s says why the worker is not ready".formatted(folder.resolve("node.log")));
+      }
+    }
   }
 
   private void askFleet(List<WardenState.NodeState> local) {

@@ -295,7 +295,9 @@ final class WorkerJoinTest {
     String gateway = roster.all().getFirst().gateway();
     String url = founder.url().toString();
 
-    assertThat(run(worker, "status")).containsPattern("role: +worker").contains(gateway, "no fleet runs");
+    assertThat(run(worker, "status"))
+        .containsPattern("role: +worker")
+        .contains(gateway, "no fleet runs");
     assertThat(run(worker, "doctor"))
         .contains("this worker reaches " + gateway)
         .doesNotContain("BAD");
