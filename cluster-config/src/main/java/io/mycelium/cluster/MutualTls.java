@@ -232,6 +232,14 @@ public final class MutualTls implements SSLEngineProvider {
     return member;
   }
 
+  /** Like {@link #nodeOf}, but also accepts a worker that is admitted. */
+  public String admittedOf(X509Certificate certificate) throws CertificateException {
+    String node = NodeIdentity.nodeIdOf(certificate.getPublicKey());
+    return NodeCertificates.isOfWorker(self.fleet(), certificate) && admitted.test(node)
+        ? node
+        : nodeOf(certificate);
+  }
+
   /** Whether the last certificate that {@link #memberOrWorkerOf} saw of a node was a worker's. */
   public boolean isWorker(String node) {
     return workers.contains(node);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -42,7 +43,12 @@ final class WorkerHostsEndToEnd {
       """;
 
   @RegisterExtension
-  static final HostFleetExtension FLEET = HostFleetExtension.of(FleetPlan.aFleet().withNodes(3));
+  static final HostFleetExtension FLEET =
+      HostFleetExtension.of(
+          FleetPlan.aFleet()
+              .withNodes(3)
+              .withSetting("mycelium.promotion.restart-grace", "15s")
+              .publishing("network-services", "1h"));
 
   private final HostFleet fleet = FLEET.fleet();
   private final Tasks tasks = fleet.tasks();
@@ -54,27 +60,7 @@ final class WorkerHostsEndToEnd {
     Ticks ticks = Ticks.publish(fleet);
     Host nat = fleet.network().add("nat");
     nat.done("sh", "-ec", NAT);
-    HostNode founder = fleet.nodes().getFirst();
-    String token =
-        founder
-            .verbs()
-            .done("join-token", "create", "--worker")
-            .lines()
-            .filter(line -> line.matches("\\S+"))
-            .findFirst()
-            .orElseThrow();
-    nat.done(
-        "env",
-        "MYCELIUM_SKIP_BUILD=1",
-        "nsenter",
-        "--net=private",
-        fleet.verbs().launcher().toString(),
-        "join",
-        HostNode.url(founder.host()),
-        "--token",
-        token,
-        "--worker",
-        "--detach");
+    join(fleet, nat, "nsenter", "--net=private");
     String worker = WardenFile.read(nat.file(HostNode.DATA)).nodes().getFirst().id();
     fleet.nodes().forEach(node -> fleet.verbs().done("node", "drain", node.name()));
     try (Fault _ = nat.delay(Duration.ofMillis(50));
@@ -84,6 +70,25 @@ final class WorkerHostsEndToEnd {
       assertThat(task.path("node").asText()).isEqualTo(worker);
     }
     fleet.nodes().forEach(node -> fleet.verbs().done("node", "resume", node.name()));
+  }
+
+  private static void join(HostFleet fleet, Host host, String... wrapper) {
+    HostNode founder = fleet.nodes().getFirst();
+    String token =
+        founder
+            .verbs()
+            .done("join-token", "create", "--promotable")
+            .lines()
+            .filter(line -> line.matches("\\S+"))
+            .findFirst()
+            .orElseThrow();
+    List<String> command =
+        new ArrayList<>(List.of("env", "MYCELIUM_SKIP_BUILD=1", "MYCELIUM_JOIN_TOKEN=" + token));
+    command.addAll(List.of(wrapper));
+    command.addAll(
+        List.of(
+            fleet.verbs().launcher().toString(), "join", HostNode.url(founder.host()), "--detach"));
+    host.done(command.toArray(String[]::new));
   }
 
   private Host nat() {
@@ -99,10 +104,13 @@ final class WorkerHostsEndToEnd {
 
   /** The names of the worker's gateways so far. */
   private List<String> gateways() {
+    return CONNECTED.matcher(log()).results().map(found -> found.group(1)).toList();
+  }
+
+  private String log() {
     try {
-      String log =
-          Files.readString(nat().file(HostNode.DATA + "/nodes/" + worker().name() + "/node.log"));
-      return CONNECTED.matcher(log).results().map(found -> found.group(1)).toList();
+      return Files.readString(
+          nat().file(HostNode.DATA + "/nodes/" + worker().name() + "/node.log"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -158,6 +166,10 @@ final class WorkerHostsEndToEnd {
                   .asText()
                   .equals("lost"));
       runOnTheWorker();
+      Waiting.awaitTrue(
+          "a promotion that the NAT prevents",
+          Waiting.LIMIT,
+          () -> log().contains("it stays a worker"));
       assertThat(tasks.awaitProgress("lasting").path("attempt").asLong()).isEqualTo(1);
     }
 
@@ -182,5 +194,35 @@ final class WorkerHostsEndToEnd {
         () -> worker().isReady() && fleet.up(fleet.anyReady()).contains(id));
     runOnTheWorker();
     tasks.cancel("lasting");
+  }
+
+  @Test
+  @Order(4)
+  void promotableWorker_takesThePlaceOfALostSclerotium() {
+    Host spare = fleet.network().add("spare");
+    join(fleet, spare);
+    String id = WardenFile.read(spare.file(HostNode.DATA)).nodes().getFirst().id();
+    HostNode founder = fleet.nodes().getFirst();
+    assertThat(spare.file(HostNode.DATA + "/journal/journal.connection")).doesNotExist();
+
+    try (Fault _ = fleet.nodes().getLast().host().powerOff()) {
+      Waiting.awaitTrue(
+          "the promotion",
+          Waiting.LIMIT.multipliedBy(2),
+          () ->
+              founder
+                  .api()
+                  .get("/v1/nodes/" + id)
+                  .body()
+                  .at("/facts/kind")
+                  .asText()
+                  .equals("dynamic-sclerotium"));
+      tasks.run(ticks.idle("promoted", Duration.ZERO).withOption("node", id));
+    }
+
+    assertThat(founder.api().get("/v1/nodes/" + id).body().at("/facts").has("worker")).isFalse();
+    assertThat(founder.verbs().done("events", "--id", "Fleet|", "-o", "json"))
+        .containsPattern("promotion-preloaded.*network-services@");
+    assertThat(founder.verbs().done("join-token", "list")).doesNotContain("core:promotion");
   }
 }

@@ -30,7 +30,8 @@ record Candidates(FleetState state, Observation seen, PromotionSettings settings
       return Optional.of("it is lost; start it again, unless it was removed");
     }
     if (state.isWorker(node)) {
-      return Optional.of("it is a worker; join a machine as a member instead");
+      return Optional.of(
+          "it is a worker; the fleet makes one a member by itself if it lacks a sclerotium and the join token was --promotable");
     }
     if (!seen.hears(node)) {
       return Optional.of("the fleet supervisor has no recent report from it; try again");
@@ -44,7 +45,13 @@ record Candidates(FleetState state, Observation seen, PromotionSettings settings
           "it has run for %d s, and mycelium.promotion.min-uptime is %d s; wait"
               .formatted(vitals.uptimeMs() / 1000, settings.minUptime().toSeconds()));
     }
-    return Optional.of(vitals.shortage()).filter(shortage -> !shortage.isEmpty());
+    // While a node preloads, its free memory already lacks what is not yet listed as loaded.
+    boolean loadsTheRole =
+        state.sclerotia().contains(node)
+            || (state.roles().promotion() != null && state.roles().promotion().node().equals(node));
+    return Stream.of(vitals.shortage(), loadsTheRole ? "" : vitals.noRoom())
+        .filter(lack -> !lack.isEmpty())
+        .findFirst();
   }
 
   /** The ready rhizomorphs, without those whose last promotion has just failed. */

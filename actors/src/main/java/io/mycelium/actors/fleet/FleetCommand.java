@@ -28,6 +28,9 @@ public sealed interface FleetCommand extends WireMessage {
   /** This incarnation of a node is permanently gone; may be repeated. */
   record MemberRemoved(NodeId node, long incarnation) implements FleetCommand {}
 
+  /** This incarnation of a worker has ended; ignored unless it is the recorded one. */
+  record WorkerGone(NodeId node, long incarnation) implements FleetCommand {}
+
   /** This process of a node has left the cluster. */
   record MemberGone(NodeId node, long memberUid) implements FleetCommand {}
 

@@ -86,6 +86,13 @@ final class FleetDecisions {
     return isNews ? List.of(new FleetEvent.NodeLost(node, incarnation)) : List.of();
   }
 
+  /** Records a loss for a worker's recorded incarnation only, since a worker may claim any. */
+  static List<FleetEvent> workerGone(FleetState state, NodeId node, long incarnation) {
+    return state.isWorker(node) && state.node(node).orElseThrow().incarnation() == incarnation
+        ? removed(state, node, incarnation)
+        : List.of();
+  }
+
   /** Records a loss if the member that left the cluster is the node's latest incarnation. */
   static List<FleetEvent> memberGone(FleetState state, NodeId node, long memberUid) {
     return state

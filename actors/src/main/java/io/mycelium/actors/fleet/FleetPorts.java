@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * @param pace how fast it works
  * @param roles what promotion needs
  * @param workers is given the incarnations of the present workers each time that nodes are told,
- *     and reports the lost ones with {@link FleetCommand.MemberRemoved}
+ *     and reports the lost ones with {@link FleetCommand.WorkerGone}
  */
 public record FleetPorts(
     Entities entities,

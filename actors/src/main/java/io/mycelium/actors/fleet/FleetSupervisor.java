@@ -109,6 +109,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
     return switch (command) {
       case FleetCommand.NodeJoined joined -> Cause.of("node:" + joined.node(), "join");
       case FleetCommand.MemberRemoved ignored -> CAUSE.withCommand("member-removed");
+      case FleetCommand.WorkerGone ignored -> CAUSE.withCommand("worker-gone");
       case FleetCommand.MemberGone ignored -> CAUSE.withCommand("member-gone");
       case FleetCommand.FromNode(var node) -> Cause.of("node:" + node.node(), "describe");
       case FleetCommand.Sweep ignored -> CAUSE.withCommand("sweep");
@@ -124,9 +125,9 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
     return switch (command) {
       case FleetCommand.NodeJoined joined -> joined(state, joined);
       case FleetCommand.MemberRemoved(NodeId node, long incarnation) ->
-          state.isWorker(node)
-              ? workerLost(state, node, incarnation)
-              : lost(FleetDecisions.removed(state, node, incarnation));
+          lost(FleetDecisions.removed(state, node, incarnation));
+      case FleetCommand.WorkerGone(NodeId node, long incarnation) ->
+          workerLost(state, node, incarnation);
       case FleetCommand.MemberGone(NodeId node, long memberUid) ->
           lost(FleetDecisions.memberGone(state, node, memberUid));
       case FleetCommand.FromNode(NodeDescription node) -> fromNode(state, node);
@@ -197,7 +198,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
   private Decision<FleetEvent, FleetState> workerLost(
       FleetState state, NodeId node, long incarnation) {
     return Decision.<FleetEvent, FleetState>persistAll(
-            FleetDecisions.removed(state, node, incarnation))
+            FleetDecisions.workerGone(state, node, incarnation))
         .thenRun(after -> tellFirst(after, node));
   }
 

@@ -1,5 +1,7 @@
 package io.mycelium.actors.fleet;
 
+import java.util.Objects;
+
 /**
  * What a node reports about its fitness for the role of sclerotium.
  *
@@ -7,6 +9,7 @@ package io.mycelium.actors.fleet;
  * @param shortage why its resources are not enough for the role; empty if they are
  * @param pressure what it lacks, which may also be processor time; empty for nothing
  * @param steadyMs how long it has been under pressure, or free of it
+ * @param noRoom why it could not also load the components of the role; empty if it could
  */
 public record Vitals(
     String zone,
@@ -15,7 +18,24 @@ public record Vitals(
     boolean drained,
     String shortage,
     String pressure,
-    long steadyMs) {
+    long steadyMs,
+    String noRoom) {
+  /** Supplies the field that a node of an earlier build omits. */
+  public Vitals {
+    noRoom = Objects.requireNonNullElse(noRoom, "");
+  }
+
+  /** The vitals of a node that has room for the role. */
+  public Vitals(
+      String zone,
+      String machine,
+      long uptimeMs,
+      boolean drained,
+      String shortage,
+      String pressure,
+      long steadyMs) {
+    this(zone, machine, uptimeMs, drained, shortage, pressure, steadyMs, "");
+  }
 
   boolean isPressed() {
     return !pressure.isEmpty();

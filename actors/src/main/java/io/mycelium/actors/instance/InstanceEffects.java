@@ -319,6 +319,9 @@ final class InstanceEffects {
   void expireSilent(PendingEvents draft, Predicate<Lease> renewalWaits) {
     long now = ports.nanos().getAsLong();
     List<Lease> live = draft.state().leases();
+    if (ports.hands().isOutOfContact()) {
+      heard.clear();
+    }
     heard.retain(live, now);
     heardHolder.retain(live, now);
     for (Lease lease : live) {

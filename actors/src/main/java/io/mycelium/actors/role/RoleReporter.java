@@ -7,6 +7,7 @@ import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.fleet.PromotionSettings;
 import io.mycelium.actors.fleet.RoleReply;
 import io.mycelium.actors.fleet.Vitals;
+import io.mycelium.actors.spore.CardFacts;
 import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
@@ -18,6 +19,7 @@ import io.mycelium.distribution.release.ReleaseLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -42,6 +44,7 @@ public final class RoleReporter {
    * @param restarting the nodes that the warden of this machine is starting; may block
    * @param memberUid this process in the cluster
    * @param uptimeMs how long this process has run
+   * @param needs what the node with these facts still needs for the role
    */
   public record Ports(
       Entities entities,
@@ -52,7 +55,32 @@ public final class RoleReporter {
       PromotionSettings settings,
       Supplier<Set<NodeId>> restarting,
       long memberUid,
-      LongSupplier uptimeMs) {}
+      LongSupplier uptimeMs,
+      Function<CardFacts, RoleNeeds> needs) {
+    /** The ports of a node whose role needs no components. */
+    public Ports(
+        Entities entities,
+        CardSigner signer,
+        SporeBoard board,
+        LedgerStore store,
+        Supplier<ReleaseLog> verified,
+        PromotionSettings settings,
+        Supplier<Set<NodeId>> restarting,
+        long memberUid,
+        LongSupplier uptimeMs) {
+      this(
+          entities,
+          signer,
+          board,
+          store,
+          verified,
+          settings,
+          restarting,
+          memberUid,
+          uptimeMs,
+          _ -> RoleNeeds.NONE);
+    }
+  }
 
   private sealed interface Command {}
 
@@ -149,7 +177,8 @@ public final class RoleReporter {
       tell(new FleetCommand.Configure(ports.settings().sclerotia(), cause, answers));
     }
     NodeCard card = ports.board().current().cards().get(node);
-    Vitals vitals = meter.read(card == null ? null : card.facts(), ports.uptimeMs().getAsLong());
+    Vitals vitals =
+        meter.read(card == null ? null : card.facts(), ports.uptimeMs().getAsLong(), ports.needs());
     tell(
         new FleetCommand.Report(
             node,

@@ -4,6 +4,7 @@ import io.mycelium.actors.fleet.PromotionSettings;
 import io.mycelium.actors.fleet.Vitals;
 import io.mycelium.actors.spore.CardCapacity;
 import io.mycelium.actors.spore.CardFacts;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Derives a node's vitals from its own card, and measures how long pressure lasts. */
@@ -20,11 +21,11 @@ final class VitalsMeter {
   }
 
   /** The vitals at an uptime; {@code facts} is null until the node has heard its own card. */
-  Vitals read(@Nullable CardFacts facts, long uptimeMs) {
+  Vitals read(@Nullable CardFacts facts, long uptimeMs, Function<CardFacts, RoleNeeds> needs) {
     if (facts == null || facts.capacity().equals(CardCapacity.NONE)) {
       return new Vitals("", "", uptimeMs, false, "it has not measured its resources yet", "", 0);
     }
-    String shortage = shortage(facts.capacity());
+    String shortage = RoleNeeds.NONE.lack(facts.capacity(), settings);
     String pressure =
         shortage.isEmpty() && facts.capacity().cpuIdlePermille() < MIN_IDLE_PERMILLE
             ? "its processors are busy"
@@ -40,20 +41,7 @@ final class VitalsMeter {
         facts.drained(),
         shortage,
         pressure,
-        uptimeMs - changedAtMs);
-  }
-
-  private String shortage(CardCapacity left) {
-    if (left.memoryFreeBytes() < settings.minFreeMemoryBytes()) {
-      return lacks("memory", left.memoryFreeBytes(), settings.minFreeMemoryBytes());
-    }
-    return left.diskFreeBytes() < settings.minFreeDiskBytes()
-        ? lacks("disk", left.diskFreeBytes(), settings.minFreeDiskBytes())
-        : "";
-  }
-
-  private static String lacks(String what, long freeBytes, long neededBytes) {
-    return "it has %d MiB of free %s, and mycelium.promotion.min-free-%s is %d MiB"
-        .formatted(freeBytes >> 20, what, what, neededBytes >> 20);
+        uptimeMs - changedAtMs,
+        needs.apply(facts).lack(facts.capacity(), settings));
   }
 }

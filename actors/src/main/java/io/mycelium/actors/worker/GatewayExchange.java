@@ -235,6 +235,10 @@ public final class GatewayExchange {
   }
 
   private void show() {
+    for (ClusterMember member : ports.members().get()) {
+      heard.forget(member.node());
+      own.remove(member.node());
+    }
     Map<NodeId, WorkerBoard.Worker> now = heard.workers(gateways, now());
     if (!now.equals(ports.board().current())) {
       ports.board().show(now);

@@ -51,6 +51,11 @@ final class HeardWorkers {
     return true;
   }
 
+  /** Forgets a worker that has become a member. */
+  void forget(NodeId node) {
+    heard.remove(node);
+  }
+
   /** The workers now, given the gateways that can be reached. */
   Map<NodeId, WorkerBoard.Worker> workers(Set<ActorRef<GatewayMessage>> gateways, long nowNanos) {
     connectedAtNanos.values().removeIf(nanos -> nowNanos - nanos > silence.toNanos());

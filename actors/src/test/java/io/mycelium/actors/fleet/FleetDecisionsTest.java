@@ -178,7 +178,10 @@ class FleetDecisionsTest {
     assertThat(FleetDecisions.present(state)).isEmpty();
     assertThat(FleetDecisions.presentWorkers(state)).isEqualTo(Map.of(node(1), 4L));
     assertThat(
-            FleetDecisions.presentWorkers(fold(state, FleetDecisions.removed(state, node(1), 4))))
+            FleetDecisions.presentWorkers(
+                fold(state, FleetDecisions.workerGone(state, node(1), 4))))
         .isEmpty();
+    assertThat(FleetDecisions.workerGone(state, node(1), 5)).isEmpty();
+    assertThat(FleetDecisions.workerGone(state, node(2), 1)).isEmpty();
   }
 }

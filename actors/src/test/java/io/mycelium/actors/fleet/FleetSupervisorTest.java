@@ -179,6 +179,7 @@ class FleetSupervisorTest {
         List.of(
             new FleetCommand.NodeJoined(NODE, 1, NodeKind.RHIZOMORPH, 11, replyTo),
             new FleetCommand.MemberRemoved(NODE, 1),
+            new FleetCommand.WorkerGone(NODE, 1),
             new FleetCommand.MemberGone(NODE, 11),
             new FleetCommand.Describe(replyTo),
             new FleetCommand.AskWitnesses(WitnessSet.NONE, roles),

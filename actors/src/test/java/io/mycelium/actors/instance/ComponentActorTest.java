@@ -362,6 +362,22 @@ class ComponentActorTest {
   }
 
   @Test
+  void lease_onAWorkerWithoutContact_lasts_andGetsItsWholeTimeAfterwards() {
+    var _ = warm();
+    hands.outOfContact(true);
+    nanos.addAndGet(3 * TTL.toNanos());
+    entity.runCommand(new ComponentCommand.Sweep());
+    hands.outOfContact(false);
+    nanos.addAndGet(TTL.toNanos());
+    entity.runCommand(new ComponentCommand.Sweep());
+    assertThat(lost).isEmpty();
+
+    nanos.addAndGet(1);
+    entity.runCommand(new ComponentCommand.Sweep());
+    assertThat(lost).containsExactly("t/1");
+  }
+
+  @Test
   void release_whenYanked_drainsAndTakesNoNewLease() {
     Lease lease = warm();
     releases.yank(ONE);
@@ -393,7 +409,8 @@ class ComponentActorTest {
     LeaseHolder holder = new LeaseHolder(new TaskId("t"), 1);
     assertThat(releases.seen).containsExactly("1.0.0 true by %s: lease granted".formatted(holder));
     hands.belongTo(OTHER);
-    assertThat(acquire("t2", 1)).isPositive();
+    acquire("t2", 1);
+    assertRefused("node cccccccccccc is unavailable", true);
     assertThat(releases.seen).hasSize(1);
   }
 

@@ -13,6 +13,8 @@ final class RecordingAgent implements AgentPort {
   private final List<AgentCommand> orders = new CopyOnWriteArrayList<>();
   private final AtomicLong incarnation = new AtomicLong(1);
 
+  private volatile boolean outOfContact;
+
   RecordingAgent(NodeId node) {
     this.node = node;
   }
@@ -32,7 +34,16 @@ final class RecordingAgent implements AgentPort {
     return Map.of("of", component.value());
   }
 
-  /** From now on these are the hands of another node. */
+  @Override
+  public boolean isOutOfContact() {
+    return outOfContact;
+  }
+
+  void outOfContact(boolean now) {
+    outOfContact = now;
+  }
+
+  /** From now on this is the agent of another node. */
   void belongTo(NodeId other) {
     node = other;
   }

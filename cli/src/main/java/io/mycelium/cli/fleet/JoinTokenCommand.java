@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
 public final class JoinTokenCommand implements Runnable {
 
   private static final List<String> COLUMNS =
-      List.of("id", "expires", "uses", "used", "zone", "authority", "worker", "creator");
+      List.of(
+          "id", "expires", "uses", "used", "zone", "authority", "worker", "promotable", "creator");
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -65,6 +66,12 @@ public final class JoinTokenCommand implements Runnable {
         names = "--worker",
         description = "Admits only workers, so that the token never yields the login of Cassandra.")
     private boolean worker;
+
+    @Option(
+        names = "--promotable",
+        description =
+            "Like --worker, but a fleet on Cassandra that lacks a sclerotium may make such a worker a member, which gets that login.")
+    private boolean promotable;
   }
 
   @Command(
@@ -79,7 +86,8 @@ public final class JoinTokenCommand implements Runnable {
             limits.uses,
             limits.zone,
             limits.authority,
-            limits.worker ? true : null);
+            limits.worker ? true : null,
+            limits.promotable ? true : null);
     JsonNode token = fleet.client().json(MachinesApi.CREATE_JOIN_TOKEN.at().body(order));
     return print(output.done(token, Names.fact(token, "token")));
   }

@@ -60,8 +60,21 @@ public final class MachinesApi {
       @Field(min = 1, max = 1_024, orElse = "1") int uses,
       String zone,
       @Field("Whether its machines receive the authority's key") boolean authority,
-      @Field("Whether it admits only workers") @Nullable Boolean worker)
-      implements ApiRecord {}
+      @Field("Whether it admits only workers") @Nullable Boolean worker,
+      @Field("Whether it admits only workers, which the fleet may make members")
+          @Nullable Boolean promotable)
+      implements ApiRecord {
+    /** An order without promotion. */
+    public JoinTokenOrder(
+        long ttlSeconds, int uses, String zone, boolean authority, @Nullable Boolean worker) {
+      this(ttlSeconds, uses, zone, authority, worker, null);
+    }
+
+    /** Whether the token admits only workers. */
+    public boolean forWorkers() {
+      return Boolean.TRUE.equals(worker) || Boolean.TRUE.equals(promotable);
+    }
+  }
 
   /** A join token. */
   public record JoinTokenFacts(
@@ -73,6 +86,7 @@ public final class MachinesApi {
       String zone,
       boolean authority,
       boolean worker,
+      boolean promotable,
       String creator)
       implements ApiRecord {}
 

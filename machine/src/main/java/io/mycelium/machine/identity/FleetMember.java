@@ -17,6 +17,7 @@ import java.util.Objects;
  * @param worker whether it is a worker, which has no API
  * @param gateway the HOST:PORT at which workers connect to it; empty for a worker, and for a member
  *     of a version without workers
+ * @param promotable whether the fleet may make this worker a member
  */
 @JsonIgnoreProperties(ignoreUnknown = true) // A newer version may record more.
 public record FleetMember(
@@ -27,12 +28,31 @@ public record FleetMember(
     boolean authority,
     boolean removed,
     boolean worker,
-    String gateway) {
+    String gateway,
+    boolean promotable) {
   private static final String FILE = "members.json";
 
   /** Supplies the field that older versions omit. */
   public FleetMember {
     gateway = Objects.requireNonNullElse(gateway, "");
+  }
+
+  /** A node that is not promotable. */
+  public FleetMember(
+      String name,
+      String id,
+      String api,
+      String warden,
+      boolean authority,
+      boolean removed,
+      boolean worker,
+      String gateway) {
+    this(name, id, api, warden, authority, removed, worker, gateway, false);
+  }
+
+  /** The same worker, which the fleet may or may not make a member. */
+  public FleetMember withPromotable(boolean allowed) {
+    return new FleetMember(name, id, api, warden, authority, removed, worker, gateway, allowed);
   }
 
   /** A member that takes no workers. */

@@ -75,9 +75,25 @@ public final class Admission {
 
   /** A new join token of this fleet, not stored yet. */
   public JoinToken newToken(JoinTokenOrder order) throws IOException {
-    if (Boolean.TRUE.equals(order.worker())) {
+    if (order.forWorkers()) {
       JoinRules.requireWorkersKnown(roster.all());
     }
+    return generate();
+  }
+
+  /** Stores a token with which this worker can become a member, for {@link #withdraw} to delete. */
+  public JoinToken invite(String worker, Duration ttl) throws IOException {
+    JoinToken token = generate();
+    var _ = tokens.createFor(token.secret(), worker, ttl);
+    return token;
+  }
+
+  /** Deletes the token of an invitation. */
+  public void withdraw(JoinToken token) {
+    var _ = tokens.revoke(JoinTokens.idOf(token.secret()));
+  }
+
+  private JoinToken generate() throws IOException {
     return JoinToken.generate(
         AuthorityPin.digestOf(IdentityFiles.loadAuthorityCertificate(fleet.authority())), random);
   }
@@ -86,12 +102,13 @@ public final class Admission {
   public JoinMessages.Checked check(JoinMessages.Request request) {
     PublicKey key = applicant(request);
     String node = NodeIdentity.nodeIdOf(key);
-    Optional<String> worker = whyWorker(request, token(request.secret(), node));
+    JoinTokens.Entry token = token(request.secret(), node);
+    Optional<String> worker = whyWorker(request, token);
     List<FleetMember> members = worker.isPresent() ? roster.recent() : roster.all();
     if (!IdentityFiles.hasAuthority(fleet.authority())) {
       return new JoinMessages.Checked(authorities(members), List.of(), List.of(), null);
     }
-    var _ = Roster.nameFor(members, request.name(), node, worker.isPresent());
+    var _ = Roster.nameFor(members, request.name(), node, worker.isPresent() || token.enlists());
     if (worker.isPresent()) {
       List<String> gateways =
           members.stream().filter(FleetMember::takesWorkers).map(FleetMember::gateway).toList();
@@ -153,7 +170,8 @@ public final class Admission {
     Map<String, String> revoked = RevokedNodes.reasons(fleet.revoked());
     List<FleetMember> members =
         roster.recent().stream().filter(each -> !each.worker() && !each.removed()).toList();
-    FleetMember admitted = reserve(request, node, worker);
+    // An invited worker stays one in the roster until it has started as a member.
+    FleetMember admitted = reserve(request, node, worker || token.enlists(), token.promotable());
     LOG.info(
         "admitted {} as {}, with join token {}{}",
         admitted.name(),
@@ -183,11 +201,11 @@ public final class Admission {
 
   /** One at a time: requests that race for the same token and name would repeat their writes. */
   private synchronized FleetMember reserve(
-      JoinMessages.Request request, String node, boolean worker) {
+      JoinMessages.Request request, String node, boolean worker, boolean promotable) {
     var _ = Roster.nameFor(worker ? roster.recent() : roster.all(), request.name(), node, worker);
     tokens.use(request.secret(), node);
     try {
-      return roster.reserve(request.name(), node, worker);
+      return roster.reserve(request.name(), node, worker, promotable);
     } catch (ApiException taken) {
       tokens.giveBack(request.secret(), node);
       throw taken;

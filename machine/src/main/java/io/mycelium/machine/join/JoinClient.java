@@ -2,8 +2,10 @@ package io.mycelium.machine.join;
 
 import com.typesafe.config.ConfigException;
 import io.mycelium.cluster.FleetAuthority;
+import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.cluster.NodeCertificates;
 import io.mycelium.cluster.NodeIdentity;
+import io.mycelium.distribution.AtomicFile;
 import io.mycelium.distribution.trust.PublicKeySet;
 import io.mycelium.fleet.client.AuthorityPin;
 import io.mycelium.fleet.operator.OperatorWords;
@@ -145,6 +147,29 @@ public final class JoinClient {
     } catch (IOException | GeneralSecurityException e) {
       throw new WardenException(
           "the join was interrupted (%s); repeat the command to finish it".formatted(e), e);
+    }
+  }
+
+  /**
+   * Turns the directory of a worker into that of a member, by a token that the fleet has made for
+   * it. It stays a worker's if anything fails. The node must start again afterwards.
+   */
+  public void enlist(URI url) {
+    FleetDirectory fleet = FleetDirectory.open(root).orElseThrow();
+    NodeIdentity own = fleet.identity(name);
+    KeyPair keys = new KeyPair(own.certificate().getPublicKey(), own.key());
+    Approved approved = checkAsMember(url, keys, Machine.of(root).orElseThrow());
+    try {
+      JoinMessages.Grant grant =
+          ask(approved.server(), request(approved.self(), true), JoinMessages.Grant.class);
+      X509Certificate certificate = NodeCertificates.decoded(grant.certificate());
+      grant.settings().install(root);
+      // INVARIANT: written last, since the certificate says whether the node is a worker.
+      AtomicFile.replace(
+          IdentityFiles.nodeCertificate(fleet.node(name)),
+          draft -> IdentityFiles.save(certificate, draft));
+    } catch (IOException | CertificateException | NoAnswerException e) {
+      throw new WardenException("it was interrupted: " + OperatorWords.of(e), e);
     }
   }
 

@@ -40,6 +40,8 @@ public final class JoinTokens {
    * @param authority whether they receive the authority's key
    * @param creator the name of the API token that created it
    * @param usedBy the ids of the nodes that it has admitted
+   * @param promotable whether the fleet may make its workers members
+   * @param enlists whether the fleet has made it, for the one worker that is to become a member
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record Entry(
@@ -49,7 +51,9 @@ public final class JoinTokens {
       String zone,
       boolean authority,
       String creator,
-      List<String> usedBy) {
+      List<String> usedBy,
+      boolean promotable,
+      boolean enlists) {
     public String id() {
       return sha256.substring(0, ID_LENGTH);
     }
@@ -64,7 +68,7 @@ public final class JoinTokens {
     }
 
     Entry withUsers(List<String> nodes) {
-      return new Entry(sha256, expires, uses, zone, authority, creator, nodes);
+      return new Entry(sha256, expires, uses, zone, authority, creator, nodes, promotable, enlists);
     }
   }
 
@@ -93,14 +97,13 @@ public final class JoinTokens {
           "the token would have %d uses; choose 1 to %d".formatted(order.uses(), MAX_USES));
     }
     Machine.requireZone(order.zone());
-    boolean worker = Boolean.TRUE.equals(order.worker());
+    boolean worker = order.forWorkers();
     if (worker && order.authority()) {
       throw new ApiException(
           ApiError.INVALID,
           "a worker never gets the authority's key; give --worker or --authority, not both");
     }
-    makeRoom();
-    Entry entry =
+    return store(
         new Entry(
             ApiToken.hash(secret) + (worker ? FOR_WORKERS : ""),
             clock.instant().plus(ttl).truncatedTo(ChronoUnit.MILLIS).toString(),
@@ -108,7 +111,29 @@ public final class JoinTokens {
             order.zone(),
             order.authority(),
             creator,
-            List.of());
+            List.of(),
+            Boolean.TRUE.equals(order.promotable()),
+            false));
+  }
+
+  /** Stores a token with which one worker, and nobody else, can become a member. */
+  Entry createFor(String secret, String worker, Duration ttl) {
+    String expires = clock.instant().plus(ttl).truncatedTo(ChronoUnit.MILLIS).toString();
+    return store(
+        new Entry(
+            ApiToken.hash(secret),
+            expires,
+            1,
+            "",
+            false,
+            "core:promotion",
+            List.of(worker),
+            false,
+            true));
+  }
+
+  private Entry store(Entry entry) {
+    makeRoom();
     if (!records.put(entry.id(), null, entry)) {
       throw new ApiException(ApiError.CONFLICT, "the token's id is taken; try again");
     }

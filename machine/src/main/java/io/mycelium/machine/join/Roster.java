@@ -114,6 +114,7 @@ public final class Roster {
       if (self.worker() && (read == null || !read.value().id().equals(self.id()))) {
         requireUnlisted(self);
       }
+      FleetMember next = self;
       if (read != null) {
         FleetMember listed = read.value();
         boolean same = listed.id().equals(self.id());
@@ -126,11 +127,13 @@ public final class Roster {
               "%s was removed from the fleet%s; to add this machine again, move its directory away, which may hold volumes, and join with a new token"
                   .formatted(self.name(), same ? "" : ", and another node has its name"));
         }
-        if (listed.equals(self)) {
+        // Only a join token makes a worker promotable.
+        next = self.withPromotable(same && self.worker() && listed.promotable());
+        if (listed.equals(next)) {
           return;
         }
       }
-      if (put(read, self)) {
+      if (put(read, next)) {
         return;
       }
     }
@@ -188,11 +191,12 @@ public final class Roster {
   }
 
   /** Reserves a name for a joining node, once; {@code wanted} may be empty. */
-  FleetMember reserve(String wanted, String id, boolean worker) {
+  FleetMember reserve(String wanted, String id, boolean worker, boolean promotable) {
     for (List<FleetMember> members = recent(); ; members = all()) {
       String name = nameFor(members, wanted, id, worker);
       Records.Read<FleetMember> read = records.get(name).orElse(null);
-      FleetMember reserved = new FleetMember(name, id, "", "", false, false, worker, "");
+      FleetMember reserved =
+          new FleetMember(name, id, "", "", false, false, worker, "", promotable);
       if (read != null && read.value().id().equals(id) && read.value().worker() == worker) {
         return read.value();
       }

@@ -191,8 +191,8 @@ final class ContextWiring implements AutoCloseable {
         signer::sign,
         key -> new NodeId(Digest.of(key).hex()),
         certificate -> {
-          var _ = fleet.keyOf(certificate.getEncoded(), clock.instant());
-          return new NodeId(tls.nodeOf(certificate));
+          var _ = fleet.keyOfMemberOrWorker(certificate.getEncoded(), clock.instant());
+          return new NodeId(tls.admittedOf(certificate));
         },
         clock);
   }

@@ -57,6 +57,7 @@ final class GatewayWiring {
   private final WorkerUploads uploads;
   private final Gateway gateway;
   private final ActorRef<Object> exchange;
+  private final Optional<EnlistWiring> enlisting;
   private final AtomicBoolean ticking = new AtomicBoolean();
 
   /** Starts the exchange, so that the member knows the workers before it hosts their entities. */
@@ -101,6 +102,7 @@ final class GatewayWiring {
                 features.lease()::isCurrent,
                 this::changed,
                 this::lost));
+    this.enlisting = setup.workers().enlisting().map(machine -> new EnlistWiring(context, machine));
     Member self = Cluster.get(context.system()).selfMember();
     this.exchange =
         context.spawn(
@@ -134,6 +136,7 @@ final class GatewayWiring {
   /** Hears the workers that the supervisor holds present. */
   void present(Map<NodeId, Long> incarnations) {
     exchange.tell(new GatewayExchange.Present(incarnations));
+    enlisting.ifPresent(EnlistWiring::supervisorIsHere);
   }
 
   private void changed(GatewayExchange.Changed change) {
@@ -146,7 +149,7 @@ final class GatewayWiring {
         .tell(
             FleetSupervisor.KEY,
             FleetSupervisor.ID,
-            new FleetCommand.MemberRemoved(worker, incarnation));
+            new FleetCommand.WorkerGone(worker, incarnation));
   }
 
   /** A member of version 0.1 grants no leases, and would never answer. */

@@ -94,7 +94,7 @@ final class LiveNode implements AutoCloseable {
         entities.start(
             features.agent(), identity, setup.root(), observations, features.files().store());
     ActorRef<NodeAgent.Command> agent = features.start(facts(setup), observations);
-    RoleWiring.start(context, signer, setup.names());
+    RoleWiring.start(context, signer, setup.names(), features::memory);
     this.proof = new ProofWiring(context, setup, journal);
     LiveFleet.Parts parts = features.api(journal, setup, this::readiness, proof);
     FleetApi api =
@@ -200,7 +200,7 @@ final class LiveNode implements AutoCloseable {
     Capacity capacity =
         new Capacity(
             jvm.availableProcessors(),
-            Math.min(jvm.maxMemory(), features.memoryLimitBytes()),
+            Math.min(jvm.maxMemory(), features.memory().limits().hardBytes()),
             settings.cache().maxBytes());
     NodeReply.Started started =
         start.incarnation(VersionGate.startName(UUID.randomUUID()), settings.zone(), capacity);

@@ -58,6 +58,7 @@ final class MachineWiring {
   private final RevokedNodes revoked;
   private final SharedRecords store;
   private final Roster roster;
+  private final Admission admission;
   private final ScheduledExecutorService timers =
       Executors.newScheduledThreadPool(4, Thread.ofVirtual().name("machine-", 1).factory());
   private final WorkerBoard workers = new WorkerBoard();
@@ -78,6 +79,7 @@ final class MachineWiring {
     this.revoked = revoked;
     this.store = SystemStore.of(networking.system()).records();
     this.roster = new Roster(store, id -> revoked.has(new NodeId(id)));
+    this.admission = new Admission(fleet, member.address(), store, roster, InstantSource.system());
   }
 
   /**
@@ -97,8 +99,23 @@ final class MachineWiring {
 
   /** The routes that other machines use. */
   List<Route> routes() {
-    return JoinRoutes.over(
-        new Admission(fleet, member.address(), store, roster, InstantSource.system()), this::hear);
+    return JoinRoutes.over(admission, this::hear);
+  }
+
+  /** This member's side of joining. */
+  Admission admission() {
+    return admission;
+  }
+
+  /** The URL of this member's API. */
+  String url() {
+    return member.address().api();
+  }
+
+  /** Whether the token of a worker lets the fleet make it a member. */
+  boolean isPromotable(NodeId worker) {
+    FleetMember known = byId.get(worker.value());
+    return known != null && known.promotable() && !known.removed();
   }
 
   private boolean hear(DeathNotice notice) {
@@ -107,13 +124,13 @@ final class MachineWiring {
     if (known == null || !notice.isValid(fleet.fleet(), List.of(known))) {
       return false;
     }
-    if (known.worker()) {
+    if (known.worker() || dead.artery().port() == 0) {
       // The address of a worker's process has its incarnation in the place of a member UID.
       Entities.of(networking.system())
           .tell(
               FleetSupervisor.KEY,
               FleetSupervisor.ID,
-              new FleetCommand.MemberRemoved(new NodeId(dead.node()), dead.artery().uid()));
+              new FleetCommand.WorkerGone(new NodeId(dead.node()), dead.artery().uid()));
     } else {
       networking.dead(dead);
     }
@@ -122,7 +139,11 @@ final class MachineWiring {
 
   /** The roster as the gateway needs it. */
   NodeSetup.Workers workers() {
-    return new NodeSetup.Workers(workers, () -> withoutWorkers, this::register);
+    return new NodeSetup.Workers(
+        workers,
+        () -> withoutWorkers,
+        this::register,
+        CassandraSetup.current(fleet.root()).map(_ -> this));
   }
 
   /** A worker keeps the name that the roster has for it, whatever it says. */

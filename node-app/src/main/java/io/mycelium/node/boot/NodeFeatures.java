@@ -132,7 +132,8 @@ final class NodeFeatures implements AutoCloseable {
   /** The parts of this node that the HTTP API queries and sends commands to. */
   LiveFleet.Parts api(
       JournalReader journal, NodeSetup setup, Supplier<Readiness> readiness, ProofWiring proof) {
-    NodeMetrics node = new NodeMetrics(context.system(), context.spores(), context.registry());
+    NodeMetrics node =
+        new NodeMetrics(context.system(), context.spores(), context.workers(), context.registry());
     context.repeatBlocking("checking the journal", JournalProbe.INTERVAL, probe);
     return new LiveFleet.Parts(
         context.system(),
@@ -245,9 +246,9 @@ final class NodeFeatures implements AutoCloseable {
     return releases;
   }
 
-  /** The most memory that components may hold. */
-  long memoryLimitBytes() {
-    return runtime.memory().limits().hardBytes();
+  /** The memory that components hold, and their limits. */
+  MemoryReading memory() {
+    return runtime.memory();
   }
 
   /** How this node can confine programs. May block. */

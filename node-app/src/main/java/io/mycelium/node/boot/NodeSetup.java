@@ -17,6 +17,7 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.api.http.Tokens;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -63,9 +64,13 @@ record NodeSetup(
    *
    * @param members the members in the roster
    * @param register enters a worker in the roster; blocks
+   * @param enlisting present if the fleet can make workers members
    */
   record Workers(
-      WorkerBoard board, Supplier<List<FleetMember>> members, Consumer<FleetMember> register) {
+      WorkerBoard board,
+      Supplier<List<FleetMember>> members,
+      Consumer<FleetMember> register,
+      Optional<MachineWiring> enlisting) {
     /** For a fleet on loopback, which has no roster. */
     static Workers none() {
       return new Workers(
@@ -74,7 +79,8 @@ record NodeSetup(
           _ -> {
             throw new WardenException(
                 "this fleet listens on loopback only; start it with 'mycelium up --advertise HOST'");
-          });
+          },
+          Optional.empty());
     }
   }
 }

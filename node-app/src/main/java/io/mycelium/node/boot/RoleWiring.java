@@ -1,8 +1,11 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.fleet.PromotionSettings;
+import io.mycelium.actors.role.RoleNeeds;
 import io.mycelium.actors.role.RoleReporter;
 import io.mycelium.actors.spore.CardSigner;
+import io.mycelium.actors.task.FleetView;
 import io.mycelium.api.NodeId;
 import io.mycelium.fleet.api.NodeNames;
 import io.mycelium.fleet.operator.WardenException;
@@ -10,7 +13,10 @@ import io.mycelium.machine.warden.WardenState;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -25,7 +31,15 @@ final class RoleWiring {
   private RoleWiring() {}
 
   /** Starts to report; the shard regions must be running. */
-  static void start(NodeContext context, CardSigner signer, Supplier<NodeNames> names) {
+  static void start(
+      NodeContext context,
+      CardSigner signer,
+      Supplier<NodeNames> names,
+      Supplier<MemoryReading> memory) {
+    AtomicReference<List<FleetView.ReleaseFacts>> preloaded = new AtomicReference<>(List.of());
+    Runnable read = () -> preloaded.set(RoleNeeds.preloaded(context.registry()));
+    var _ = context.registry().listen(read);
+    read.run();
     RoleReporter.Ports ports =
         new RoleReporter.Ports(
             context.entities(),
@@ -36,7 +50,14 @@ final class RoleWiring {
             PromotionSettings.from(context.system().settings().config()),
             () -> lacksAWitness(context) ? restarting(context.folders().root(), names) : Set.of(),
             Cluster.get(context.system()).selfMember().uniqueAddress().longUid(),
-            ManagementFactory.getRuntimeMXBean()::getUptime);
+            ManagementFactory.getRuntimeMXBean()::getUptime,
+            facts ->
+                RoleNeeds.of(
+                    Objects.requireNonNull(preloaded.get()),
+                    memory.get().slots().stream()
+                        .map(slot -> slot.slot().component())
+                        .collect(Collectors.toSet()),
+                    facts.holdings()::mayHold));
     var _ =
         context
             .system()

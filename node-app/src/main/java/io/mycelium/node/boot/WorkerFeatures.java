@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -253,13 +254,18 @@ final class WorkerFeatures implements AutoCloseable {
 
   private void serve(Frame.Request frame) {
     RelayEndpoint.Request request = LinkCodec.read(frame.body(), RelayEndpoint.Request.class);
-    RelayEndpoint.Answer answer =
-        request.route().equals(RelayedLogs.ROUTE)
-            ? logs.sources().serve(request)
-            : new RelayRoutes(routes()).serve(request);
-    setup
-        .uplink()
-        .send(new Frame.Reply(frame.number(), LinkCodec.write(RelayEndpoint.Answer.class, answer)));
+    Consumer<RelayEndpoint.Answer> reply =
+        answer ->
+            setup
+                .uplink()
+                .send(
+                    new Frame.Reply(
+                        frame.number(), LinkCodec.write(RelayEndpoint.Answer.class, answer)));
+    switch (request.route()) {
+      case RelayedLogs.ROUTE -> reply.accept(logs.sources().serve(request));
+      case EnlistWiring.ROUTE -> EnlistWiring.accept(setup, request, reply, setup.stop());
+      default -> reply.accept(new RelayRoutes(routes()).serve(request));
+    }
   }
 
   private List<Route> routes() {

@@ -147,7 +147,8 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
                 expulsion,
                 members,
                 uplink,
-                calls));
+                calls,
+                this::stop));
   }
 
   /** Returns when the worker takes tasks; waits for a gateway without a limit. */

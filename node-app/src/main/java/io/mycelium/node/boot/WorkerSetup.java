@@ -14,6 +14,7 @@ import io.mycelium.node.worker.Uplink;
  *
  * @param ip the local address of its route to the fleet
  * @param transport that of the members' data planes
+ * @param stop ends the process in order; its warden starts it again
  */
 record WorkerSetup(
     FleetDirectory directory,
@@ -25,4 +26,5 @@ record WorkerSetup(
     Expulsion expulsion,
     KnownMembers members,
     Uplink uplink,
-    LinkCalls calls) {}
+    LinkCalls calls,
+    Runnable stop) {}

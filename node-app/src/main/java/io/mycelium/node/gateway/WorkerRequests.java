@@ -31,6 +31,8 @@ import io.mycelium.api.NodeId;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
+import io.mycelium.distribution.Deadline;
+import io.mycelium.machine.join.RateLimit;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.attempt.LateLogs;
 import io.mycelium.node.link.Frame;
@@ -70,6 +72,12 @@ public final class WorkerRequests implements AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
   private static final int MAX_OPEN = 2_048;
 
+  /** A request counts once more for each such part of it. */
+  private static final int UNIT_BYTES = 16 << 10;
+
+  /** The time for each request beyond a burst of {@link #MAX_OPEN}. */
+  private static final Duration PACE = Duration.ofNanos(250_000);
+
   /**
    * The parts of the member that requests reach.
    *
@@ -97,6 +105,7 @@ public final class WorkerRequests implements AutoCloseable {
   private final WorkerStores stores;
   private final Semaphore open = new Semaphore(MAX_OPEN);
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final RateLimit pace = new RateLimit(MAX_OPEN, PACE, System::nanoTime);
   private boolean warned;
 
   WorkerRequests(WorkerSession session, Ports ports) {
@@ -106,18 +115,23 @@ public final class WorkerRequests implements AutoCloseable {
     this.stores = new WorkerStores(session, ports.system(), ports.entities());
   }
 
-  /** Does not block. Messages without a reply keep their order. */
+  /** Blocks only a worker that sends too fast. Messages without a reply keep their order. */
   void take(Frame.Request request) {
+    int units = 1 + request.body().length / UNIT_BYTES;
+    while (!pace.tryAcquire()) {
+      Deadline.pauseUnlessInterrupted(PACE.multipliedBy(40));
+    }
     if (request.number() == 0) {
       tell(request);
-    } else if (open.tryAcquire()) {
-      threads.execute(() -> reply(request));
+    } else if (open.tryAcquire(units)) {
+      threads.execute(() -> reply(request, units));
     } else {
       session.send(
           new Frame.Failed(
               request.number(),
               Frame.Failure.UNANSWERED,
-              "the worker has %d open requests, which is the limit".formatted(MAX_OPEN)));
+              "the worker's open requests are at their limit, which is %d or %d MiB"
+                  .formatted(MAX_OPEN, MAX_OPEN * UNIT_BYTES >> 20)));
     }
   }
 
@@ -164,7 +178,7 @@ public final class WorkerRequests implements AutoCloseable {
     new ShardedInstances(worker, ports.entities()).tell(component, allowed);
   }
 
-  private void reply(Frame.Request request) {
+  private void reply(Frame.Request request, int units) {
     try {
       answer(request)
           .ifPresent(
@@ -178,7 +192,7 @@ public final class WorkerRequests implements AutoCloseable {
           new Frame.Failed(
               request.number(), Frame.Failure.of(cause), String.valueOf(cause.getMessage())));
     } finally {
-      open.release();
+      open.release(units);
     }
   }
 

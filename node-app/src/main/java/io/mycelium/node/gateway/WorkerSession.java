@@ -109,8 +109,15 @@ final class WorkerSession implements AutoCloseable {
         status.capabilities() != null || last == null
             ? status.capabilities()
             : last.report().capabilities();
-    if (!ended && capabilities != null) {
-      report(card, List.copyOf(capabilities), Objects.requireNonNull(status.offer()));
+    int bytes = LinkCodec.write(status).length;
+    if (bytes > Frame.Status.MAX_BYTES) {
+      refuse(
+          new Frame.Refused(
+              Frame.Remedy.OPERATOR,
+              "the worker's labels and capabilities take %d bytes, the limit is %d; set fewer in mycelium.labels and mycelium.capabilities"
+                  .formatted(bytes, Frame.Status.MAX_BYTES)));
+    } else if (!ended && capabilities != null) {
+      report(card, List.copyOf(capabilities), status.offer());
     }
   }
 

@@ -121,6 +121,7 @@ public final class JoinRoutes {
             token.zone(),
             token.authority(),
             token.forWorkers(),
+            token.promotable(),
             token.creator()));
   }
 

@@ -12,6 +12,7 @@ import io.mycelium.machine.identity.FleetMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,21 @@ public sealed interface Frame {
       String zone,
       Capacity capacity,
       long timeMs)
-      implements Frame {}
+      implements Frame {
+    private static final int MAX_TEXT = 128;
+
+    /** Refuses a missing field and a long text, since the fleet stores them. */
+    public Hello {
+      Objects.requireNonNull(capacity, "capacity");
+      for (String text : List.of(version, name, warden, start, zone)) {
+        if (text.length() > MAX_TEXT) {
+          throw new IllegalArgumentException(
+              "a text of the hello has %d characters, the limit is %d"
+                  .formatted(text.length(), MAX_TEXT));
+        }
+      }
+    }
+  }
 
   /** From the gateway: the session is open, and the lease runs from the sending of the hello. */
   record Welcome(long incarnation, long leaseMs) implements Frame {}
@@ -62,7 +77,19 @@ public sealed interface Frame {
 
   /** From the worker: its signed card, and its capabilities unless they are the session's last. */
   record Status(byte[] card, @Nullable List<Capability> capabilities, NodeOffer offer)
-      implements Frame {}
+      implements Frame {
+    /** Members pass on the reports of 24 workers in one message. */
+    public static final int MAX_BYTES = 32 << 10;
+
+    /** Refuses a missing field, since placement reads them. */
+    public Status {
+      Objects.requireNonNull(offer, "offer");
+      for (Capability each : Objects.requireNonNullElse(capabilities, List.<Capability>of())) {
+        Objects.requireNonNull(each.name(), "name");
+        Objects.requireNonNull(each.remedy(), "remedy");
+      }
+    }
+  }
 
   /** From the worker: it has ended its attempts, and exits. */
   record Goodbye() implements Frame {}

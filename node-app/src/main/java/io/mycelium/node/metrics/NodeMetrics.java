@@ -6,6 +6,7 @@ import io.mycelium.actors.agent.view.ClusterReach;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.spore.SporeDrops;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.cache.CacheCounters;
 import io.mycelium.distribution.cache.DiskUsage;
@@ -27,10 +28,13 @@ public final class NodeMetrics {
   private final ClusterReach reach;
   private final SporeBoard spores;
   private final SporeDrops drops;
+  private final WorkerBoard workers;
   private final ComponentRegistry registry;
 
   /** Reads the cluster, gossip and release log of this node. */
-  public NodeMetrics(ActorSystem<?> system, SporeBoard spores, ComponentRegistry registry) {
+  public NodeMetrics(
+      ActorSystem<?> system, SporeBoard spores, WorkerBoard workers, ComponentRegistry registry) {
+    this.workers = workers;
     this.reach = new ClusterReach(system);
     this.spores = spores;
     this.drops = SporeDrops.ID.get(system.classicSystem());
@@ -60,6 +64,11 @@ public final class NodeMetrics {
             "unreachable_members_count",
             "Members that are unreachable from this node",
             now.members().size() - now.reachable().size()));
+    all.add(
+        gauge(
+            "connected_workers",
+            "Workers that have a session with a reachable member",
+            workers.connectedCards().count()));
     all.add(gauge("cards_count", "Nodes known from gossip", spores.current().cards().size()));
     all.add(counter("cards_refused_total", "Cards that failed verification", drops.refusedCards()));
     all.add(

@@ -281,7 +281,7 @@ final class WorkerJoinTest {
 
     IntStream.rangeClosed(1, 1_000).forEach(i -> counted.reserve("", "id-" + i, true));
     // Through another node, which the first has not heard of yet.
-    assertThat(roster.reserve("", "late", true).name()).isEqualTo("worker-1001");
+    assertThat(roster.reserve("", "late", true, false).name()).isEqualTo("worker-1001");
     assertThat(counted.reserve("", "late", true).name()).isEqualTo("worker-1001");
 
     assertThat(reads).hasValueLessThan(100);

@@ -102,7 +102,10 @@ public final class SporeFleetViews implements FleetViews {
                     .filter(card -> now.members().contains(card.node()))
                     .map(card -> facts(card, now.reachable().contains(card.node()), false)),
                 workers.stream()
-                    .filter(worker -> worker.presence() != WorkerBoard.Presence.GONE)
+                    .filter(
+                        worker ->
+                            worker.presence() != WorkerBoard.Presence.GONE
+                                && !now.members().contains(worker.card().node()))
                     .map(worker -> facts(worker.card(), worker.isConnected(), true)))
             .sorted(Comparator.comparing(FleetView.NodeFacts::node))
             .toList());

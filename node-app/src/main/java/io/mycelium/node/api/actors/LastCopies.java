@@ -30,7 +30,9 @@ public record LastCopies(
 
   /** The facts {@code authority-key}, {@code bundles} and {@code files}. Blocks. */
   public Resource of(NodeId node) {
-    List<FleetMember> members = roster.get().stream().filter(each -> !each.removed()).toList();
+    // A worker serves no bundle, so it counts as a holder of none.
+    List<FleetMember> members =
+        roster.get().stream().filter(each -> !each.removed() && !each.worker()).toList();
     Set<NodeId> running = reachable.get();
     List<FleetMember> own =
         members.stream().filter(each -> each.id().equals(node.value())).toList();

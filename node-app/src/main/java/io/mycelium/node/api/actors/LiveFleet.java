@@ -140,7 +140,8 @@ public final class LiveFleet {
             parts.registry(),
             new StatementOrders(asking, parts.registry(), agent, parts.revoked(), gate),
             new RolloutOrders(asking, readings::instancesOf, readings::dependentsOf),
-            new PreheatOrders(asking, parts.registry(), parts.spores(), reach, parts.access()),
+            new PreheatOrders(
+                asking, parts.registry(), parts.spores(), parts.workers(), reach, parts.access()),
             residents,
             new TaskAdmission(parts.policy(), parts.facts(), asking),
             parts.pace(),

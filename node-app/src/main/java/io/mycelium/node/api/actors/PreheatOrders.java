@@ -9,6 +9,7 @@ import io.mycelium.actors.instance.PreheatReply;
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.spore.NodeCard;
 import io.mycelium.actors.spore.SporeBoard;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.Version;
 import io.mycelium.distribution.bundle.Manifest;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Orders copies of a bundle on nodes before anybody needs them. */
@@ -44,6 +46,7 @@ final class PreheatOrders {
   private final EntityClient asking;
   private final ComponentRegistry registry;
   private final SporeBoard spores;
+  private final WorkerBoard workers;
   private final Supplier<SporeFleetViews.Reach> reach;
   private final BundleAccess access;
 
@@ -51,11 +54,13 @@ final class PreheatOrders {
       EntityClient asking,
       ComponentRegistry registry,
       SporeBoard spores,
+      WorkerBoard workers,
       Supplier<SporeFleetViews.Reach> reach,
       BundleAccess access) {
     this.asking = asking;
     this.registry = registry;
     this.spores = spores;
+    this.workers = workers;
     this.reach = reach;
     this.access = access;
   }
@@ -113,8 +118,10 @@ final class PreheatOrders {
   private CopyPlan plan(PreheatOrder order, Manifest release) {
     SporeFleetViews.Reach now = reach.get();
     List<CopyPlan.Place> nodes =
-        spores.current().cards().values().stream()
-            .filter(card -> now.reachable().contains(card.node()))
+        Stream.concat(
+                spores.current().cards().values().stream()
+                    .filter(card -> now.reachable().contains(card.node())),
+                workers.connectedCards())
             .filter(card -> !card.facts().drained())
             .flatMap(card -> bundleOf(card, release).map(own -> place(card, own)).stream())
             .toList();

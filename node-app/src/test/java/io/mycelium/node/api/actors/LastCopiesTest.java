@@ -20,12 +20,21 @@ import org.junit.jupiter.api.Test;
 final class LastCopiesTest extends OrdersOfSeveral {
   private static final NodeId FOUNDER = new NodeId("aa".repeat(32));
   private static final NodeId OTHER = new NodeId("bb".repeat(32));
+  private static final NodeId WORKER = new NodeId("cc".repeat(32));
 
   private final Map<NodeId, Set<Digest>> running = new HashMap<>();
 
   private Map<String, Object> lastOnTheFounder(boolean secondAuthority) {
+    return lastOn(FOUNDER, secondAuthority);
+  }
+
+  private Map<String, Object> lastOn(NodeId asked, boolean secondAuthority) {
     return new LastCopies(
-            () -> List.of(member(FOUNDER, true), member(OTHER, secondAuthority)),
+            () ->
+                List.of(
+                    member(FOUNDER, true),
+                    member(OTHER, secondAuthority),
+                    new FleetMember("worker-1", WORKER.value(), "", "", false, false, true, "")),
             running::keySet,
             () -> log,
             node ->
@@ -34,7 +43,7 @@ final class LastCopiesTest extends OrdersOfSeveral {
                         PeerEndpoint.Inventory.of(running.getOrDefault(node, Set.of())))
                     : CompletableFuture.failedStage(new TimeoutException()),
             _ -> 0)
-        .of(FOUNDER)
+        .of(asked)
         .facts();
   }
 
@@ -60,6 +69,7 @@ final class LastCopiesTest extends OrdersOfSeveral {
     running.put(OTHER, Set.of());
 
     assertThat(lastOnTheFounder(true)).containsEntry("bundles", List.of("acme.hello@1.0.0"));
+    assertThat(lastOn(WORKER, true)).containsEntry("bundles", List.of());
     running.put(FOUNDER, Set.of());
     assertThat(lastOnTheFounder(true)).containsEntry("bundles", List.of());
     running.put(FOUNDER, bundle);
