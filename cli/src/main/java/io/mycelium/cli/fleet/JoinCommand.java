@@ -10,6 +10,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.JoinClient;
 import io.mycelium.machine.join.JoinToken;
+import io.mycelium.machine.join.WorkerArchive;
 import io.mycelium.machine.warden.HttpPorts;
 import io.mycelium.machine.warden.WardenProgram;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import io.mycelium.fleet.operator.RefusedException;
 import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.Roster;
+import io.mycelium.machine.join.WorkerArchive;
 import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.warden.HttpPorts;
 import io.mycelium.machine.warden.WardenProgram;

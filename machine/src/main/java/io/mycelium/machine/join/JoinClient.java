@@ -155,6 +155,7 @@ public final class JoinClient {
    * it. It stays a worker's if anything fails. The node must start again afterwards.
    */
   public void enlist(URI url) {
+    WorkerArchive.refuse("its installation lacks the jars of the cluster");
     FleetDirectory fleet = FleetDirectory.open(root).orElseThrow();
     NodeIdentity own = fleet.identity(name);
     KeyPair keys = new KeyPair(own.certificate().getPublicKey(), own.key());
