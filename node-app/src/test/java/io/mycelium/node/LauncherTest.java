@@ -149,6 +149,18 @@ final class LauncherTest {
     assertThat(checkout.refused("package")).contains("101.0 MB", "the limit is 100.0 MB");
   }
 
+  @Test
+  void package_forAPlatform_refusesAJdkThatCanNotBeLinkedForIt(@TempDir Path jdk) throws Exception {
+    Files.writeString(
+        jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\nOS_ARCH=\"x86_64\"\nOS_NAME=\"Linux\"\n");
+
+    assertThat(checkout.refused("package", "--platform=linux-aarch64", "--jdk=" + jdk))
+        .contains("is a JDK 25 for linux-x86_64; name a JDK 25 for linux-aarch64");
+    assertThat(checkout.refused("package", "--platform", "linux-x86_64", "--jdk", jdk.toString()))
+        .contains("has no jmods/java.base.jmod");
+    assertThat(checkout.refused("package", "--platform=linux-aarch64")).contains("give both");
+  }
+
   private Path jarAfterBuilding(String content) throws Exception {
     checkout.build(content);
     return FakeCheckout.pathIn(checkout.done("doctor"), NODE_JAR);
