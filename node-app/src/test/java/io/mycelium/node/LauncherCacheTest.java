@@ -68,6 +68,13 @@ final class LauncherCacheTest {
   }
 
   @Test
+  void warden_ofAWorker_startsWithASmallHeapAndWithoutC2() throws Exception {
+    assertThat(checkout.done("join", "host", "--worker"))
+        .contains("/warden.aot", "-Xms8m", "-XX:TieredStopAtLevel=1");
+    assertThat(checkout.done("join", "host")).doesNotContain("-Xms8m", "TieredStopAtLevel");
+  }
+
+  @Test
   void cache_hasAFixedAddress_onlyInCommands() throws Exception {
     String fixed = "-XX:ArchiveRelocationMode=0";
 
