@@ -10,6 +10,13 @@
 {{- /* The service and the disruption budget of the members must not select workers. */}}
 {{- $selector := dict "app.kubernetes.io/name" "mycelium-worker" "app.kubernetes.io/instance" .Release.Name }}
 {{- $labels := merge (dict) $selector (include "mycelium.labels" . | fromYaml) }}
+# It has no rights; that of the members may write the shared Secret.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $name }}-worker
+  labels: {{ toJson $labels }}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -37,6 +44,7 @@ spec:
         checksum/settings: {{ sha256sum $settings | quote }}
         {{- with $workers.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
+      serviceAccountName: {{ $name }}-worker
       automountServiceAccountToken: false
       {{- include "mycelium.pod" . | nindent 6 }}
       nodeSelector: {{ $workers.nodeSelector | default dict | toJson }}
