@@ -15,7 +15,7 @@ public final class FailureText {
   private FailureText() {}
 
   /** The text, without its middle if it is too long. */
-  static String limited(String text) {
+  public static String limited(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return bytes.length <= MAX_BYTES
         ? text

@@ -22,6 +22,7 @@ public sealed interface RunnerCommand extends WireMessage {
    * @param files its input files
    * @param milliCpus the thousandths of processors to reserve before it starts
    * @param priority its priority among the attempts that wait on the node
+   * @param offlineMs how long a worker without a link runs and restarts it
    */
   record Start(
       Lease lease,
@@ -32,12 +33,27 @@ public sealed interface RunnerCommand extends WireMessage {
       long continueMs,
       List<TaskFile> files,
       int milliCpus,
-      int priority)
+      int priority,
+      long offlineMs)
       implements RunnerCommand {
     /** Copies the lists, and supplies the files that a node of an earlier build omits. */
     public Start {
       beside = List.copyOf(beside);
       files = List.copyOf(Objects.requireNonNullElse(files, List.of()));
+    }
+
+    /** An attempt that no worker runs by itself. */
+    public Start(
+        Lease lease,
+        List<Lease> beside,
+        String operation,
+        byte[] input,
+        ActorRef<RunnerReport> replyTo,
+        long continueMs,
+        List<TaskFile> files,
+        int milliCpus,
+        int priority) {
+      this(lease, beside, operation, input, replyTo, continueMs, files, milliCpus, priority, 0);
     }
 
     /** An attempt that stops when its node is cut off. */
@@ -47,7 +63,7 @@ public sealed interface RunnerCommand extends WireMessage {
         String operation,
         byte[] input,
         ActorRef<RunnerReport> replyTo) {
-      this(lease, beside, operation, input, replyTo, 0, List.of(), 0, 0);
+      this(lease, beside, operation, input, replyTo, 0, List.of(), 0, 0, 0);
     }
   }
 

@@ -93,6 +93,8 @@ public final class ResidentActor
     return switch (command) {
       case ResidentCommand.Add add -> add.cause();
       case ResidentCommand.Remove remove -> remove.cause();
+      case ResidentCommand.RecordOffline report ->
+          Cause.of("node:" + report.worker(), "record-offline");
       default -> own;
     };
   }
@@ -108,6 +110,8 @@ public final class ResidentActor
               new ResidentEvent.RemovalRequested(),
               replyTo);
       case ResidentCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
+      case ResidentCommand.RecordOffline(var worker, var run, var replyTo) ->
+          storeIf(state.started() > 0, new ResidentEvent.RanOffline(worker, run), replyTo);
       case ResidentCommand.Tick() -> tick(state);
       case ResidentCommand.FromTask(var reply) ->
           tasks.answered(owned(state), reply, now())

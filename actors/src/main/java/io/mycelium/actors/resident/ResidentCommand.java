@@ -3,6 +3,7 @@ package io.mycelium.actors.resident;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.task.TaskReply;
+import io.mycelium.api.NodeId;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The commands of {@link ResidentActor}. Every command may be repeated. */
@@ -13,6 +14,10 @@ public sealed interface ResidentCommand extends WireMessage {
 
   /** Stops all tasks, then forgets the rule. */
   record Remove(Cause cause, ActorRef<ResidentReply> replyTo) implements ResidentCommand {}
+
+  /** Records a worker's report, unless no resident of this name has ever started a task. */
+  record RecordOffline(NodeId worker, OfflineRun run, ActorRef<ResidentReply> replyTo)
+      implements ResidentCommand {}
 
   /** Asks for the status. */
   record Describe(ActorRef<ResidentReply> replyTo) implements ResidentCommand {}

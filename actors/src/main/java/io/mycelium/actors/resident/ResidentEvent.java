@@ -40,6 +40,10 @@ public sealed interface ResidentEvent {
   record TaskEnded(NodeId node, TaskId task, int failures, String reason)
       implements ResidentEvent {}
 
+  /** A worker has run a task without a link. A report that is repeated is recorded again. */
+  @EventType(name = "resident.ran-offline")
+  record RanOffline(NodeId node, OfflineRun run) implements ResidentEvent {}
+
   /** The resident is to be removed once its tasks have ended. */
   @EventType(name = "resident.removal-requested")
   record RemovalRequested() implements ResidentEvent {}

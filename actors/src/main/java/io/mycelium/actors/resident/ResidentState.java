@@ -78,6 +78,7 @@ public record ResidentState(
           with(node, run(node).stage == Stage.ENDED ? null : run(node).at(Stage.STOPPING, 0, ""));
       case ResidentEvent.TaskEnded(var node, _, int failures, var reason) ->
           with(node, failures == 0 ? null : run(node).at(Stage.ENDED, failures, reason));
+      case ResidentEvent.RanOffline _ -> this;
       case ResidentEvent.RemovalRequested() ->
           new ResidentState(rule, true, revision, started, logIndex, runs);
       case ResidentEvent.Removed() ->

@@ -34,6 +34,7 @@ final class BodyDigest {
             switch (work.onCutOff()) {
               case Work.OnCutOff.Stop() -> "stop";
               case Work.OnCutOff.Continue(var ttl) -> "continue " + ttl;
+              case Work.OnCutOff.Offline(var limit) -> "offline " + limit;
             })
         .text(work.timeLimit().toString());
     // Left out when empty, so that bodies stored without these lists keep their digest.

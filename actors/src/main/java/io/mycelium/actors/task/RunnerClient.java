@@ -48,7 +48,8 @@ final class RunnerClient {
             CutOffDecisions.continuation(running.order().body()).toMillis(),
             work.files(),
             work.options().milliCpus(),
-            work.options().priority()));
+            work.options().priority(),
+            work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? limit.toMillis() : 0));
   }
 
   /** The runner has reported on the current attempt. */

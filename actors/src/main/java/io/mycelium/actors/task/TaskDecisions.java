@@ -5,6 +5,7 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.resident.OfflineRun;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Backoff;
@@ -292,8 +293,8 @@ final class TaskDecisions {
           case TaskState.Attempting current -> current.attempt() - 1;
           case TaskState.Ended ended -> ended.attempt();
         };
-    return attempt <= last
-        && state instanceof TaskState.Known known
+    return state instanceof TaskState.Known known
+        && (attempt <= last || OfflineRun.isOwn(known.order().task(), attempt))
         && known.order().logs().stream().noneMatch(kept -> kept.attempt() == attempt);
   }
 

@@ -8,6 +8,7 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
+import io.mycelium.fleet.operator.Durations;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -177,6 +178,22 @@ public record Work(
     /** It goes on for this long, in a process that outlives the JVM of its node. */
     @EventType(name = "Continue")
     record Continue(Duration ttl) implements OnCutOff {}
+
+    /** A worker runs and restarts it by itself for this long; on a member it stops. */
+    @EventType(name = "Offline")
+    record Offline(Duration limit) implements OnCutOff {
+      private static final Duration MIN = Duration.ofSeconds(30);
+      private static final Duration MAX = Duration.ofDays(365);
+
+      /** Refuses a time outside of the limits. */
+      public Offline {
+        if (limit.compareTo(MIN) < 0 || limit.compareTo(MAX) > 0) {
+          throw new IllegalArgumentException(
+              "offline is %s; give a time from %d s to %d days"
+                  .formatted(Durations.typed(limit), MIN.toSeconds(), MAX.toDays()));
+        }
+      }
+    }
   }
 
   @Override

@@ -37,6 +37,7 @@ final class ResidentActorTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
   private static final Cause CAUSE = Cause.of("ada", "add-resident");
   private static final TaskId FIRST = NAME.task(1);
+  private static final OfflineRun OFFLINE = new OfflineRun(FIRST, 1_001, ONE, 5, 7, "it failed");
   private static final ResidentRule RULE = rule("all", "serve");
 
   private final RecordingEntities entities = new RecordingEntities();
@@ -124,6 +125,25 @@ final class ResidentActorTest {
   }
 
   @Test
+  void offlineRun_isRecordedOnlyByAResidentThatHasHadATask() {
+    assertThat(record()).isEmpty();
+    var _ = add(RULE, false);
+    var _ = after(new ResidentCommand.Tick());
+
+    assertThat(record()).containsExactly(new ResidentEvent.RanOffline(node(1), OFFLINE));
+  }
+
+  private List<ResidentEvent> record() {
+    return kit
+        .runCommand(
+            new ResidentCommand.RecordOffline(node(1), OFFLINE, ACTORS.system().ignoreRef()))
+        .events()
+        .stream()
+        .map(stored -> ResidentActor.EVENTS.decode(stored.payload()))
+        .toList();
+  }
+
+  @Test
   void eventsAndState_keepTheirStoredForm() {
     List<ResidentEvent> events =
         List.of(
@@ -132,6 +152,7 @@ final class ResidentActorTest {
             new ResidentEvent.TaskEnded(node(1), FIRST, 1, "boom"),
             new ResidentEvent.RemovalRequested(),
             new ResidentEvent.TaskStopping(node(1), FIRST, "removed"),
+            new ResidentEvent.RanOffline(node(1), OFFLINE),
             new ResidentEvent.Removed());
     ResidentState state =
         ResidentState.EMPTY.after(events.get(0)).after(events.get(1)).after(events.get(2));
@@ -157,6 +178,7 @@ final class ResidentActorTest {
             new ResidentCommand.Add(rule("zone=north", "serve", "qemu"), true, CAUSE, to),
             new ResidentCommand.Remove(CAUSE, to),
             new ResidentCommand.Describe(to),
+            new ResidentCommand.RecordOffline(node(1), OFFLINE, to),
             new ResidentCommand.Wake(),
             new ResidentCommand.Stop(),
             new ResidentCommand.Tick(),

@@ -52,6 +52,7 @@ final class ResidentTrail implements Consumer<Recorded<ResidentEvent, ResidentSt
       case ResidentEvent.TaskStarted e -> e.task();
       case ResidentEvent.TaskStopping e -> e.task();
       case ResidentEvent.TaskEnded e -> e.task();
+      case ResidentEvent.RanOffline e -> e.run().task();
       case ResidentEvent.RuleSet _, ResidentEvent.RemovalRequested _, ResidentEvent.Removed _ ->
           null;
     };
@@ -110,6 +111,16 @@ final class ResidentTrail implements Consumer<Recorded<ResidentEvent, ResidentSt
       case ResidentEvent.TaskEnded e ->
           "Task %s ended unasked, failure %d on %s: %s."
               .formatted(e.task(), e.failures(), Sentences.node(e.node()), e.reason());
+      case ResidentEvent.RanOffline(var node, var run) ->
+          "Task %s ran in version %s on %s without a link, as attempt %d, from %s to %s by that worker's clock: %s."
+              .formatted(
+                  run.task(),
+                  run.version(),
+                  Sentences.node(node),
+                  run.attempt(),
+                  Instant.ofEpochMilli(run.fromMs()),
+                  Instant.ofEpochMilli(run.untilMs()),
+                  run.outcome());
       case ResidentEvent.RemovalRequested() ->
           "%s asked to remove resident %s.".formatted(who, name);
       case ResidentEvent.Removed() -> "Resident %s was removed.".formatted(name);

@@ -24,10 +24,12 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.FleetMember;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.journal.CassandraSetup;
+import io.mycelium.machine.settings.NodeFolders;
 import io.mycelium.machine.warden.WardenState;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -83,7 +85,7 @@ public final class StatusCommand implements Callable<Integer> {
     return status.problems().isEmpty() ? ExitCodes.DONE : ExitCodes.FAILED;
   }
 
-  /** A worker has no API. It is ready only while it holds its lease, so a member answers it. */
+  /** A worker has no API. It is ready only while it holds its lease or is offline. */
   private void showWorker(FleetDirectory here, List<WardenState.NodeState> local) {
     Path folder = here.node(here.nodeNames().getFirst());
     status.fact("role", "worker");
@@ -97,7 +99,11 @@ public final class StatusCommand implements Callable<Integer> {
         "this is only the worker's own state; 'mycelium status' on a member shows the fleet");
     for (WardenState.NodeState node : local) {
       if (node.isReady() && node.isRunning()) {
-        status.localNode(node.name(), "up", "", "");
+        boolean offline = Files.exists(new NodeFolders(folder).offlineMark());
+        status.localNode(node.name(), offline ? "offline" : "up", "", "");
+        if (offline) {
+          status.note("no member answers, so the worker runs only its offline residents");
+        }
       } else {
         localNode(node, null);
         status.note("%s says why the worker is not ready".formatted(folder.resolve("node.log")));

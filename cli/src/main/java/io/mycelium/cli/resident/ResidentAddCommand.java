@@ -43,12 +43,21 @@ final class ResidentAddCommand implements Callable<Integer> {
   private @Nullable Integer batch;
 
   @Option(
+      names = "--offline",
+      paramLabel = "DURATION",
+      description = "How long a worker without a link keeps it running, also after a reboot.")
+  private @Nullable String offline;
+
+  @Option(
       names = "--replace",
       description = "Replaces another rule of this name, one batch of nodes at a time.")
   private boolean replace;
 
   @Override
   public Integer call() {
+    if (offline != null) {
+      rule.option("offline", offline);
+    }
     ResidentBody body = rule.body(on, replace, batch);
     JsonNode answer = fleet.client().json(TasksApi.ADD_RESIDENT.at().body(body));
     spec.commandLine().getOut().println(output.one(answer));

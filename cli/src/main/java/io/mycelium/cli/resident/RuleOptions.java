@@ -54,6 +54,11 @@ final class RuleOptions {
       description = "An option of its tasks, for example not-on=node-1.")
   private Map<String, String> options = new HashMap<>();
 
+  /** Sets an option of the tasks. */
+  void option(String key, String value) {
+    options.put(key, value);
+  }
+
   ResidentBody body(String on, boolean replace, @Nullable Integer batch) {
     Map<String, String> all = new HashMap<>(options);
     requires.forEach(each -> all.merge("requires", each, (first, next) -> first + "," + next));

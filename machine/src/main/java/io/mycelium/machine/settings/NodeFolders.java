@@ -76,6 +76,16 @@ public record NodeFolders(Path root) {
     return root.resolve("attempts");
   }
 
+  /** What a worker needs to run residents without a link, and its notes of those runs. */
+  public Path offline() {
+    return root.resolve("offline");
+  }
+
+  /** Exists while a worker runs residents without a link. */
+  public Path offlineMark() {
+    return offline().resolve("active");
+  }
+
   /** What the node thinks of its peers. */
   public Path reputation() {
     return root.resolve("reputation");

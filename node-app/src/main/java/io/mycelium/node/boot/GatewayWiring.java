@@ -6,6 +6,7 @@ import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.fleet.Membership.ClusterMember;
 import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.resident.OfflineRun;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.worker.GatewayExchange;
@@ -188,7 +189,8 @@ final class GatewayWiring {
             1,
             row -> {
               if (TaskActor.EVENTS.decode(row.envelope().payload()) instanceof TaskEvent.Placed to
-                  && to.attempt() == attempt.attempt()) {
+                  && (to.attempt() == attempt.attempt()
+                      || OfflineRun.isOwn(attempt.task(), attempt.attempt()))) {
                 node.set(to.node());
               }
             });

@@ -13,6 +13,7 @@ import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.actors.spore.HoldingsFilter;
 import io.mycelium.actors.spore.LogHead;
 import io.mycelium.actors.spore.NodeCard;
+import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.cluster.NodeIdentity;
 import io.mycelium.distribution.bundle.Manifest;
@@ -48,8 +49,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +65,10 @@ final class WorkerFeatures implements AutoCloseable {
   private static final Duration CHECKS_EVERY = Duration.ofSeconds(10);
   private static final Duration RELEASES_EVERY = Duration.ofMinutes(1);
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(20);
+
+  /** The fleet never sees this number. */
+  private static final long OFFLINE_INCARNATION = 1;
+
   private static final Logger LOG = LoggerFactory.getLogger(WorkerFeatures.class);
 
   private final NodeContext context;
@@ -81,9 +88,11 @@ final class WorkerFeatures implements AutoCloseable {
   private final LinkOrders orders;
   private final ObservationSigner observations;
   private final WorkerCard card;
+  private final OfflineWiring offline;
 
   /** Opens the cache and the runtime; contacts nobody. */
-  WorkerFeatures(NodeContext context, WorkerSetup setup) {
+  WorkerFeatures(NodeContext context, WorkerSetup setup, OfflineWiring offline) {
+    this.offline = offline;
     this.context = context;
     this.setup = setup;
     NodeIdentity identity = setup.identity();
@@ -106,7 +115,12 @@ final class WorkerFeatures implements AutoCloseable {
             holders -> downloads.metered(peers.search().among(holders)));
     this.logs = new LogWiring(context, files.store(), RelayedLogs.Relay.NONE);
     this.remote = new LinkFacilities(setup.calls());
-    this.orders = new LinkOrders(setup.calls(), agent.line()::tell);
+    this.orders =
+        new LinkOrders(
+            setup.calls(),
+            agent.line()::tell,
+            offline.orders(),
+            () -> CoordinatedShutdown.get(context.system()).getShutdownReason().isPresent());
     this.observations = AgentWiring.observations(context, identity, setup.tls(), signer);
     CardFacts facts =
         new CardFacts(
@@ -139,6 +153,32 @@ final class WorkerFeatures implements AutoCloseable {
 
   /** Starts the agent, and returns when tasks can be placed on the worker. */
   void start(long incarnation) throws InterruptedException {
+    ActorRef<NodeAgent.Command> started = startAgent(incarnation);
+    Duration limit = context.settings().startLimit();
+    if (!releases.await(limit)) {
+      throw new WardenException(
+          "the worker could not read the release log within %s. %s"
+              .formatted(limit, context.registry().waitsFor()));
+    }
+    started.tell(new NodeAgent.Command.Incarnated(incarnation));
+    context.blocking().execute(offline::report);
+  }
+
+  /** Starts the agent and the standing orders in a process that has had no link. */
+  void startOffline() {
+    setup
+        .members()
+        .take(new Frame.View(List.of(), Set.of(), WitnessSet.NONE, List.of()), card.signed());
+    startAgent(OFFLINE_INCARNATION).tell(new NodeAgent.Command.Incarnated(OFFLINE_INCARNATION));
+    goOffline(OFFLINE_INCARNATION);
+  }
+
+  /** Runs the standing orders through the agent, which has this incarnation. */
+  void goOffline(long incarnation) {
+    offline.run(agent.line()::tell, incarnation);
+  }
+
+  private ActorRef<NodeAgent.Command> startAgent(long incarnation) {
     BundleAccess entitled = EntitledNodes.of(context);
     HeldBundles bundles =
         downloads.bundles(peers.search(), entitled, agent.line(), new Latencies());
@@ -161,13 +201,7 @@ final class WorkerFeatures implements AutoCloseable {
     OrderlyStop.install(context, incarnation, started);
     context.repeatBlocking("following the witnesses", CHECKS_EVERY, witnesses::follow);
     context.repeat(CHORES_EVERY, CHORES_EVERY, this::chores);
-    Duration limit = context.settings().startLimit();
-    if (!releases.await(limit)) {
-      throw new WardenException(
-          "the worker could not read the release log within %s. %s"
-              .formatted(limit, context.registry().waitsFor()));
-    }
-    started.tell(new NodeAgent.Command.Incarnated(incarnation));
+    return started;
   }
 
   private void chores() {

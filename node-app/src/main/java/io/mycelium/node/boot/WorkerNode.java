@@ -5,8 +5,10 @@ import com.typesafe.config.ConfigFactory;
 import io.mycelium.actors.agent.peer.PeerEndpoints;
 import io.mycelium.actors.node.Capacity;
 import io.mycelium.actors.registry.ComponentRegistry;
+import io.mycelium.actors.registry.StoredReleases;
 import io.mycelium.actors.spore.SporeBoard;
 import io.mycelium.actors.worker.WorkerBoard;
+import io.mycelium.actors.worker.WorkerLease;
 import io.mycelium.api.NodeId;
 import io.mycelium.audit.setting.SettingId;
 import io.mycelium.audit.setting.SettingLog;
@@ -41,12 +43,14 @@ import io.mycelium.node.setting.LiveSettings;
 import io.mycelium.node.worker.KnownMembers;
 import io.mycelium.node.worker.LinkCalls;
 import io.mycelium.node.worker.LinkEntities;
+import io.mycelium.node.worker.LinkProbe;
 import io.mycelium.node.worker.Uplink;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -69,6 +73,12 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
   /** A shorter wait is normal after a restart, and is not shown as the node's problem. */
   private static final Duration PATIENCE = Duration.ofSeconds(25);
 
+  /** A new process waits this long for a link before it runs its standing orders. */
+  private static final Duration FIRST_WAIT = Duration.ofSeconds(5);
+
+  /** A worker goes offline this long before its lease ends, which the warden would enforce. */
+  private static final Duration OFFLINE_MARGIN = Duration.ofSeconds(2);
+
   /** A worker has no cluster and serializes nothing for one. */
   private static final Config LOCAL_ACTORS =
       ConfigFactory.parseString("pekko.actor.provider = local, pekko.library-extensions = []");
@@ -87,6 +97,10 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
   private final NodeContext context;
   private final WorkerFeatures features;
   private final LeaseFile leaseFile;
+  private final OfflineWiring offline;
+  private final LinkProbe probe;
+  private volatile boolean started;
+  private volatile boolean unreached;
   private String said = "";
   private String reported = "";
 
@@ -111,7 +125,8 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
     NodeChannels channels =
         new NodeChannels(transport, DataPlane.mutualTls(tls), (_, _, wire) -> wire.close());
     this.members = new KnownMembers(node, fleet.node(name), channels, spores);
-    this.uplink = new Uplink(members, this, System::nanoTime, new SecureRandom());
+    this.uplink = link(this);
+    this.probe = new LinkProbe(this, () -> VersionGate.startName(UUID.randomUUID()), this::link);
     this.calls = new LinkCalls(uplink::send);
     LinkEntities entities = new LinkEntities(calls, spores);
     this.context =
@@ -134,6 +149,7 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
             revoked,
             _ -> {},
             reason -> ended(new Frame.Refused(Frame.Remedy.OPERATOR, reason)));
+    this.offline = new OfflineWiring(context, calls);
     this.features =
         new WorkerFeatures(
             context,
@@ -148,10 +164,15 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
                 members,
                 uplink,
                 calls,
-                this::stop));
+                this::stop),
+            offline);
   }
 
-  /** Returns when the worker takes tasks; waits for a gateway without a limit. */
+  private Uplink link(Uplink.Listener listener) {
+    return new Uplink(members, listener, System::nanoTime, new SecureRandom());
+  }
+
+  /** Returns when the worker takes tasks or is offline; waits for a gateway without a limit. */
   static RunningNode start(FleetDirectory fleet, ControlLine.Run order, NodeChannel channel) {
     NodeAddress address = NodeAddress.of(fleet, order.name());
     WorkerNode worker = new WorkerNode(fleet, order, channel, address);
@@ -185,12 +206,52 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
                 CompletableFuture.runAsync(this::close, Thread::startVirtualThread)
                     .thenApply(_ -> Done.getInstance()));
     features.probe();
-    greeted.await();
+    while (!greeted.await(FIRST_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (unreached && startOffline()) {
+        return;
+      }
+    }
     features.start(uplink.incarnation());
+    started = true;
+  }
+
+  private boolean startOffline() {
+    Optional<StoredReleases> releases = offline.usable();
+    if (releases.isEmpty() || uplink.incarnation() > 0 || !leaveTheFleet()) {
+      return false;
+    }
+    try {
+      releases.get().restore(context.registry());
+    } catch (IllegalArgumentException e) {
+      offline.forget();
+      throw new WardenException("the offline residents can't start: " + e.getMessage(), e);
+    }
+    use(offline.orders().saved().settings());
+    features.startOffline();
+    started = true;
+    return true;
+  }
+
+  private boolean leaveTheFleet() {
+    if (!offline.orders().goOffline()) {
+      return false;
+    }
+    LOG.warn("no member answers, so the worker goes offline, and runs only its offline residents");
+    uplink.close();
+    calls.goOffline();
+    return true;
   }
 
   private void tick() {
     try {
+      if (started) {
+        watchTheLink();
+        offline.saveSoon();
+      }
+      if (calls.isOffline()) {
+        tickOffline();
+        return;
+      }
       uplink.tick();
       uplink
           .lease()
@@ -200,6 +261,29 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
                       lease.contactNanos() + lease.length().toNanos(), lease.contactNanos()));
     } catch (RuntimeException e) {
       LOG.warn("the worker's lease was not renewed", e);
+    }
+  }
+
+  private void watchTheLink() {
+    WorkerLease lease = uplink.lease().orElse(null);
+    if (lease == null || calls.isOffline()) {
+      return;
+    }
+    Duration silence = Duration.ofNanos(System.nanoTime() - lease.contactNanos());
+    if (silence.compareTo(OFFLINE_MARGIN) < 0) {
+      offline.linked();
+    } else if (silence.plus(OFFLINE_MARGIN).compareTo(lease.length()) >= 0 && leaveTheFleet()) {
+      features.goOffline(uplink.incarnation());
+    }
+  }
+
+  /** The warden still ends the processes of a JVM that freezes. */
+  private void tickOffline() {
+    long now = System.nanoTime();
+    leaseFile.write(now + PATIENCE.toNanos(), now);
+    if (started && probe.tick()) {
+      LOG.info("the link is back, so the worker starts again");
+      context.blocking().execute(this::stop);
     }
   }
 
@@ -248,18 +332,24 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
     switch (frame) {
       case Frame.Reply reply -> calls.replied(reply);
       case Frame.Failed failed -> calls.failed(failed);
-      case Frame.Settings(long revision, var values) -> {
-        SortedMap<SettingId, String> stored = new TreeMap<>();
-        values.forEach(each -> stored.put(each.id(), each.value()));
-        context.live().use(new SettingLog.Revision(revision, stored));
+      case Frame.Settings settings -> {
+        use(settings);
+        offline.orders().use(settings);
         greeted.countDown();
       }
       default -> features.received(frame);
     }
   }
 
+  private void use(Frame.Settings settings) {
+    SortedMap<SettingId, String> stored = new TreeMap<>();
+    settings.values().forEach(each -> stored.put(each.id(), each.value()));
+    context.live().use(new SettingLog.Revision(settings.revision(), stored));
+  }
+
   @Override
   public void waiting(String reason) {
+    unreached = true;
     String text = "the worker has no link to the fleet: " + reason;
     // A reason may hold times, which differ in each round.
     String gist = text.replaceAll("[0-9]", "");
@@ -267,7 +357,10 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
       said = gist;
       LOG.warn("{}", text);
     }
-    if (uplink.incarnation() == 0 && patience.isOver() && !gist.equals(reported)) {
+    if (uplink.incarnation() == 0
+        && !calls.isOffline()
+        && patience.isOver()
+        && !gist.equals(reported)) {
       reported = gist;
       channel.report(new ControlLine.Refused(text));
     }
@@ -278,7 +371,13 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
     if (why.remedy() == Frame.Remedy.OPERATOR) {
       channel.report(new ControlLine.Refused(why.reason(), true));
     }
-    LeaseKeeper.halt(why.reason());
+    try {
+      if (why.remedy() == Frame.Remedy.OPERATOR && !offline.orders().isEmpty()) {
+        offline.forget();
+      }
+    } finally {
+      LeaseKeeper.halt(why.reason());
+    }
   }
 
   @Override
@@ -300,6 +399,7 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
     features.close();
     try {
       uplink.leave();
+      probe.leave();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -23,6 +23,11 @@ import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.release.ReleaseLogReply;
+import io.mycelium.actors.resident.OfflineRun;
+import io.mycelium.actors.resident.ResidentActor;
+import io.mycelium.actors.resident.ResidentCommand;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.actors.resident.ResidentReply;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.witness.WitnessSet;
@@ -224,6 +229,16 @@ public final class WorkerRequests implements AutoCloseable {
       case FileEndpoint.Command command -> Optional.of(askFiles(new NodeId(id), command));
       case FacilityCall call -> Optional.of(call(new ComponentId(id), call));
       case PolicyChecks(var checks) -> Optional.of(judge(checks));
+      case OfflineRun run ->
+          ResidentName.ofTask(run.task())
+              .flatMap(
+                  name ->
+                      this.<ResidentCommand, ResidentReply>ask(
+                          ResidentActor.KEY,
+                          name.value(),
+                          to -> new ResidentCommand.RecordOffline(worker, run, to)))
+              .map(_ -> true)
+              .or(() -> Optional.of(false));
       case LateLog late ->
           Optional.of(keep(new LeaseHolder(new TaskId(id), late.attempt()), late.log()));
       case Object other -> throw forbidden(other);

@@ -14,6 +14,7 @@ import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.release.ReleaseLogReply;
+import io.mycelium.actors.resident.OfflineRun;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Version;
@@ -49,6 +50,8 @@ public enum Recipient {
   POLICY(PolicyChecks.class, PolicyVerdict.class),
   /** The log of an attempt of the task that the id names. */
   LOG(LateLog.class, LateLogs.Need.class),
+  /** The resident of the task that the run names. */
+  RESIDENT(OfflineRun.class, Boolean.class),
   /** The API of a worker; the only recipient on that side. */
   RELAY(RelayEndpoint.Request.class, RelayEndpoint.Answer.class);
 

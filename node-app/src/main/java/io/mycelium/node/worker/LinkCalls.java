@@ -22,9 +22,11 @@ public final class LinkCalls {
   private final Map<ActorRef<KeyValuePush>, Long> watchNumbers = new ConcurrentHashMap<>();
   private final Map<Long, ActorRef<KeyValuePush>> watchers = new ConcurrentHashMap<>();
 
+  private volatile boolean offline;
+
   /** Calls through {@code send}, which queues a frame and says whether there was room. */
   public LinkCalls(Predicate<Frame> send) {
-    this.send = send;
+    this.send = frame -> !offline && send.test(frame);
   }
 
   /** Sends a message that has no reply; delivery is at most once. */
@@ -52,6 +54,9 @@ public final class LinkCalls {
    */
   public Object call(Recipient to, String id, Object request, boolean repeatable) {
     while (true) {
+      if (offline) {
+        throw Frame.Failure.UNANSWERED.exception("the worker is offline");
+      }
       CompletableFuture<byte[]> reply = replies.ask(to, id, request, send);
       try {
         return LinkCodec.read(reply.get(), to.reply());
@@ -97,6 +102,17 @@ public final class LinkCalls {
   /** Takes a failure. */
   public void failed(Frame.Failed failed) {
     replies.failed(failed);
+  }
+
+  /** Fails all requests, now and from now on. */
+  public void goOffline() {
+    offline = true;
+    sessionEnded();
+  }
+
+  /** Whether this process has given up its link. */
+  public boolean isOffline() {
+    return offline;
   }
 
   /** Fails the requests that wait; watches are repeated by their owners. */

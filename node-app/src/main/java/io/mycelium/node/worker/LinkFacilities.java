@@ -52,7 +52,8 @@ public record LinkFacilities(LinkCalls calls) implements PolicyGate, LateLogs.Ta
 
   @Override
   public long version() {
-    return judge(List.of()).version();
+    // Offline, only standing orders load, and the policy has allowed those.
+    return calls.isOffline() ? 0 : judge(List.of()).version();
   }
 
   @Override
@@ -71,7 +72,7 @@ public record LinkFacilities(LinkCalls calls) implements PolicyGate, LateLogs.Ta
 
   @Override
   public LateLogs.Need need(LeaseHolder attempt) {
-    return log(attempt, null);
+    return calls.isOffline() ? LateLogs.Need.UNKNOWN : log(attempt, null);
   }
 
   @Override

@@ -343,7 +343,12 @@ final class ActorFleetCommands implements FleetCommands {
   public Outcome addResident(ResidentOrder order, Principal who) {
     return admission
         .refusal(order, who)
-        .or(() -> RuleChecks.ofBatch(order.batch(), prerequisites.inputs().gate()))
+        .or(
+            () ->
+                RuleChecks.ofResident(
+                    order.batch(),
+                    order.task().options().containsKey(TaskBodies.OFFLINE),
+                    prerequisites.inputs().gate()))
         .orElseGet(() -> residents.add(order, cause(who, "add-resident")));
   }
 

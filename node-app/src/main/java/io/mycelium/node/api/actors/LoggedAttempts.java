@@ -2,6 +2,7 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.actors.resident.OfflineRun;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.NodeId;
@@ -62,7 +63,11 @@ final class LoggedAttempts implements Consumer<StoredRow> {
           attempts.put(running.attempt(), new Attempt(running.attempt(), placedOn, null, null));
       case TaskEvent.AttemptLost lost -> end(lost.attempt(), time, null);
       case TaskEvent.AttemptFailed failed -> end(failed.attempt(), time, null);
-      case TaskEvent.LogKept kept -> end(kept.attempt(), time, kept.log());
+      case TaskEvent.LogKept kept -> {
+        // A run that a worker has started by itself has no other event here.
+        attempts.putIfAbsent(kept.attempt(), new Attempt(kept.attempt(), placedOn, null, null));
+        end(kept.attempt(), time, kept.log());
+      }
       case TaskEvent.Outcome outcome -> {
         AttemptFiles files = outcome.files();
         end(outcome.attempt(), time, files == null ? null : files.log());
@@ -91,6 +96,16 @@ final class LoggedAttempts implements Consumer<StoredRow> {
   /** The number of the last attempt that was placed. */
   long latest() {
     return latest;
+  }
+
+  /** The run whose log is shown by default; 1 if there is none. */
+  long lastRun() {
+    return Objects.requireNonNullElse(attempts.lowerKey(limitOfRuns()), 1L);
+  }
+
+  /** A reader of an open task stays below this number, and so waits for its next attempt. */
+  long limitOfRuns() {
+    return ended ? Long.MAX_VALUE : Math.max(latest, OfflineRun.BASE) + 1;
   }
 
   boolean isKnown() {

@@ -83,7 +83,7 @@ public final class ResidentOrders {
   }
 
   static ResidentRule rule(String kind, TaskSubmission task, Selector selector, int batch) {
-    NetworkTask body = TaskBodies.of(task);
+    NetworkTask body = kind.equals("resident") ? TaskBodies.ofResident(task) : TaskBodies.of(task);
     if (body.work().onCutOff() instanceof Work.OnCutOff.Continue) {
       throw new IllegalArgumentException(
           "a "

@@ -6,6 +6,7 @@ import io.mycelium.actors.resident.ResidentRule;
 import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.service.ServiceRule;
 import io.mycelium.actors.task.NetworkTask;
+import io.mycelium.actors.task.Work;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
 import io.mycelium.audit.views.VersionGate;
@@ -40,7 +41,8 @@ public final class RuleChecks {
 
   /** Checks a resident. */
   public void check(ResidentName name, ResidentRule rule, Principal who) {
-    ofBatch(rule.batchSize(), gate).ifPresent(Outcome::orThrow);
+    ofResident(rule.batchSize(), rule.work().onCutOff() instanceof Work.OnCutOff.Offline, gate)
+        .ifPresent(Outcome::orThrow);
     checkTasks("resident." + name, rule, who);
   }
 
@@ -56,7 +58,10 @@ public final class RuleChecks {
             release -> checkOperation(release.manifest().declaration(), tasks.work().operation()));
   }
 
-  static Optional<Outcome.Refused> ofBatch(int batch, VersionGate gate) {
+  static Optional<Outcome.Refused> ofResident(int batch, boolean offline, VersionGate gate) {
+    if (offline) {
+      return gate.refusal("an offline resident", SINCE);
+    }
     return batch == 1 ? Optional.empty() : gate.refusal("an update in batches", SINCE);
   }
 

@@ -35,7 +35,8 @@ record TaskAdmission(PolicyGate gate, PolicyFacts facts, EntityClient asking) {
   }
 
   Optional<Outcome> refusal(ResidentOrder order, Principal who) {
-    return ask("resident." + order.name(), () -> Optional.of(TaskBodies.of(order.task())), who);
+    return ask(
+        "resident." + order.name(), () -> Optional.of(TaskBodies.ofResident(order.task())), who);
   }
 
   private Optional<Outcome> ask(String id, Supplier<Optional<NetworkTask>> task, Principal who) {

@@ -32,9 +32,10 @@ final class TaskBodies {
   private static final String MEMORY = "memory-bytes";
   private static final String TIME_LIMIT = "time-limit";
   private static final String ON_CUT_OFF = "on-cut-off";
+  static final String OFFLINE = "offline";
   private static final Set<String> OPTIONS =
       Stream.concat(
-              Stream.of(NODE, ZONE, NOT_ON, REQUIRES, MEMORY, TIME_LIMIT, ON_CUT_OFF),
+              Stream.of(NODE, ZONE, NOT_ON, REQUIRES, MEMORY, TIME_LIMIT, ON_CUT_OFF, OFFLINE),
               Scheduling.OPTIONS.stream())
           .collect(Collectors.toCollection(TreeSet::new));
 
@@ -42,6 +43,15 @@ final class TaskBodies {
 
   /** Refuses kinds, options and values that it does not know, by name. */
   static NetworkTask of(TaskSubmission task) {
+    if (task.options().containsKey(OFFLINE)) {
+      throw new IllegalArgumentException(
+          "only a resident can run offline; remove the option 'offline', or use 'mycelium resident add --offline'");
+    }
+    return ofResident(task);
+  }
+
+  /** The same for the template of a resident. */
+  static NetworkTask ofResident(TaskSubmission task) {
     for (String option : task.options().keySet()) {
       if (!OPTIONS.contains(option)) {
         throw new IllegalArgumentException("option '%s' is none of %s".formatted(option, OPTIONS));
@@ -79,7 +89,7 @@ final class TaskBodies {
             node == null ? null : new NodeId(node),
             TaskSubmission.items(options, NOT_ON).stream().map(NodeId::new).toList(),
             TaskSubmission.items(options, REQUIRES)),
-        cutOff(options.getOrDefault(ON_CUT_OFF, "stop")),
+        cutOff(options),
         options.containsKey(TIME_LIMIT)
             ? duration(TIME_LIMIT, options.get(TIME_LIMIT))
             : DEFAULT_TIME_LIMIT,
@@ -102,6 +112,9 @@ final class TaskBodies {
     options.put(
         ON_CUT_OFF,
         work.onCutOff() instanceof Work.OnCutOff.Continue(var ttl) ? Durations.typed(ttl) : "");
+    options.put(
+        OFFLINE,
+        work.onCutOff() instanceof Work.OnCutOff.Offline(var limit) ? Durations.typed(limit) : "");
     options.values().removeIf(String::isEmpty);
     return options;
   }
@@ -129,10 +142,14 @@ final class TaskBodies {
     };
   }
 
-  private static Work.OnCutOff cutOff(String text) {
-    return text.equals("stop")
-        ? new Work.OnCutOff.Stop()
-        : new Work.OnCutOff.Continue(duration(ON_CUT_OFF, text));
+  private static Work.OnCutOff cutOff(Map<String, String> options) {
+    String text = options.getOrDefault(ON_CUT_OFF, "stop");
+    if (!text.equals("stop")) {
+      return new Work.OnCutOff.Continue(duration(ON_CUT_OFF, text));
+    }
+    return options.containsKey(OFFLINE)
+        ? new Work.OnCutOff.Offline(duration(OFFLINE, options.get(OFFLINE)))
+        : new Work.OnCutOff.Stop();
   }
 
   private static long number(String text) {

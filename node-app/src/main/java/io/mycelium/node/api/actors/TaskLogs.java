@@ -53,7 +53,7 @@ final class TaskLogs {
       return Optional.empty();
     }
     long wanted = query.attempt();
-    if (wanted > Math.max(1, task.latest())) {
+    if (wanted > Math.max(1, task.latest()) && !task.ran().containsKey(wanted)) {
       throw new ApiException(
           ApiError.NOT_FOUND,
           "task %s has no attempt %d; its latest is %d".formatted(id, wanted, task.latest()));
@@ -63,9 +63,9 @@ final class TaskLogs {
             ? wanted
             : query.after() > 0 || following
                 ? AttemptLogPages.attemptOf(query.after())
-                : task.ran().isEmpty() ? 1 : task.ran().lastKey();
+                : task.lastRun();
     SortedMap<Long, Attempt> selected =
-        task.ran().subMap(first, wanted > 0 ? wanted + 1 : Long.MAX_VALUE);
+        task.ran().subMap(first, wanted > 0 ? wanted + 1 : task.limitOfRuns());
     if (selected.isEmpty()) {
       return Optional.of(
           new FeedPage(

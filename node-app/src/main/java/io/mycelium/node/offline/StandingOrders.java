@@ -1,0 +1,204 @@
+package io.mycelium.node.offline;
+
+import io.mycelium.actors.instance.AgentCommand;
+import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseHolder;
+import io.mycelium.actors.instance.RunnerCommand;
+import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.api.TaskId;
+import io.mycelium.node.link.Frame;
+import io.mycelium.runtime.memory.SlotKey;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Follows the orders that pass a worker's link, and keeps those of offline residents. Thread-safe.
+ *
+ * <p>The fleet may have removed a resident while the worker was away. So an order whose attempt
+ * does not run is dropped once the link has had the time to bring a new one.
+ */
+public final class StandingOrders {
+  private static final int MAX_IDLE_SECONDS = 30;
+
+  private final Map<SlotKey, StandingOrder.Load> slots = new HashMap<>();
+  private final Set<SlotKey> loading = new HashSet<>();
+  private final Map<LeaseHolder, SlotKey> running = new HashMap<>();
+  private final Map<String, StandingOrder> orders = new TreeMap<>();
+  private final Map<String, Integer> idleSeconds = new HashMap<>();
+  private final Map<String, Long> ownRuns = new TreeMap<>();
+  private Frame.Settings settings;
+  private boolean offline;
+
+  /**
+   * What outlives the process.
+   *
+   * @param ownRuns how many runs of each task the worker has started by itself
+   */
+  public record Saved(
+      List<StandingOrder> orders, Map<String, Long> ownRuns, Frame.Settings settings) {
+    /** Before the first order. */
+    public static final Saved NONE =
+        new Saved(List.of(), Map.of(), new Frame.Settings(0, List.of()));
+  }
+
+  /** Continues from an earlier process. */
+  public StandingOrders(Saved saved) {
+    saved.orders().forEach(order -> orders.put(residentOf(order.task()), order));
+    ownRuns.putAll(saved.ownRuns());
+    settings = saved.settings();
+  }
+
+  private static String residentOf(TaskId task) {
+    return ResidentName.ofTask(task).map(ResidentName::value).orElse("");
+  }
+
+  /** Equal for as long as nothing changes. */
+  public synchronized Saved saved() {
+    return new Saved(List.copyOf(orders.values()), Map.copyOf(ownRuns), settings);
+  }
+
+  /** Whether there is no order. */
+  public synchronized boolean isEmpty() {
+    return orders.isEmpty();
+  }
+
+  /** The fleet has sent its live settings. */
+  public synchronized void use(Frame.Settings live) {
+    settings = live;
+  }
+
+  /** Notes an order for the agent, and says whether it may be carried out. */
+  public synchronized boolean admit(AgentCommand command) {
+    if (command instanceof AgentCommand.Ensure load) {
+      SlotKey slot = new SlotKey(load.component(), load.generation());
+      if (slots.put(
+              slot,
+              new StandingOrder.Load(
+                  load.component(),
+                  load.version(),
+                  load.root(),
+                  load.generation(),
+                  load.isolation()))
+          == null) {
+        loading.add(slot);
+      }
+    }
+    return !offline;
+  }
+
+  /** The same for a runner; {@code stopping} is whether the worker shuts down. */
+  public synchronized boolean admit(RunnerCommand command, boolean stopping) {
+    if (offline) {
+      return false;
+    }
+    if (command instanceof RunnerCommand.Start start) {
+      begin(start);
+    } else if (command instanceof RunnerCommand.Cancel(TaskId task, long attempt)) {
+      // The fleet also cancels an attempt that has failed, or whose worker shuts down.
+      LeaseHolder holder = new LeaseHolder(task, attempt);
+      orders
+          .values()
+          .removeIf(
+              order -> !stopping && order.holder().equals(holder) && running.containsKey(holder));
+    }
+    return true;
+  }
+
+  private void begin(RunnerCommand.Start start) {
+    Lease lease = start.lease();
+    String resident = residentOf(lease.task());
+    if (running.put(lease.holder(), new SlotKey(lease.component(), lease.generation())) != null
+        || resident.isEmpty()) {
+      return;
+    }
+    orders.remove(resident);
+    idleSeconds.remove(resident);
+    ownRuns
+        .keySet()
+        .removeIf(
+            task ->
+                !task.equals(lease.task().value())
+                    && residentOf(new TaskId(task)).equals(resident));
+    List<StandingOrder.Load> loads =
+        Stream.concat(start.beside().stream(), Stream.of(lease))
+            .flatMap(
+                each ->
+                    Stream.ofNullable(slots.get(new SlotKey(each.component(), each.generation()))))
+            .toList();
+    if (start.offlineMs() > 0 && loads.size() > start.beside().size()) {
+      orders.put(
+          resident,
+          new StandingOrder(
+              lease.task(),
+              lease.attempt(),
+              loads,
+              start.operation(),
+              start.input(),
+              start.offlineMs()));
+    }
+  }
+
+  /** Notes a runner's report. */
+  public synchronized void reported(RunnerReport report) {
+    if (!(report instanceof RunnerReport.Progress || report instanceof RunnerReport.LogLines)) {
+      running.remove(new LeaseHolder(report.task(), report.attempt()));
+    }
+  }
+
+  /** A slot is loaded. */
+  public synchronized void loaded(SlotKey slot) {
+    loading.remove(slot);
+  }
+
+  /** A slot has ended, and its attempts with it. */
+  public synchronized void gone(SlotKey slot) {
+    slots.remove(slot);
+    loading.remove(slot);
+    running.values().removeIf(slot::equals);
+  }
+
+  /** The worker has had a link for another second. */
+  public synchronized void linked() {
+    for (StandingOrder order : List.copyOf(orders.values())) {
+      String resident = residentOf(order.task());
+      if (!running.containsKey(order.holder())
+          && idleSeconds.merge(resident, 1, Integer::sum) > MAX_IDLE_SECONDS) {
+        orders.remove(resident);
+        idleSeconds.remove(resident);
+      }
+    }
+  }
+
+  /** Admits no more orders, if there are standing ones and no other attempt runs or slot loads. */
+  public synchronized boolean goOffline() {
+    offline |=
+        !orders.isEmpty()
+            && loading.isEmpty()
+            && orders.values().stream()
+                .map(StandingOrder::holder)
+                .toList()
+                .containsAll(running.keySet());
+    return offline;
+  }
+
+  /** Whether the attempt of an order was running when the worker went offline. */
+  synchronized boolean isRunning(StandingOrder order) {
+    return running.containsKey(order.holder());
+  }
+
+  /** Counts a run that the worker starts by itself, and returns the count. */
+  synchronized long nextRun(TaskId task) {
+    return ownRuns.merge(task.value(), 1L, Long::sum);
+  }
+
+  /** Drops all orders. */
+  public synchronized void clear() {
+    orders.clear();
+  }
+}
