@@ -2,6 +2,7 @@ package io.mycelium.actors.resident;
 
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.event.WireMessage;
+import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.NodeId;
 import org.apache.pekko.actor.typed.ActorRef;

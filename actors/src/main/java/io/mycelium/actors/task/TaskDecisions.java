@@ -5,7 +5,6 @@ import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.resident.OfflineRun;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.distribution.Backoff;

@@ -8,7 +8,6 @@ import io.mycelium.actors.instance.TaskFile;
 import io.mycelium.api.FileNames;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskContext;
-import io.mycelium.fleet.operator.Durations;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -181,19 +180,7 @@ public record Work(
 
     /** A worker runs and restarts it by itself for this long; on a member it stops. */
     @EventType(name = "Offline")
-    record Offline(Duration limit) implements OnCutOff {
-      private static final Duration MIN = Duration.ofSeconds(30);
-      private static final Duration MAX = Duration.ofDays(365);
-
-      /** Refuses a time outside of the limits. */
-      public Offline {
-        if (limit.compareTo(MIN) < 0 || limit.compareTo(MAX) > 0) {
-          throw new IllegalArgumentException(
-              "offline is %s; give a time from %d s to %d days"
-                  .formatted(Durations.typed(limit), MIN.toSeconds(), MAX.toDays()));
-        }
-      }
-    }
+    record Offline(Duration limit) implements OnCutOff {}
   }
 
   @Override

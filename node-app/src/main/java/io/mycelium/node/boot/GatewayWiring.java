@@ -6,7 +6,7 @@ import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.fleet.Membership.ClusterMember;
 import io.mycelium.actors.instance.ComponentSettings;
 import io.mycelium.actors.instance.LeaseHolder;
-import io.mycelium.actors.resident.OfflineRun;
+import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.actors.worker.GatewayExchange;

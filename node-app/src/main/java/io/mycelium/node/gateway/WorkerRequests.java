@@ -23,11 +23,11 @@ import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogActor;
 import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.release.ReleaseLogReply;
-import io.mycelium.actors.resident.OfflineRun;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.resident.ResidentName;
 import io.mycelium.actors.resident.ResidentReply;
+import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.witness.WitnessSet;
@@ -136,7 +136,7 @@ public final class WorkerRequests implements AutoCloseable {
               request.number(),
               Frame.Failure.UNANSWERED,
               "the worker's open requests are at their limit, which is %d or %d MiB"
-                  .formatted(MAX_OPEN, MAX_OPEN * UNIT_BYTES >> 20)));
+                  .formatted(MAX_OPEN, (MAX_OPEN * UNIT_BYTES) >> 20)));
     }
   }
 

@@ -14,7 +14,7 @@ import io.mycelium.actors.relay.RelayEndpoint;
 import io.mycelium.actors.release.ReleaseCommand;
 import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.release.ReleaseLogReply;
-import io.mycelium.actors.resident.OfflineRun;
+import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.witness.WitnessSet;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.api.Version;

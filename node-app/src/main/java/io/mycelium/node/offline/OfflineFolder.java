@@ -2,7 +2,7 @@ package io.mycelium.node.offline;
 
 import io.mycelium.actors.registry.ComponentRegistry;
 import io.mycelium.actors.registry.StoredReleases;
-import io.mycelium.actors.resident.OfflineRun;
+import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.distribution.DurableFile;
 import io.mycelium.node.link.LinkCodec;
 import java.io.IOException;

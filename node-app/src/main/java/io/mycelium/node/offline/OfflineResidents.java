@@ -6,7 +6,7 @@ import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.registry.ComponentRegistry;
-import io.mycelium.actors.resident.OfflineRun;
+import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.api.NodeId;
 import io.mycelium.distribution.Backoff;
 import io.mycelium.distribution.Deadline;

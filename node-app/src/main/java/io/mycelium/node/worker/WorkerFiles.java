@@ -184,7 +184,7 @@ public final class WorkerFiles implements FileStore {
 
   /** Closes the links that have been idle for too long. */
   public void closeIdle() {
-    for (Idle each : idle) {
+    for (Idle each : List.copyOf(idle)) {
       if (nanos.getAsLong() - each.sinceNanos() > REUSED_FOR.toNanos() && idle.remove(each)) {
         each.link().close();
       }

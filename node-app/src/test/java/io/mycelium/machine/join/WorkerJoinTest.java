@@ -279,10 +279,10 @@ final class WorkerJoinTest {
             },
             _ -> false);
 
-    IntStream.rangeClosed(1, 1_000).forEach(i -> counted.reserve("", "id-" + i, true));
+    IntStream.rangeClosed(1, 1_000).forEach(i -> counted.reserve("", "id-" + i, true, false));
     // Through another node, which the first has not heard of yet.
     assertThat(roster.reserve("", "late", true, false).name()).isEqualTo("worker-1001");
-    assertThat(counted.reserve("", "late", true).name()).isEqualTo("worker-1001");
+    assertThat(counted.reserve("", "late", true, false).name()).isEqualTo("worker-1001");
 
     assertThat(reads).hasValueLessThan(100);
     FleetMember.writeCopy(founder.fleet().node("node-1"), roster.all());

@@ -2,7 +2,7 @@ package io.mycelium.node.api.actors;
 
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.TaskFile;
-import io.mycelium.actors.resident.OfflineRun;
+import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskEvent;
 import io.mycelium.api.NodeId;

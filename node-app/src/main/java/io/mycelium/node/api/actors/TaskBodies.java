@@ -33,6 +33,8 @@ final class TaskBodies {
   private static final String TIME_LIMIT = "time-limit";
   private static final String ON_CUT_OFF = "on-cut-off";
   static final String OFFLINE = "offline";
+  private static final Duration MIN_OFFLINE = Duration.ofSeconds(30);
+  private static final Duration MAX_OFFLINE = Duration.ofDays(365);
   private static final Set<String> OPTIONS =
       Stream.concat(
               Stream.of(NODE, ZONE, NOT_ON, REQUIRES, MEMORY, TIME_LIMIT, ON_CUT_OFF, OFFLINE),
@@ -147,9 +149,17 @@ final class TaskBodies {
     if (!text.equals("stop")) {
       return new Work.OnCutOff.Continue(duration(ON_CUT_OFF, text));
     }
-    return options.containsKey(OFFLINE)
-        ? new Work.OnCutOff.Offline(duration(OFFLINE, options.get(OFFLINE)))
-        : new Work.OnCutOff.Stop();
+    String offline = options.get(OFFLINE);
+    if (offline == null) {
+      return new Work.OnCutOff.Stop();
+    }
+    Duration limit = duration(OFFLINE, offline);
+    if (limit.compareTo(MIN_OFFLINE) < 0 || limit.compareTo(MAX_OFFLINE) > 0) {
+      throw new IllegalArgumentException(
+          "offline is %s; give a time from %d s to %d days"
+              .formatted(offline, MIN_OFFLINE.toSeconds(), MAX_OFFLINE.toDays()));
+    }
+    return new Work.OnCutOff.Offline(limit);
   }
 
   private static long number(String text) {

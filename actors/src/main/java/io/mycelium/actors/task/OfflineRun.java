@@ -1,4 +1,4 @@
-package io.mycelium.actors.resident;
+package io.mycelium.actors.task;
 
 import io.mycelium.actors.instance.FailureText;
 import io.mycelium.api.TaskId;
@@ -29,7 +29,7 @@ public record OfflineRun(
 
   /** Whether a number is that of a run which a worker has started by itself. */
   public static boolean isOwn(TaskId task, long attempt) {
-    return attempt > BASE && attempt <= BASE + MAX_RUNS && ResidentName.ofTask(task).isPresent();
+    return attempt > BASE && attempt <= BASE + MAX_RUNS && task.value().startsWith("resident.");
   }
 
   /** The same run, known up to this time. */
