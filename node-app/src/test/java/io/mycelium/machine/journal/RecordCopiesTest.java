@@ -2,6 +2,7 @@ package io.mycelium.machine.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mycelium.machine.backup.FleetRestore;
 import io.mycelium.persistence.JournalStore;
 import io.mycelium.persistence.SharedRecords;
 import io.mycelium.persistence.h2.server.JournalServer;
@@ -13,6 +14,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class RecordCopiesTest {
   private static final String WORKER = "{\"worker\":true}";
+
+  @Test
+  void records_inAJournalOfTheFirstRelease_canBeWrittenAndOutlastARestart(@TempDir Path temp) {
+    Path root = temp.resolve("fleet");
+    var _ = FleetRestore.into(Path.of("../compatibility/0.1.0/fleet.backup"), root, _ -> {});
+
+    try (FleetStore store = FleetStore.open(root)) {
+      assertThat(store.records().swap(RecordCopies.ROSTER, "worker-1", "", WORKER)).isTrue();
+    }
+
+    try (FleetStore store = FleetStore.open(root)) {
+      assertThat(store.records().get(RecordCopies.ROSTER, "worker-1")).isEqualTo(WORKER);
+    }
+  }
 
   @Test
   void copy_repeatedAfterChanges_hasTheWorkersAndTokensOfNow_andNoMember(@TempDir Path temp) {
