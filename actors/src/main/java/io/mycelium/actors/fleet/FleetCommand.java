@@ -28,6 +28,9 @@ public sealed interface FleetCommand extends WireMessage {
   /** This incarnation of a node is permanently gone; may be repeated. */
   record MemberRemoved(NodeId node, long incarnation) implements FleetCommand {}
 
+  /** This incarnation of a worker has ended; ignored unless it is the recorded one. */
+  record WorkerGone(NodeId node, long incarnation) implements FleetCommand {}
+
   /** This process of a node has left the cluster. */
   record MemberGone(NodeId node, long memberUid) implements FleetCommand {}
 
@@ -78,6 +81,9 @@ public sealed interface FleetCommand extends WireMessage {
       @Nullable Endorsement endorsement,
       ActorRef<RoleReply> replyTo)
       implements OfRoles {}
+
+  /** Asks for the grants that follow a set of witnesses; for workers, which do not report. */
+  record AskWitnesses(WitnessSet known, ActorRef<RoleReply> replyTo) implements OfRoles {}
 
   /** Internal timer: compares the actual sclerotia with the configured ones. */
   record Review() implements OfRoles {}

@@ -1,5 +1,9 @@
 package io.mycelium.node.boot;
 
+import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.fleet.FleetCommand;
+import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.worker.WorkerBoard;
 import io.mycelium.api.NodeId;
 import io.mycelium.cluster.IdentityFiles;
 import io.mycelium.distribution.release.RevokedNode;
@@ -15,6 +19,7 @@ import io.mycelium.machine.join.Roster;
 import io.mycelium.machine.journal.CassandraSetup;
 import io.mycelium.machine.lease.LeaseKeeper;
 import io.mycelium.machine.settings.MemberSettings;
+import io.mycelium.machine.warden.ControlLine;
 import io.mycelium.machine.warden.DeathNotice;
 import io.mycelium.node.api.http.Route;
 import io.mycelium.node.join.JoinRoutes;
@@ -25,6 +30,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -32,6 +38,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,9 +58,13 @@ final class MachineWiring {
   private final RevokedNodes revoked;
   private final SharedRecords store;
   private final Roster roster;
+  private final Admission admission;
   private final ScheduledExecutorService timers =
       Executors.newScheduledThreadPool(4, Thread.ofVirtual().name("machine-", 1).factory());
+  private final WorkerBoard workers = new WorkerBoard();
   private volatile List<FleetMember> members = List.of();
+  private volatile Map<String, FleetMember> byId = Map.of();
+  private volatile List<FleetMember> withoutWorkers = List.of();
   private Set<Long> incarnations = Set.of();
   private long ticks;
 
@@ -68,6 +79,7 @@ final class MachineWiring {
     this.revoked = revoked;
     this.store = SystemStore.of(networking.system()).records();
     this.roster = new Roster(store, id -> revoked.has(new NodeId(id)));
+    this.admission = new Admission(fleet, member.address(), store, roster, InstantSource.system());
   }
 
   /**
@@ -87,16 +99,70 @@ final class MachineWiring {
 
   /** The routes that other machines use. */
   List<Route> routes() {
-    return JoinRoutes.over(
-        new Admission(fleet, member.address(), store, roster, InstantSource.system()), this::hear);
+    return JoinRoutes.over(admission, this::hear);
+  }
+
+  /** This member's side of joining. */
+  Admission admission() {
+    return admission;
+  }
+
+  /** The URL of this member's API. */
+  String url() {
+    return member.address().api();
+  }
+
+  /** Whether the token of a worker lets the fleet make it a member. */
+  boolean isPromotable(NodeId worker) {
+    FleetMember known = byId.get(worker.value());
+    return known != null && known.promotable() && !known.removed();
   }
 
   private boolean hear(DeathNotice notice) {
-    boolean valid = notice.isValid(fleet.fleet(), members);
-    if (valid) {
-      networking.dead(notice.dead());
+    ControlLine.Dead dead = notice.dead();
+    FleetMember known = byId.get(dead.node());
+    if (known == null || !notice.isValid(fleet.fleet(), List.of(known))) {
+      return false;
     }
-    return valid;
+    if (known.worker() || dead.artery().port() == 0) {
+      // The address of a worker's process has its incarnation in the place of a member UID.
+      Entities.of(networking.system())
+          .tell(
+              FleetSupervisor.KEY,
+              FleetSupervisor.ID,
+              new FleetCommand.WorkerGone(new NodeId(dead.node()), dead.artery().uid()));
+    } else {
+      networking.dead(dead);
+    }
+    return true;
+  }
+
+  /** The roster as the gateway needs it. */
+  NodeSetup.Workers workers() {
+    return new NodeSetup.Workers(
+        workers,
+        () -> withoutWorkers,
+        this::register,
+        CassandraSetup.current(fleet.root()).map(_ -> this));
+  }
+
+  /** A worker keeps the name that the roster has for it, whatever it says. */
+  private void register(FleetMember worker) {
+    FleetMember known = byId.get(worker.id());
+    if (known == null || known.warden().isEmpty()) {
+      roster.register(
+          known == null
+              ? worker
+              : new FleetMember(
+                  known.name(), known.id(), "", worker.warden(), false, false, true, ""));
+    }
+  }
+
+  private boolean lacksAWorker() {
+    return workers
+        .connectedCards()
+        .map(card -> byId.get(card.node().value()))
+        .anyMatch(known -> known == null || known.warden().isEmpty());
   }
 
   private void awaitRoster(Consumer<String> lasting) {
@@ -133,6 +199,7 @@ final class MachineWiring {
     state.getMembers().forEach(each -> now.add(each.uniqueAddress().longUid()));
     boolean outdated =
         !now.equals(incarnations)
+            || lacksAWorker()
             || members.stream()
                 .anyMatch(each -> !each.removed() && revoked.has(new NodeId(each.id())));
     boolean due = ++ticks % ROSTER_EVERY.dividedBy(RETRY) == 0 || outdated;
@@ -178,6 +245,10 @@ final class MachineWiring {
     List<FleetMember> read = roster.all();
     if (!read.equals(members)) {
       FleetMember.writeCopy(fleet.node(member.name()), read);
+      byId =
+          read.stream()
+              .collect(Collectors.toMap(FleetMember::id, each -> each, (first, _) -> first));
+      withoutWorkers = read.stream().filter(each -> !each.worker() && !each.removed()).toList();
       members = read;
     }
   }
