@@ -1,5 +1,6 @@
 package io.mycelium.actors.task;
 
+import io.mycelium.actors.capability.MissingModules;
 import io.mycelium.actors.event.Cause;
 import io.mycelium.actors.instance.AttemptFiles;
 import io.mycelium.actors.instance.Lease;
@@ -235,12 +236,37 @@ final class TaskDecisions {
    * or settings, so a node that has not been tried comes next; without one the task fails.
    */
   static List<TaskEvent> loadFailed(TaskState.Attempting current, String reason, FleetView view) {
+    Optional<List<TaskEvent>> moved = movedForModule(current, reason, view);
+    if (moved.isPresent()) {
+      return moved.get();
+    }
     List<TaskEvent> lost = lost(current, current.attempt(), reason);
-    return fold(current, lost) instanceof TaskState.Waiting waiting
-            && placement(waiting, view.with(FleetView.Load.NONE)) instanceof Placement.Here next
-            && !waiting.losses().on().contains(next.node())
+    return hasUntriedNode(fold(current, lost), view)
         ? andPlaced(current, lost, view)
         : List.of(lost.getFirst(), new TaskEvent.Failed(current.attempt(), cut(reason)));
+  }
+
+  /**
+   * Moves the task from a worker that lacks a JDK module; empty if that is not the reason, or no
+   * node is left. Workers tend to have the same runtime, so a member comes first.
+   */
+  private static Optional<List<TaskEvent>> movedForModule(
+      TaskState.Attempting current, String reason, FleetView view) {
+    if (!MissingModules.caused(reason)
+        || view.nodes().stream().noneMatch(is -> is.worker() && is.node().equals(current.node()))) {
+      return Optional.empty();
+    }
+    List<TaskEvent> lost = interrupted(current, current.attempt(), reason);
+    return Stream.of(view.ofMembers(), view)
+        .filter(nodes -> hasUntriedNode(fold(current, lost), nodes))
+        .findFirst()
+        .map(nodes -> andPlaced(current, lost, nodes));
+  }
+
+  private static boolean hasUntriedNode(TaskState state, FleetView view) {
+    return state instanceof TaskState.Waiting waiting
+        && placement(waiting, view.with(FleetView.Load.NONE)) instanceof Placement.Here next
+        && !waiting.losses().on().contains(next.node());
   }
 
   static boolean isNamed(TaskState state, Lease lease) {
@@ -310,7 +336,9 @@ final class TaskDecisions {
       case RunnerReport.Failed failed when running.cancelling() ->
           List.of(
               new TaskEvent.Cancelled(attempt, cut("while stopping: " + failed.reason()), files));
-      case RunnerReport.Failed failed -> failed(running, cut(failed.reason()), files);
+      case RunnerReport.Failed failed ->
+          movedForModule(running, failed.reason(), view)
+              .orElseGet(() -> failed(running, cut(failed.reason()), files));
       case RunnerReport.Cancelled ignored when running.cancelling() ->
           List.of(new TaskEvent.Cancelled(attempt, "stopped on request", files));
       case RunnerReport.Cancelled ignored ->

@@ -10,6 +10,7 @@ import io.mycelium.machine.identity.FleetDirectory;
 import io.mycelium.machine.identity.Machine;
 import io.mycelium.machine.join.JoinClient;
 import io.mycelium.machine.join.JoinToken;
+import io.mycelium.machine.join.WorkerArchive;
 import io.mycelium.machine.warden.HttpPorts;
 import io.mycelium.machine.warden.WardenProgram;
 import java.io.IOException;
@@ -86,6 +87,7 @@ public final class JoinCommand implements Callable<Integer> {
     Path root = data.toAbsolutePath().normalize();
     URI server = JoinClient.url(url);
     String wanted = name.toLowerCase(Locale.ROOT);
+    worker |= WorkerArchive.isThis();
     if (worker) {
       address.refuseForWorker();
     }
@@ -134,6 +136,7 @@ public final class JoinCommand implements Callable<Integer> {
               .formatted(root, String.join(", ", fleet.nodeNames())));
     }
     if (worker && !fleet.isWorker()) {
+      WorkerArchive.refuseMember(root);
       throw new RefusedException(
           "%s belongs to a member, which can't become a worker; leave --worker out, or choose another directory with --data"
               .formatted(root));

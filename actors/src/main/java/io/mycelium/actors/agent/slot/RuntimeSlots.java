@@ -2,6 +2,8 @@ package io.mycelium.actors.agent.slot;
 
 import io.mycelium.actors.agent.fetch.Wanted;
 import io.mycelium.actors.agent.runner.SlotTasks;
+import io.mycelium.actors.capability.Capability;
+import io.mycelium.actors.capability.MissingModules;
 import io.mycelium.api.Component;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.Version;
@@ -46,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Slots in some tier: each bundle is checked against its chunks, unpacked and loaded by itself. */
 public final class RuntimeSlots implements Slots {
@@ -80,6 +83,7 @@ public final class RuntimeSlots implements Slots {
   private final Function<Wanted, Optional<VerifiedManifest>> releases;
   private final Function<Manifest, NodeFacilities> facilities;
   private final Folders folders;
+  private final MissingModules missingModules = new MissingModules();
 
   /**
    * @param tiers where components are loaded
@@ -151,13 +155,14 @@ public final class RuntimeSlots implements Slots {
           new IsolationPolicy.Choice(choice.isolation(), loaded.confinement().orElse(choice.why())),
           mostCounted(wanted, manifest.manifest()),
           manifest.manifest().declaration().healthChecks(),
-          manifest.manifest().program().map(Program::fixedPort).orElse(0));
+          manifest.manifest().program().map(Program::fixedPort).orElse(0),
+          isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text));
     } catch (LoadException e) {
       if (choice.isolation() == Isolation.PROGRAM) {
         deleteTree(unpacked);
       }
       throw new SlotException(
-          e.reason() + ": " + e.getMessage(),
+          missingModules.failed(wanted.root(), e.reason() + ": " + e.getMessage()),
           choice.isolation() == Isolation.LAYER
               && e.reason() == LoadException.Reason.START_TIMED_OUT,
           e.left()
@@ -165,7 +170,13 @@ public final class RuntimeSlots implements Slots {
                   left ->
                       new Left(
                           new Working(
-                              left.component(), unpacked, choice, Long.MAX_VALUE, Map.of(), 0),
+                              left.component(),
+                              unpacked,
+                              choice,
+                              Long.MAX_VALUE,
+                              Map.of(),
+                              0,
+                              text -> text),
                           left.bytes()))
               .orElse(null));
     } catch (CacheException e) {
@@ -174,6 +185,11 @@ public final class RuntimeSlots implements Slots {
       Thread.currentThread().interrupt();
       throw new SlotException("the load was interrupted");
     }
+  }
+
+  /** The bundles that need a JDK module which this node lacks, as missing capabilities. */
+  public List<Capability> capabilities() {
+    return missingModules.capabilities();
   }
 
   /** The files of a bundle; those that are encrypted are deciphered here and nowhere else. */
@@ -292,7 +308,8 @@ public final class RuntimeSlots implements Slots {
       IsolationPolicy.Choice isolation,
       long mostCountedBytes,
       Map<String, HealthCheck> checks,
-      int fixedPort)
+      int fixedPort,
+      UnaryOperator<String> explained)
       implements Loaded {
     @Override
     public long ownBytes() {
@@ -357,10 +374,10 @@ public final class RuntimeSlots implements Slots {
       }
     }
 
-    private static void end(TaskOutcome outcome, SlotTasks.Listener listener) {
+    private void end(TaskOutcome outcome, SlotTasks.Listener listener) {
       switch (outcome) {
         case TaskOutcome.Succeeded(byte[] result) -> listener.succeeded(result);
-        case TaskOutcome.Failed(String reason) -> listener.failed(reason);
+        case TaskOutcome.Failed(String reason) -> listener.failed(explained.apply(reason));
         case TaskOutcome.Cancelled() -> listener.cancelled();
       }
     }
