@@ -85,11 +85,23 @@ public sealed interface Placement {
   record NotHere(NodeId node, String reason) {}
 
   /**
-   * Chooses the node with the highest score; a hash of task and node breaks ties.
+   * Chooses the node with the highest score; a hash of task and node breaks ties. In a large fleet,
+   * the best of a {@link NodeSample} is taken if it has room.
    *
    * @param lostOn the nodes where earlier attempts were lost; reused only as a last resort
    */
   static Placement of(TaskId task, NetworkTask body, FleetView view, Set<NodeId> lostOn) {
+    List<NodeFacts> all = NodeSample.candidates(body, view.nodes());
+    List<NodeFacts> sample = lostOn.isEmpty() ? NodeSample.of(task, body, all) : List.of();
+    return !sample.isEmpty()
+            && among(sample, task, body, view, lostOn) instanceof Here here
+            && missingCpus(here.node(), body.work().options(), view) == 0
+        ? here
+        : among(all, task, body, view, lostOn);
+  }
+
+  private static Placement among(
+      List<NodeFacts> nodes, TaskId task, NetworkTask body, FleetView view, Set<NodeId> lostOn) {
     List<ReleaseFacts> releases = new ArrayList<>();
     for (Need need : body.loads()) {
       Optional<ReleaseFacts> release = view.releases().resolve(need.component(), need.range());
@@ -104,7 +116,7 @@ public sealed interface Placement {
     List<String> missing = new ArrayList<>();
     boolean elsewhere = false;
     Scheduling options = body.work().options();
-    for (NodeFacts node : view.nodes()) {
+    for (NodeFacts node : nodes) {
       String reason = whyNot(node, body, releases.getFirst(), view);
       if (reason == null) {
         switch (Loads.on(node.node(), body, releases, view.releases())
@@ -142,7 +154,9 @@ public sealed interface Placement {
       return new NoRelease(missing.getFirst());
     }
     Nowhere nowhere = new Nowhere(refused);
-    if (fit.isEmpty() && nowhere.full().isEmpty()) {
+    boolean isSample =
+        nodes.size() < view.nodes().size() && body.work().requirements().node() == null;
+    if (fit.isEmpty() && nowhere.full().isEmpty() && !isSample) {
       fit = mayHaveLoaded;
     }
     // A node that fails every attempt always has room, and would use up the attempts of a burst.
