@@ -44,6 +44,11 @@ public final class ResidentActor
   private final OwnedTasks tasks;
   private final Runnable passivate;
 
+  /** The tasks of the last state that was asked for, since each answer of a task needs them. */
+  private List<OwnedTasks.Owned> owned = List.of();
+
+  private ResidentState ownedOf = ResidentState.EMPTY;
+
   private ResidentActor(
       ResidentName name,
       ResidentPorts ports,
@@ -155,7 +160,16 @@ public final class ResidentActor
         .thenRun(after -> tasks.carryOut(owned(state), owned(after)));
   }
 
-  private static List<OwnedTasks.Owned> owned(ResidentState state) {
+  @SuppressWarnings("ReferenceEquality") // Comparing the content would cost what this saves.
+  private List<OwnedTasks.Owned> owned(ResidentState state) {
+    if (state != ownedOf) {
+      ownedOf = state;
+      owned = tasksOf(state);
+    }
+    return owned;
+  }
+
+  private static List<OwnedTasks.Owned> tasksOf(ResidentState state) {
     ResidentRule rule = state.rule();
     List<OwnedTasks.Owned> owned = new ArrayList<>();
     state

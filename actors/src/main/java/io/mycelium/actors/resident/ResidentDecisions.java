@@ -57,7 +57,7 @@ final class ResidentDecisions {
     } else if (round.state.runs().isEmpty()) {
       round.add(new ResidentEvent.Removed());
     }
-    return round.events.stream().limit(MAX_EVENTS).toList();
+    return List.copyOf(round.events);
   }
 
   static Duration backoff(int failures) {
@@ -125,15 +125,20 @@ final class ResidentDecisions {
     add(new ResidentEvent.TaskStarted(node, task, version, situation.logIndex(), reason));
   }
 
-  /** Stops a batch of outdated tasks, if all run steadily; so a failing update goes no further. */
+  /**
+   * Stops a batch of outdated tasks, if all run steadily; so a failing update goes no further. A
+   * batch that one write can't hold goes on whenever a whole write fits beside the unsteady tasks.
+   */
   private void updateBatch() {
-    if (!state.runs().values().stream().allMatch(situation::isSteady)) {
+    long left =
+        rule.batchSize()
+            - state.runs().values().stream().filter(run -> !situation.isSteady(run)).count();
+    if (left < Math.min(rule.batchSize(), MAX_EVENTS)) {
       return;
     }
-    int left = rule.batchSize();
     for (Map.Entry<NodeId, Run> each : state.runs().entrySet()) {
       Optional<String> reason = situation.update(state, each.getKey(), each.getValue());
-      if (reason.isPresent() && left > 0) {
+      if (reason.isPresent() && left > 0 && situation.isSteady(each.getValue())) {
         add(new ResidentEvent.TaskStopping(each.getKey(), each.getValue().task(), reason.get()));
         left--;
       }
@@ -141,7 +146,9 @@ final class ResidentDecisions {
   }
 
   private void add(ResidentEvent event) {
-    events.add(event);
-    state = state.after(event);
+    if (events.size() < MAX_EVENTS) {
+      events.add(event);
+      state = state.after(event);
+    }
   }
 }

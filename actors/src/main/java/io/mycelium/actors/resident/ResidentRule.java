@@ -24,7 +24,7 @@ public record ResidentRule(
     Selector selector,
     @Added @Nullable Integer batch) {
   /** The largest batch. */
-  public static final int MAX_BATCH = ResidentDecisions.MAX_EVENTS;
+  public static final int MAX_BATCH = 1_000;
 
   /** Refuses a template that chooses nodes beside the selector. */
   public ResidentRule {

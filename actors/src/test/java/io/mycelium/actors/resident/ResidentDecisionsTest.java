@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -114,6 +115,31 @@ final class ResidentDecisionsTest {
     checked(true);
     assertThat(round(4)).isEmpty();
     assertThat(round(1)).containsExactly("stop 3");
+  }
+
+  @Test
+  void update_inABatchOfSeveralWrites_neverHasMoreUnsteadyTasksThanTheBatch() {
+    members = IntStream.rangeClosed(1, 200).mapToObj(number -> member(number)).toList();
+    ResidentRule rule = rule("all", "serve");
+    set(new ResidentRule(rule.component(), rule.range(), rule.work(), rule.selector(), 100));
+    assertThat(rounds(7)).hasSize(200);
+    answer(Phase.RUNNING, IntStream.rangeClosed(1, 200).toArray());
+    assertThat(round(5)).isEmpty();
+
+    newest = TWO;
+    assertThat(rounds(5)).isEqualTo(stops(1, 96));
+    answer(Phase.CANCELLED, IntStream.rangeClosed(1, 96).toArray());
+    assertThat(rounds(10)).hasSize(2 * 96).noneMatch(event -> event.startsWith("stop"));
+    answer(Phase.RUNNING, IntStream.rangeClosed(1, 40).toArray());
+    assertThat(rounds(10)).isEqualTo(stops(97, 128));
+  }
+
+  private List<String> rounds(int count) {
+    return IntStream.range(0, count).mapToObj(_ -> round(1)).flatMap(List::stream).toList();
+  }
+
+  private static List<String> stops(int first, int last) {
+    return IntStream.rangeClosed(first, last).mapToObj(number -> "stop " + number).toList();
   }
 
   @Test
