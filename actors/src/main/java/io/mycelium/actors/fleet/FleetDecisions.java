@@ -15,7 +15,15 @@ final class FleetDecisions {
   /** The most nodes that one fleet records. */
   static final int MAX_NODES = 4_096;
 
+  /** The most rounds in which the supervisor tells all nodes once. */
+  private static final int MAX_TELL_ROUNDS = 16;
+
   private FleetDecisions() {}
+
+  /** How many nodes are told in one round: the usual number, or more in a large fleet. */
+  static int toldAtOnce(FleetState state, int usual) {
+    return Math.max(usual, Math.ceilDiv(state.nodes().size(), MAX_TELL_ROUNDS));
+  }
 
   /** The reason why this incarnation may not join; empty if it may. */
   static Optional<String> refusal(FleetState state, FleetCommand.NodeJoined joined) {

@@ -133,7 +133,7 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
       case FleetCommand.OfRoles ofRoles -> roles.decide(state, ofRoles);
       case FleetCommand.Sweep() -> sweep(state);
       case FleetCommand.Tell() -> {
-        tellSome(state);
+        tellSome(state, FleetDecisions.toldAtOnce(state, ports.pace().tellAtMost()));
         Map<NodeId, Long> workers = FleetDecisions.presentWorkers(state);
         if (!workers.isEmpty()) {
           ports.workers().accept(workers);
@@ -256,9 +256,13 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
   }
 
   private void tellSome(FleetState state) {
+    tellSome(state, ports.pace().tellAtMost());
+  }
+
+  private void tellSome(FleetState state, int atMost) {
     Iterator<NodeId> next = unacknowledged.iterator();
     Set<NodeId> told = new LinkedHashSet<>();
-    while (next.hasNext() && told.size() < ports.pace().tellAtMost()) {
+    while (next.hasNext() && told.size() < atMost) {
       NodeId id = next.next();
       next.remove();
       told.add(id);

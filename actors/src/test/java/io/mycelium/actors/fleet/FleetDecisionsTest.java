@@ -51,6 +51,12 @@ class FleetDecisionsTest {
   }
 
   @Test
+  void toldAtOnce_growsOnlyInALargeFleet() {
+    assertThat(FleetDecisions.toldAtOnce(joined(128), 8)).isEqualTo(8);
+    assertThat(FleetDecisions.toldAtOnce(joined(1_000), 8)).isEqualTo(63);
+  }
+
+  @Test
   void joined_theFirstThree_becomeTheBackboneUnderGrowingTerms() {
     FleetState state = joined(4);
 
