@@ -28,8 +28,8 @@ public final class KeyValueActor
   /** How long a watch lasts unless it is repeated. */
   public static final Duration WATCH_TTL = Duration.ofSeconds(30);
 
-  /** The most watchers of one store. */
-  public static final int MAX_WATCHERS = 1024;
+  /** The most watchers of one store: four for each node of the largest fleet. */
+  public static final int MAX_WATCHERS = 16_384;
 
   static final EventCodec<KeyValueEvent> EVENTS = EventCodec.of(KeyValueEvent.class);
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
