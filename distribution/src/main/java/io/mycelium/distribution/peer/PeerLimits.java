@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param maxConnections how many connections with a ticket are served at once
  * @param maxStrangers how many more have shown no ticket yet; the next one takes the place of the
- *     oldest from the network address that has the most
+ *     oldest from the network address that has the most, of which a few are spared if they are many
  * @param maxGuests how many nodes are served of one bundle that is still coming; others are sent
  *     away
  * @param maxGuestsOfWhole how many are served of one that is complete: as many as bring its first

@@ -46,6 +46,9 @@ public final class PeerServer implements AutoCloseable {
   /** The minimum time between logs of dropped connections, so a flood can't fill the disk. */
   private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The oldest connections of a crowded address that get the time to finish their handshakes. */
+  private static final int SPARED = 24;
+
   private final ServerSocketChannel listener;
   private final PeerConnection.Environment environment;
   private final PeerLimits limits;
@@ -156,9 +159,13 @@ public final class PeerServer implements AutoCloseable {
     }
   }
 
-  /** Closes the oldest of these unauthenticated connections; real peers send a ticket at once. */
+  /**
+   * Closes the oldest of these unauthenticated connections; real peers send a ticket at once. Of
+   * very many it spares some until their hello is overdue: when workers behind one address all
+   * reconnect, each handshake would otherwise be closed before its end.
+   */
   private void dismiss(List<PeerConnection> strangers) {
-    PeerConnection oldest = strangers.getFirst();
+    PeerConnection oldest = strangers.get(strangers.size() > 2 * SPARED ? SPARED : 0);
     connections.remove(oldest);
     oldest.end();
     dismissed++;

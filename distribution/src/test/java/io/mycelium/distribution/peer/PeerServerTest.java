@@ -370,6 +370,24 @@ class PeerServerTest {
   }
 
   @Test
+  void slowHello_amongManyNewerConnectionsOfItsAddress_isStillAnswered() throws IOException {
+    restart(limits(64, LONG, LONG, LONG));
+    List<SocketChannel> many = new ArrayList<>();
+    try {
+      for (int i = 0; i < 200; i++) {
+        many.add(connect());
+      }
+      assertThat(many.get(100).read(ByteBuffer.allocate(1))).isEqualTo(-1);
+      many.getFirst().write(hello());
+      assertThat(many.getFirst().read(ByteBuffer.allocate(1))).isEqualTo(1);
+    } finally {
+      for (SocketChannel channel : many) {
+        channel.close();
+      }
+    }
+  }
+
+  @Test
   void silentConnections_keepNobodyOut() throws IOException {
     restart(limits(3, LONG, LONG, LONG));
     List<SocketChannel> silent = new ArrayList<>();
