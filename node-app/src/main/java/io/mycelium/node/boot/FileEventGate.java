@@ -18,6 +18,8 @@ final class FileEventGate implements Runnable {
   private final String what;
   private final BooleanSupplier hasOldMember;
   private volatile boolean passed;
+  private CompletableFuture<Optional<Outcome.Refused>> check =
+      CompletableFuture.completedFuture(Optional.empty());
 
   /** A gate whose refusal has the subject {@code what}. */
   FileEventGate(String what, BooleanSupplier hasOldMember) {
@@ -35,7 +37,7 @@ final class FileEventGate implements Runnable {
     if (passed && !hasOldMember.getAsBoolean()) {
       return;
     }
-    Optional<Outcome.Refused> refusal = refusal();
+    Optional<Outcome.Refused> refusal = check().join();
     passed = refusal.isEmpty();
     if (refusal.isPresent()) {
       throw new FileStoreException(
@@ -44,6 +46,14 @@ final class FileEventGate implements Runnable {
               : FileStoreException.Reason.INVALID,
           refusal.get().message());
     }
+  }
+
+  /** A check asks every node's entity, so callers that come together share one. */
+  private synchronized CompletableFuture<Optional<Outcome.Refused>> check() {
+    if (check.isDone()) {
+      check = CompletableFuture.supplyAsync(this::refusal, Thread::startVirtualThread);
+    }
+    return check;
   }
 
   private Optional<Outcome.Refused> refusal() {
