@@ -71,8 +71,9 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
     Thread.startVirtualThread(
         () -> {
           try (connection) {
-            if (!closed && connection.read() instanceof Frame.Hello hello) {
-              greet(worker, hello, connection);
+            boolean waits = true;
+            while (waits && !closed && connection.read() instanceof Frame.Hello hello) {
+              waits = greet(worker, hello, connection);
             }
           } catch (IOException e) {
             LOG.debug("the link of worker {} has ended: {}", worker.shortForm(), e.toString());
@@ -84,7 +85,9 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
         });
   }
 
-  private void greet(NodeId worker, Frame.Hello hello, Connection connection) throws IOException {
+  /** Answers a hello and serves the session; returns whether another hello is to follow. */
+  private boolean greet(NodeId worker, Frame.Hello hello, Connection connection)
+      throws IOException {
     Frame answer =
         ports.holdsLease().getAsBoolean()
             ? admission.answer(worker, hello)
@@ -104,6 +107,7 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
         }
       }
     }
+    return answer instanceof Frame.Refused refused && refused.remedy() == Frame.Remedy.WAIT;
   }
 
   private void serve(WorkerSession session, Connection connection, WorkerRequests requests)

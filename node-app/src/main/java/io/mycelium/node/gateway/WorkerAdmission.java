@@ -95,7 +95,7 @@ public record WorkerAdmission(
       // A gateway may have failed between the two writes; the supervisor loses only what it knows.
       var _ = join(worker, known.incarnation());
       return new Frame.Refused(
-          Remedy.RETRY,
+          Remedy.WAIT,
           "an earlier process of this worker still holds its lease. That ends within %d s of its last contact; if it does not, this directory is a copy of a running worker's: move it away and join with a new token"
               .formatted(grants.lease().toSeconds() + 5));
     }

@@ -48,6 +48,8 @@ public sealed interface Frame {
   enum Remedy {
     /** It tries again, at any gateway. */
     RETRY,
+    /** It repeats its hello on the same connection, which spares the gateway a handshake. */
+    WAIT,
     /** It exits, and its warden starts a new process. */
     RESTART,
     /** It stays down until an operator acts. */

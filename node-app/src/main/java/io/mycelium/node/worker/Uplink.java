@@ -36,6 +36,10 @@ public final class Uplink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Uplink.class);
   private static final Backoff REDIAL = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(2));
 
+  /** A process without a lease has none to lose, and leaves a busy gateway to those with one. */
+  private static final Backoff FIRST_DIAL =
+      new Backoff(Duration.ofMillis(200), Duration.ofSeconds(8));
+
   /** After this silence the worker tries another gateway, if it knows one. */
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
@@ -155,7 +159,8 @@ public final class Uplink implements AutoCloseable {
                 ? "it knows no member that takes workers; upgrade the members, and join again"
                 : reasons.stream().sorted().collect(Collectors.joining("; ")));
       }
-      Deadline.pauseUnlessInterrupted(REDIAL.jittered(failures, random));
+      Deadline.pauseUnlessInterrupted(
+          (lease == null ? FIRST_DIAL : REDIAL).jittered(failures, random));
     }
   }
 
@@ -167,6 +172,16 @@ public final class Uplink implements AutoCloseable {
       long sent = nanos.getAsLong();
       next.write(listener.hello(incarnation, ++sessions));
       Frame answer = next.read();
+      for (long tries = 1;
+          answer instanceof Frame.Refused refused && refused.remedy() == Frame.Remedy.WAIT;
+          tries++) {
+        listener.waiting(
+            "%s at %s: %s".formatted(gateway.name(), gateway.gateway(), refused.reason()));
+        Deadline.pauseUnlessInterrupted(REDIAL.jittered(tries, random));
+        sent = nanos.getAsLong();
+        next.write(listener.hello(incarnation, sessions));
+        answer = next.read();
+      }
       if (answer instanceof Frame.Welcome welcome && begin(welcome, sent)) {
         patience = patience(known);
         LOG.info(
