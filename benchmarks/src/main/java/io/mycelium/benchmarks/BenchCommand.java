@@ -41,6 +41,7 @@ public final class BenchCommand implements Runnable {
         .addSubcommand(new JobsBench(program))
         .addSubcommand(new ServiceBench(program))
         .addSubcommand(new JoinBench())
+        .addSubcommand(new WorkersBench(program))
         .addSubcommand(new RevokeBench(program))
         .addSubcommand(new HealBench())
         .addSubcommand(new NetworkBench())

@@ -87,11 +87,12 @@ final class JobsBench implements Callable<Integer> {
         List.of(URI.create(WardenState.read(data).orElseThrow().nodes().getFirst().http()));
     String token = FleetDirectory.open(data).orElseThrow().client().token();
     JobClient client = FleetClient.of(node, token, "").jobs();
+    TaskTemplate task = TaskTemplate.of(EmptyBundle.COMPONENT, EmptyBundle.OPERATION);
     HttpLoad load = new HttpLoad(node, progress);
     List<Double> jobs = new ArrayList<>();
     List<Double> singles = new ArrayList<>();
     for (int round = 0; round <= rounds; round++) {
-      jobs.add(job(client, "round-" + round, progress));
+      jobs.add(job(client, "round-" + round, task, items, progress));
       singles.add(
           load.count(
                   "single tasks",
@@ -114,12 +115,13 @@ final class JobsBench implements Callable<Integer> {
   }
 
   /** Returns the items a second, their upload included. */
-  private double job(JobClient client, String name, Consumer<String> progress) {
+  static double job(
+      JobClient client, String name, TaskTemplate task, int items, Consumer<String> progress) {
     long begun = System.nanoTime();
     JobFacts job =
         client.submit(
             name,
-            TaskTemplate.of(EmptyBundle.COMPONENT, EmptyBundle.OPERATION),
+            task,
             PARALLEL,
             IntStream.range(0, items).mapToObj(item -> JobItem.of(name + "-" + item, new byte[0])));
     while (!job.hasSucceeded()) {

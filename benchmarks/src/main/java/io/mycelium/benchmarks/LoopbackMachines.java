@@ -36,6 +36,17 @@ final class LoopbackMachines implements AutoCloseable {
   /** Starts the first machine, and creates the token for the others. */
   void found(String journal) throws IOException, InterruptedException {
     start("up", "--journal", journal);
+    createToken();
+  }
+
+  /** The same on the embedded journal; returns the machine's directory. */
+  Path found() throws IOException, InterruptedException {
+    start("up");
+    createToken();
+    return directories.getFirst();
+  }
+
+  private void createToken() throws IOException, InterruptedException {
     String data = directories.getFirst().toString();
     Files.writeString(
         token(), run(List.of("join-token", "create", "--uses", "100", "--data", data)));
@@ -45,6 +56,16 @@ final class LoopbackMachines implements AutoCloseable {
   Duration join() throws IOException, InterruptedException {
     long begun = System.nanoTime();
     start("join", "https://" + SUBNET + "1:7480", "--token-file", token().toString());
+    return Duration.ofNanos(System.nanoTime() - begun);
+  }
+
+  /** The same for a worker, which needs no address. */
+  Duration joinWorker() throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    Path _ =
+        detached(
+            Stream.of(
+                "join", "https://" + SUBNET + "1:7480", "--worker", "--token-file=" + token()));
     return Duration.ofNanos(System.nanoTime() - begun);
   }
 

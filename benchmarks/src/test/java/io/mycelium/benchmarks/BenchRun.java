@@ -22,12 +22,14 @@ final class BenchRun {
 
   /** Rows that count faults, which no machine excuses. */
   private static final String FAULTS =
-      "leaked class loaders|missing of .*|.*nodes with bad bytes on disk|attempts lost by a drain";
+      "leaked class loaders|missing of .*|.*nodes with bad bytes on disk|attempts lost by a drain"
+          + "|leases ended before the restart";
 
   /** Differences and counts, which need not be positive. */
   private static final String ANY_SIGN =
       ".*growth of .*|.*interquartile range|load of the machine .*|threads for all"
-          + "|.*, part of the warden|(heap|metaspace) for each.*|bytes that came twice.*|.*fetched again.*|.*bad chunks.*";
+          + "|.*, part of the warden|(heap|metaspace) for each.*|bytes that came twice.*|.*fetched again.*|.*bad chunks.*"
+          + "|member: heap for each.*|leases ended by the restart";
 
   private final Path temp;
   private final Map<String, String> environment = new HashMap<>();
