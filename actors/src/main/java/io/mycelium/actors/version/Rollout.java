@@ -49,6 +49,9 @@ public record Rollout(
   /** The most rollouts before it that are remembered. */
   static final int MAX_EARLIER = 32;
 
+  /** The difference between the clocks of two nodes that is still plausible. */
+  private static final Duration MAX_SKEW = Duration.ofMinutes(1);
+
   private static final String NO_WINDOW = "no maintenance window opened for ";
 
   /** The stages of a rollout. */
@@ -248,6 +251,19 @@ public record Rollout(
    */
   public Optional<Move> next(UpdateRules rules, boolean usable, String failure, Instant now) {
     Duration past = Duration.ofMillis(now.toEpochMilli() - sinceEpochMs);
+    return step(rules, usable, failure, now, past).or(() -> begunAgain(past));
+  }
+
+  /** A stage that seems to begin in the future would last until then, so it begins again. */
+  private Optional<Move> begunAgain(Duration past) {
+    // A move from one soak to another would admit the next wave.
+    return !stage.isFinal() && past.plus(MAX_SKEW).isNegative()
+        ? Optional.of(new Move(stage == Stage.SOAK ? Stage.CANARY : stage, reason))
+        : Optional.empty();
+  }
+
+  private Optional<Move> step(
+      UpdateRules rules, boolean usable, String failure, Instant now, Duration past) {
     return switch (stage) {
       case PLANNED ->
           broken(rules, usable, failure).or(this::used).or(() -> planned(rules, now, past));
@@ -319,7 +335,10 @@ public record Rollout(
     String some =
         "%d of %d canaries have used it ".formatted(proven.size(), plan.canaries().size());
     return after(
-            past.plusMillis(canaryMs), plan.canaryLimit(), Stage.ROLLING_BACK, some + "within ")
+            past.plusMillis(Math.max(0, canaryMs)),
+            plan.canaryLimit(),
+            Stage.ROLLING_BACK,
+            some + "within ")
         .or(
             () ->
                 rules.isOpen(now)

@@ -67,6 +67,26 @@ class RolloutTest {
   }
 
   @Test
+  void soak_thatAWrongClockBeganInTheFuture_beginsAgainWithTheSameWave() {
+    Waves waves = new Waves(List.of(List.of(OTHER)), 0);
+    Rollout soak =
+        in(Stage.SOAK).through(waves).seen(evidence(ONE, true)).seen(evidence(TWO, true));
+    assertThat(after(soak, Duration.ofSeconds(-60))).isEmpty();
+
+    Instant now = START.minus(Duration.ofDays(1));
+    for (int moves = 0; moves < 2; moves++) {
+      Move move = soak.next(RULES, true, "", now).orElseThrow();
+      soak = soak.moved(move.stage(), now.toEpochMilli(), move.reason());
+    }
+
+    assertThat(soak.next(RULES, true, "", now)).isEmpty();
+    assertThat(soak)
+        .returns(Stage.SOAK, Rollout::stage)
+        .returns(now.toEpochMilli(), Rollout::sinceEpochMs)
+        .returns(waves, Rollout::waves);
+  }
+
+  @Test
   void canaries_onceAllHaveUsedIt_areWatchedAndThenAllNodesAre() {
     Rollout canary = in(Stage.CANARY).seen(evidence(ONE, true));
     assertThat(after(canary, Duration.ZERO)).isEmpty();
