@@ -28,6 +28,9 @@ public final class OwnedTasks {
   /** Tasks that run steadily are asked in one of so many rounds; they report their end at once. */
   private static final int STEADY_ROUNDS = 5;
 
+  /** Release 0.1.0 can't withdraw a task, so its owner gives up after so many withdrawals. */
+  private static final int MAX_WITHDRAWALS = 60;
+
   /**
    * A task as its owner has recorded it.
    *
@@ -43,6 +46,7 @@ public final class OwnedTasks {
   /** The tasks withdrawn in this round; release 0.1.0 answers each withdrawal with Unknown. */
   private final Set<TaskId> withdrawn = new HashSet<>();
 
+  private final Map<TaskId, Integer> withdrawals = new HashMap<>();
   private long round;
 
   /** The owner passes the answers that arrive at {@code replyTo} to {@link #answered}. */
@@ -72,6 +76,7 @@ public final class OwnedTasks {
       }
     }
     observations.keySet().removeAll(known.keySet());
+    withdrawals.keySet().removeAll(known.keySet());
     return started;
   }
 
@@ -136,7 +141,10 @@ public final class OwnedTasks {
       case TaskReply.Unknown _ -> {
         if (owned.body() != null) {
           tell(task, new TaskCommand.Submit(owned.body(), cause, replyTo));
+        } else if (withdrawals.getOrDefault(task, 0) >= MAX_WITHDRAWALS) {
+          observe(task, Observation.of(Phase.CANCELLED, 0, "it was never submitted", null, now));
         } else if (withdrawn.add(task)) {
+          withdrawals.merge(task, 1, Integer::sum);
           tell(task, new TaskCommand.Cancel(Withdrawal.of(cause), replyTo));
         }
       }
