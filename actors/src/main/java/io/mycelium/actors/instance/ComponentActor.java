@@ -200,9 +200,11 @@ public final class ComponentActor
         yield persist(draft);
       }
       case ComponentCommand.Renew renew -> renew(draft, renew);
+      case ComponentCommand.StopAttempt stop ->
+          persist(draft).thenRun(is -> effects.stop(stop, is));
       case ComponentCommand.Registered(long incarnation) -> registered(draft, incarnation);
       case ComponentCommand.StillHere() -> stillHere(draft);
-      case ComponentCommand.Stocked() -> stocked(state);
+      case ComponentCommand.Stocked() -> reconcile(state);
       case ComponentCommand.RegistrationRefused(var reason) -> {
         early.refuse(id + ": " + reason);
         yield Decision.none();
@@ -334,12 +336,7 @@ public final class ComponentActor
     early.keep(acquire);
     // Starts the lookup of the update rules, so that it overlaps with the wait for the node.
     var _ = ports.releases().awaits(id.component(), this::wake);
-    if (state.registered()) {
-      askForInventory();
-    } else {
-      register();
-    }
-    return Decision.none();
+    return reconcile(state);
   }
 
   private void register() {
@@ -391,8 +388,8 @@ public final class ComponentActor
     return persist(draft).thenRun(after -> tellNode(new NodeCommand.Unregister(id.component())));
   }
 
-  /** Off its node, the entity only waits: the node repeats this until the entity is back. */
-  private Decision<ComponentEvent, ComponentState> stocked(ComponentState state) {
+  /** Off its node, the entity only waits: the node wakes it until the entity is back. */
+  private Decision<ComponentEvent, ComponentState> reconcile(ComponentState state) {
     if (!state.registered()) {
       register();
     } else if (!reconciled) {
@@ -457,9 +454,10 @@ public final class ComponentActor
   }
 
   private Decision<ComponentEvent, ComponentState> sweep(PendingEvents draft) {
+    ComponentState stored = draft.state();
     effects.expireSilent(draft, backlog::renews);
     if (atHome && reconciled) {
-      effects.repeatOrders(draft.state());
+      effects.repeatOrders(stored);
       effects.replace(draft, release -> leasing.prepare(draft, release, ports.clock().millis()));
       effects.prove(draft);
       effects.unloadIdle(draft);

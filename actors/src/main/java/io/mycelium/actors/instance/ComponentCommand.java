@@ -53,6 +53,11 @@ public sealed interface ComponentCommand extends WireMessage
   /** A probe from the {@code NodeActor}; the instance answers by registering or unregistering. */
   record StillHere() implements Request {}
 
+  /**
+   * Stops the attempt that held a lease. Its runner answers, or the instance if the slot is gone.
+   */
+  record StopAttempt(Lease lease, ActorRef<RunnerReport> replyTo) implements Request {}
+
   /** Wakes the instance: its node has a slot of the component, or found bundles at startup. */
   record Stocked() implements Request {}
 

@@ -25,8 +25,11 @@ import org.jspecify.annotations.Nullable;
  * What it keeps is lost with the process and comes back from the inventory and from renewals.
  */
 final class InstanceEffects {
-  /** How often the orders for live slots are repeated, since they or their reports may be lost. */
+  /** How often open orders are repeated, since they or their reports may be lost. */
   private static final Duration REPEAT_EVERY = Duration.ofSeconds(10);
+
+  /** The same for removals, each of which makes the agent look at the disk. */
+  private static final Duration REPEAT_REMOVAL_EVERY = Duration.ofMinutes(1);
 
   private final InstanceId id;
   private final Supplier<ComponentSettings> settings;
@@ -42,6 +45,8 @@ final class InstanceEffects {
   private final Timestamps<Long> idle = new Timestamps<>();
   private final Timestamps<Long> working = new Timestamps<>();
   private final Timestamps<Long> ordered = new Timestamps<>();
+  private final Timestamps<Version> fetching = new Timestamps<>();
+  private final Timestamps<Version> removing = new Timestamps<>();
 
   InstanceEffects(
       InstanceId id,
@@ -97,6 +102,18 @@ final class InstanceEffects {
     ActorRef<RunnerCommand> runner = runners.get(lease.generation());
     if (runner != null) {
       runner.tell(new RunnerCommand.Cancel(lease.task(), lease.attempt()));
+    }
+  }
+
+  /** The same with a report; there is none while the slot unloads or its node is away. */
+  void stop(ComponentCommand.StopAttempt order, ComponentState state) {
+    Lease lease = order.lease();
+    ActorRef<RunnerCommand> runner = runners.get(lease.generation());
+    if (state.slot(lease.generation()).filter(slot -> !slot.phase().isFinal()).isEmpty()) {
+      order.replyTo().tell(new RunnerReport.NotRunning(lease.task(), lease.attempt()));
+    } else if (runner != null) {
+      stopAttempt(lease);
+      runner.tell(new RunnerCommand.Watch(lease.task(), lease.attempt(), order.replyTo()));
     }
   }
 
@@ -374,17 +391,18 @@ final class InstanceEffects {
     redriveRemoval(state);
   }
 
-  /** Repeats the order of each live slot whose time has come. */
+  /** Repeats each open order whose time has come. */
   void repeatOrders(ComponentState state) {
     long now = ports.nanos().getAsLong();
-    List<Slot> live = state.liveSlots();
-    ordered.retain(live.stream().map(Slot::generation).toList(), now);
-    for (Slot slot : live) {
-      if (ordered.nanos(slot.generation(), now) >= REPEAT_EVERY.toNanos()) {
-        ordered.mark(slot.generation(), now);
-        order(slot, state);
-      }
-    }
+    ordered
+        .due(state.liveSlots(), Slot::generation, REPEAT_EVERY, now)
+        .forEach(slot -> order(slot, state));
+    fetching
+        .due(Preheating.open(state), Bundle::version, REPEAT_EVERY, now)
+        .forEach(bundle -> fetch(bundle.version(), bundle.root()));
+    removing
+        .due(LoadDecisions.removable(state), Bundle::version, REPEAT_REMOVAL_EVERY, now)
+        .forEach(bundle -> remove(bundle.version(), bundle.root()));
   }
 
   private void order(Slot slot, ComponentState state) {

@@ -1,8 +1,11 @@
 package io.mycelium.actors.instance;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Since when, on a monotonic clock, something has been as it is. */
 final class Timestamps<K> {
@@ -20,6 +23,17 @@ final class Timestamps<K> {
   void retain(Collection<K> keys, long nowNanos) {
     nanosByKey.keySet().retainAll(keys);
     keys.forEach(key -> nanosByKey.putIfAbsent(key, nowNanos));
+  }
+
+  /** Retains the keys of the items; returns those marked a period ago, and marks them again. */
+  <T> List<T> due(List<T> items, Function<T, K> key, Duration period, long nowNanos) {
+    retain(items.stream().map(key).toList(), nowNanos);
+    List<T> due =
+        items.stream()
+            .filter(item -> nanos(key.apply(item), nowNanos) >= period.toNanos())
+            .toList();
+    due.forEach(item -> mark(key.apply(item), nowNanos));
+    return due;
   }
 
   /** How long, 0 for a key that is not marked. */

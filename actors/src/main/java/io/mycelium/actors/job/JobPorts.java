@@ -17,7 +17,10 @@ public record JobPorts(
   /** Admits and submits the tasks of one job. */
   @FunctionalInterface
   public interface Launcher {
-    /** Submits an item's task, or retries it once for the job's latest retry. May be repeated. */
+    /**
+     * Submits an item's task, or retries it once for the job's latest retry. For a cancelled job,
+     * withdraws that request, which may still be on its way. May be repeated.
+     */
     CompletableFuture<Launch> launch(JobState job, int item);
   }
 }

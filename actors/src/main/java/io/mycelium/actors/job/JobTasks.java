@@ -74,10 +74,7 @@ final class JobTasks {
   }
 
   private void launch(JobState state, int item) {
-    if (state.cancelledBy() != null) {
-      // The task may have been submitted before a recovery.
-      launched(state, item, Launch.OPEN);
-    } else if (launching.size() < MAX_LAUNCHING) {
+    if (launching.size() < MAX_LAUNCHING) {
       CompletableFuture<Launch> launch =
           launcher.launch(state, item).exceptionally(e -> Launch.delayed(e.toString()));
       launching.put(item, launch);
@@ -126,11 +123,7 @@ final class JobTasks {
         }
       }
       case TaskReply.Unknown(var task) ->
-          settle(
-              task,
-              state.cancelledBy() == null
-                  ? Launch.delayed("task %s is submitted again".formatted(task))
-                  : Launch.failed("cancelled before it started"));
+          settle(task, Launch.delayed("task %s is submitted again".formatted(task)));
       case TaskReply.Accepted _, TaskReply.Refused _ -> {}
     }
   }

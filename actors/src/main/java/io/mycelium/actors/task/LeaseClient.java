@@ -6,6 +6,7 @@ import io.mycelium.actors.instance.ComponentCommand;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.LeaseReply;
+import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
@@ -160,6 +161,11 @@ final class LeaseClient {
         && lease.attempt() <= known.attempt() - (known instanceof TaskState.Attempting ? 1 : 0)) {
       release(lease, cause);
     }
+  }
+
+  /** Has the instance stop the attempt of a lease; its runner may be gone, or unknown here. */
+  void stop(Lease lease, ActorRef<RunnerReport> replyTo) {
+    tell(lease, new ComponentCommand.StopAttempt(lease, replyTo));
   }
 
   /** Gives a lease back. */

@@ -12,11 +12,10 @@ import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskReply.Refused;
 import io.mycelium.api.TaskId;
-import java.util.HashSet;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -61,10 +60,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   private final WaitingSteps steps;
   private final AwaitingEnd awaiting = new AwaitingEnd();
   private final TaskPast past = new TaskPast();
-
-  /** The older attempts whose stale outcome is already stored; a task has few attempts. */
-  private final Set<Long> refused = new HashSet<>();
-
+  private final EarlierAttempts earlier;
   private Cause origin;
   private AttemptProgress memory;
 
@@ -83,9 +79,10 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     this.leases =
         new LeaseClient(
             task, ports, context.messageAdapter(LeaseReply.class, TaskCommand.FromInstance::new));
-    this.runner =
-        new RunnerClient(
-            task, context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new));
+    ActorRef<RunnerReport> reports =
+        context.messageAdapter(RunnerReport.class, TaskCommand.FromRunner::new);
+    this.runner = new RunnerClient(task, reports);
+    this.earlier = new EarlierAttempts(lease -> leases.stop(lease, reports), ports.nanos());
     this.alarms = new TaskAlarms(context, timers, ports);
     ActorRef<TaskCommand> self = context.getSelf();
     Runnable wake = () -> self.tell(new TaskCommand.TryPlace());
@@ -116,6 +113,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   @Override
   protected void applied(Envelope event, TaskState after) {
     past.applied(event, after);
+    earlier.applied(event, after);
   }
 
   @Override
@@ -134,6 +132,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskCommand.Submit(var body, var cause, var replyTo) ->
           admit(state, TaskDecisions.submit(state, task, body, cause, queue.view()), replyTo);
       case TaskCommand.Cancel cancel -> cancel(state, cancel);
+      case TaskCommand.Withdraw order ->
+          carry(state, isArchived() ? List.of() : Withdrawal.events(task, state, order))
+              .thenReply(order.replyTo()::tell, this::described);
       case TaskCommand.Retry(_, var replyTo) when isArchived() ->
           Decision.reply(replyTo::tell, ArchivedTask.notRetried(task));
       case TaskCommand.Retry(var cause, var replyTo) ->
@@ -295,6 +296,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   private Decision<TaskEvent, TaskState> nodeEnded(TaskState.Attempting current, String reason) {
+    earlier.stopped(current.attempt());
     leases.askWhyEnded(current, reason, context.getSelf());
     return Decision.none();
   }
@@ -313,8 +315,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     memory.granted(granted);
     List<NetworkTask.Need> needs = current.needs();
     List<Lease> all = memory.leases(needs);
-    return all.size() < needs.size()
-        ? askForMore(current)
+    if (all.size() < needs.size()) {
+      return askForMore(current);
+    }
+    return earlier.holdsBack(memory)
+        ? Decision.none()
         : carry(current, TaskDecisions.granted(current, current.attempt(), all));
   }
 
@@ -323,13 +328,9 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     boolean isHeld = running.leases().contains(granted.lease());
     if (!isHeld && running.names(granted.lease().component())) {
       leases.release(granted.lease(), origin);
+      String why = "lease on %s was replaced".formatted(granted.lease().component());
       return carry(
-          running,
-          TaskDecisions.lostAndPlaced(
-              running,
-              running.attempt(),
-              "lease on %s was replaced".formatted(granted.lease().component()),
-              queue.view()));
+          running, TaskDecisions.lostAndPlaced(running, running.attempt(), why, queue.view()));
     }
     boolean known = memory.runner(running.order().body()) != null;
     memory.granted(granted);
@@ -368,11 +369,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
     if (!report.task().equals(task)) {
       return Decision.none();
     }
+    if (earlier.stopped(report) && state instanceof TaskState.Placed placed) {
+      leases.acquire(placed, memory, origin);
+    }
     if (report.attempt() != memory.attempt()) {
-      List<TaskEvent> stale = TaskDecisions.stale(state, report);
-      return stale.isEmpty() || !refused.add(report.attempt())
-          ? Decision.none()
-          : Decision.persistAll(stale);
+      return Decision.persistAll(earlier.stale(state, report));
     }
     runner.reported();
     switch (report) {
@@ -394,12 +395,11 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
   }
 
   private Decision<TaskEvent, TaskState> tick(TaskState state) {
-    TaskSettings settings = ports.settings();
+    Duration limit = ports.settings().prepareLimit();
     long now = ports.nanos().getAsLong();
     if (state instanceof TaskState.Placed placed) {
-      if (memory.longerThan(settings.prepareLimit(), now)) {
-        String reason =
-            "not prepared within %s; %s".formatted(settings.prepareLimit(), memory.detail());
+      if (memory.longerThan(limit, now)) {
+        String reason = "not prepared within %s; %s".formatted(limit, memory.detail());
         return carry(state, TaskDecisions.lost(state, placed.attempt(), reason));
       }
       leases.acquire(placed, memory, origin);

@@ -11,6 +11,7 @@ final class TaskCauses {
     return switch (command) {
       case TaskCommand.Submit submit -> submit.cause();
       case TaskCommand.Cancel cancel -> cancel.cause();
+      case TaskCommand.Withdraw withdraw -> withdraw.cause();
       case TaskCommand.Move move -> move.cause();
       case TaskCommand.Retry retry -> retry.cause();
       case TaskCommand.LeaseLost _, TaskCommand.NodeEnded _ -> origin.withCommand("lease-lost");

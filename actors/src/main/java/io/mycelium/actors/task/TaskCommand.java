@@ -21,6 +21,15 @@ public sealed interface TaskCommand extends WireMessage {
   /** Cancels the task. */
   record Cancel(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
 
+  /**
+   * Stores a submission or retry as cancelled, unless it has arrived, so that it has no effect when
+   * it does. Repeatable; returns a description.
+   *
+   * @param cause that of the submission or retry
+   */
+  record Withdraw(NetworkTask body, Cause cause, ActorRef<TaskReply> replyTo)
+      implements TaskCommand {}
+
   /** Runs a failed or cancelled task again; a repetition with the same cause changes nothing. */
   record Retry(Cause cause, ActorRef<TaskReply> replyTo) implements TaskCommand {}
 

@@ -38,6 +38,10 @@ final class TaskDecisions {
   private static final Backoff RETRY_BACKOFF =
       new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
+  private static final String OVERDUE = "ran longer than its time limit of ";
+  private static final String UNCONFIRMED = "did not confirm within ";
+  private static final String LOST_STOPPING = "lost while stopping: ";
+
   private TaskDecisions() {}
 
   /** The result of a submission or retry. */
@@ -140,7 +144,7 @@ final class TaskDecisions {
       return List.of();
     }
     if (current instanceof TaskState.Running running && running.cancelling()) {
-      return List.of(new TaskEvent.Cancelled(attempt, cut("lost while stopping: " + reason)));
+      return List.of(new TaskEvent.Cancelled(attempt, cut(LOST_STOPPING + reason)));
     }
     TaskEvent lost = new TaskEvent.AttemptLost(attempt, cut(reason), orderly);
     int counted = current.losses().counted() + 1;
@@ -346,8 +350,7 @@ final class TaskDecisions {
   static List<TaskEvent> notStopped(TaskState state, Duration grace) {
     return state instanceof TaskState.Running running && running.cancelling()
         ? List.of(
-            new TaskEvent.Cancelled(
-                running.attempt(), "did not confirm within %s that it stopped".formatted(grace)))
+            new TaskEvent.Cancelled(running.attempt(), UNCONFIRMED + grace + " that it stopped"))
         : List.of();
   }
 
@@ -355,13 +358,23 @@ final class TaskDecisions {
   static List<TaskEvent> outOfTime(TaskState state) {
     return state instanceof TaskState.Running running && !running.cancelling()
         ? CutOffDecisions.andHeld(
-            running,
-            failed(
-                running,
-                "ran longer than its time limit of %s"
-                    .formatted(running.order().body().work().timeLimit()),
-                null))
+            running, failed(running, OVERDUE + running.order().body().work().timeLimit(), null))
         : List.of();
+  }
+
+  /**
+   * Whether an event that ends a running attempt may have been stored while the attempt still ran.
+   * An attempt that has asked for its own move hands over to its successor, and is left out.
+   */
+  static boolean givesUp(TaskEvent event) {
+    return switch (event) {
+      case TaskEvent.AttemptLost lost -> !lost.orderly() || lost.reason().equals(TaskMoves.MOVED);
+      case TaskEvent.AttemptFailed failed -> failed.reason().startsWith(OVERDUE);
+      case TaskEvent.Failed failed -> failed.reason().startsWith(OVERDUE);
+      case TaskEvent.Cancelled(_, String reason, _) ->
+          reason.startsWith(UNCONFIRMED) || reason.startsWith(LOST_STOPPING);
+      default -> false;
+    };
   }
 
   /** How long a task waits after its last attempt, before it looks for a node. */

@@ -6,6 +6,8 @@ import java.util.stream.Stream;
 
 /** Takes a task off a node that is being drained. */
 final class TaskMoves {
+  static final String MOVED = "moved off a drained node; the attempt does not count";
+
   private TaskMoves() {}
 
   /**
@@ -22,9 +24,7 @@ final class TaskMoves {
     if (view.nodes().stream().anyMatch(node -> node.node().equals(from) && !node.reachable())) {
       return List.of();
     }
-    TaskEvent moved =
-        new TaskEvent.AttemptLost(
-            current.attempt(), "moved off a drained node; the attempt does not count", true);
+    TaskEvent moved = new TaskEvent.AttemptLost(current.attempt(), MOVED, true);
     FleetView others = view.without(new TaskState.NodeStart(from, current.incarnation()));
     if (!(state.after(moved) instanceof TaskState.Waiting waiting)
         || !(TaskDecisions.placement(waiting, others.with(FleetView.Load.NONE))

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The cancellation of a task whose submission may still be on its way. A cancelled placeholder
- * takes the id, so that the submission is refused and no task runs without its owner.
+ * The cancellation of a task whose submission may still be on its way. A cancelled task takes the
+ * id, so that no task runs without its owner: a placeholder, or the real one if it may be retried.
  */
 public final class Withdrawal {
   private static final String COMMAND = "withdraw-task";
@@ -34,10 +34,29 @@ public final class Withdrawal {
   /** The events of a cancellation of a task that is not open; usually none. */
   static List<TaskEvent> events(TaskId task, TaskState state, Cause cause) {
     return state instanceof TaskState.Absent && cause.command().equals(COMMAND)
-        ? List.of(
-            new TaskEvent.Submitted(
-                task, PLACEHOLDER, BodyDigest.of(PLACEHOLDER), cause.withTask(task)),
-            new TaskEvent.Cancelled(0, "withdrawn before its submission arrived"))
+        ? cancelled(task, PLACEHOLDER, cause)
         : List.of();
+  }
+
+  /** The events that make a late submission or retry a repetition. */
+  static List<TaskEvent> events(TaskId task, TaskState state, TaskCommand.Withdraw order) {
+    Cause cause = order.cause().withTask(task);
+    return switch (state) {
+      case TaskState.Absent _ -> cancelled(task, order.body(), cause);
+      case TaskState.Ended ended
+          when ended.outcome() != TaskState.Outcome.SUCCEEDED
+              && !ended.order().cause().equals(cause)
+              && ended.order().bodyDigest().equals(BodyDigest.of(order.body())) ->
+          List.of(
+              new TaskEvent.Retried(ended.attempt(), cause),
+              new TaskEvent.Cancelled(ended.attempt(), "withdrawn before its retry arrived"));
+      case TaskState.Known _ -> List.of();
+    };
+  }
+
+  private static List<TaskEvent> cancelled(TaskId task, NetworkTask body, Cause cause) {
+    return List.of(
+        new TaskEvent.Submitted(task, body, BodyDigest.of(body), cause.withTask(task)),
+        new TaskEvent.Cancelled(0, "withdrawn before its submission arrived"));
   }
 }

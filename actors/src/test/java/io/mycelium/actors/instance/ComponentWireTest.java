@@ -119,6 +119,7 @@ class ComponentWireTest {
             new ComponentCommand.RegistrationRefused("no"),
             new ComponentCommand.StillHere(),
             new ComponentCommand.Stocked(),
+            new ComponentCommand.StopAttempt(LEASE, actors.<RunnerReport>createTestProbe().ref()),
             new ComponentCommand.Incarnated(4),
             new ComponentCommand.Lost(4),
             new ComponentCommand.Yanked(ONE, 6),

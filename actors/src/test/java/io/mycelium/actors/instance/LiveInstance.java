@@ -163,9 +163,13 @@ final class LiveInstance {
     entity.persistenceTestKit().failNextPersisted();
   }
 
+  void passes(Duration time) {
+    nanos.addAndGet(time.toNanos());
+  }
+
   void sweepAfter(Duration time) {
     tell(new ComponentCommand.Sweep());
-    nanos.addAndGet(time.toNanos());
+    passes(time);
     tell(new ComponentCommand.Sweep());
   }
 

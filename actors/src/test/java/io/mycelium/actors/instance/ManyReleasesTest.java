@@ -48,7 +48,9 @@ class ManyReleasesTest {
     instance.leaves();
     assertThat(instance.hands.orders(AgentCommand.Remove.class))
         .extracting(AgentCommand.Remove::version)
-        .containsExactly(FIRST);
+        .as("after the repeated orders for other bundles")
+        .containsOnlyOnce(FIRST)
+        .endsWith(FIRST);
     assertThat(instance.state().busy()).isFalse();
   }
 

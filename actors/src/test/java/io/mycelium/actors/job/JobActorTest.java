@@ -118,13 +118,25 @@ final class JobActorTest {
     kit.<JobReply>runCommand(to -> new JobCommand.Cancel(Jobs.ADA, to));
     assertThat(entities.sent()).isEmpty();
     answer.complete(Launch.OPEN);
-    var _ = after(new JobCommand.FromTask(new TaskReply.Unknown(NAME.task(0))));
+    var _ = after(new JobCommand.Wake());
 
     assertThat(entities.receivers(TaskCommand.Cancel.class))
         .containsOnly("job.books.1", "job.books.2");
-    assertThat(after(new JobCommand.FromTask(new TaskReply.Unknown(NAME.task(1)))).status())
-        .isEqualTo(JobState.Status.CANCELLED);
     assertThat(launched).containsExactly(0, 1);
+  }
+
+  @Test
+  void cancel_ofItemsWithoutATask_endsOnlyWithTheirWithdrawal() {
+    submit();
+    kit.<JobReply>runCommand(to -> new JobCommand.Cancel(Jobs.ADA, to));
+    var _ = after(new JobCommand.FromTask(new TaskReply.Unknown(NAME.task(0))));
+    assertThat(after(new JobCommand.FromTask(new TaskReply.Unknown(NAME.task(1)))).status())
+        .isEqualTo(JobState.Status.CANCELLING);
+
+    answer = CompletableFuture.completedFuture(Launch.failed("its task was cancelled"));
+    var _ = after(new JobCommand.Tick());
+    assertThat(after(new JobCommand.Wake()).status()).isEqualTo(JobState.Status.CANCELLED);
+    assertThat(launched).containsExactly(0, 1, 0, 1);
   }
 
   @Test

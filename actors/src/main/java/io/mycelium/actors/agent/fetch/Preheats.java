@@ -3,7 +3,11 @@ package io.mycelium.actors.agent.fetch;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.actors.instance.Download;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Fetches bundles that are only to be kept. Who ordered hears of it from the thread that fetches.
@@ -11,32 +15,38 @@ import java.util.Optional;
 public final class Preheats {
   private final Bundles bundles;
   private final KeyedSerialExecutor inTurn;
+  private final Map<Wanted, ActorRef<AgentReport>> underWay = new ConcurrentHashMap<>();
 
   public Preheats(Bundles bundles, KeyedSerialExecutor inTurn) {
     this.bundles = bundles;
     this.inTurn = inTurn;
   }
 
+  /** Starts the fetch; the repetition of one that is under way only redirects its reports. */
   public void order(AgentCommand.Fetch order) {
+    Wanted wanted = new Wanted(order.component(), order.version(), order.root(), 0);
+    if (underWay.put(wanted, order.replyTo()) != null) {
+      return;
+    }
     var _ =
         inTurn
-            .run(order.root(), () -> fetch(order))
-            .handle(
-                (fetched, failure) -> {
-                  order.replyTo().tell(failure == null ? fetched : failed(order, failure));
-                  return fetched;
-                });
+            .run(order.root(), () -> fetch(order, wanted))
+            .whenComplete(
+                (fetched, failure) ->
+                    Objects.requireNonNull(underWay.remove(wanted))
+                        .tell(failure == null ? fetched : failed(order, failure)));
   }
 
-  private AgentReport fetch(AgentCommand.Fetch order) {
-    Wanted wanted = new Wanted(order.component(), order.version(), order.root(), 0);
+  private AgentReport fetch(AgentCommand.Fetch order, Wanted wanted) {
     Optional<AgentReport.BundleEvidence> evidence =
         bundles.fetch(
             wanted,
             new Bundles.Progress() {
               @Override
               public void downloading(Download download) {
-                order.replyTo().tell(new AgentReport.Fetching(download));
+                underWay
+                    .getOrDefault(wanted, order.replyTo())
+                    .tell(new AgentReport.Fetching(download));
               }
 
               @Override

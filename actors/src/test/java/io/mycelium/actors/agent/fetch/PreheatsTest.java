@@ -8,6 +8,8 @@ import io.mycelium.actors.agent.FakeBundles;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
 import io.mycelium.api.ComponentId;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterAll;
@@ -42,6 +44,21 @@ class PreheatsTest {
   void fetch_ofWhatIsHere_reportsItWithoutEvidence() {
     bundles.cached = true;
     order();
+    brain.expectMessage(new AgentReport.Fetched(HOLDING, null));
+  }
+
+  @Test
+  void fetch_thatIsRepeatedWhileUnderWay_runsOnceForTheNewestSender() {
+    List<Runnable> waiting = new ArrayList<>();
+    Preheats slow = new Preheats(bundles, new KeyedSerialExecutor(waiting::add));
+    TestProbe<AgentReport> before = KIT.createTestProbe(AgentReport.class);
+    bundles.cached = true;
+
+    slow.order(new AgentCommand.Fetch(new ComponentId("counter"), ONE, ROOT, 1, before.ref()));
+    slow.order(new AgentCommand.Fetch(new ComponentId("counter"), ONE, ROOT, 2, brain.ref()));
+    waiting.removeFirst().run();
+
+    assertThat(waiting).isEmpty();
     brain.expectMessage(new AgentReport.Fetched(HOLDING, null));
   }
 

@@ -20,6 +20,7 @@ import io.mycelium.fleet.api.ApiError;
 import io.mycelium.fleet.api.ApiException;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Submits the items of jobs and the runs of schedules. Calls block, and may be repeated. */
@@ -30,6 +31,9 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, Jo
   Launch item(JobName name, JobState job, int item, ItemReader reader) {
     TaskId task = name.task(item);
     Cause cause = job.submitter().cause("job");
+    if (job.cancelledBy() != null) {
+      return withdraw(task, cause, () -> reader.item(job.plan(), item).task(job.plan().template()));
+    }
     try {
       owners.require(job.submitter(), ApiError.UNAVAILABLE, "cancel the job and retry it");
       NetworkTask body = reader.item(job.plan(), item).task(job.plan().template());
@@ -48,6 +52,22 @@ record Launches(EntityClient asking, JobAdmission admission, JobQueries jobs, Jo
       return taskStatus(task)
           .filter(known -> known.status() != Launch.Status.FAILED)
           .orElse(refused(e));
+    }
+  }
+
+  /** Needs no admission: nothing runs, and a retry of the task or the job is judged. */
+  private Launch withdraw(TaskId task, Cause cause, Supplier<NetworkTask> item) {
+    try {
+      NetworkTask body = item.get();
+      return ask(task, replyTo -> new TaskCommand.Withdraw(body, cause, replyTo))
+              instanceof TaskReply.Description known
+          ? Launch.of(known)
+          : Launch.OPEN;
+    } catch (ApiException e) {
+      return taskStatus(task).orElse(refused(e));
+    } catch (IllegalArgumentException e) {
+      // The item exceeds the limits of a task, so it was never submitted.
+      return Launch.failed(String.valueOf(e.getMessage()));
     }
   }
 
