@@ -7,7 +7,7 @@ import io.mycelium.actors.event.EventCodec;
 import io.mycelium.api.ComponentId;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,7 @@ public final class KeyValueActor
   private static final int MAX_BATCH = 16;
 
   private final LongSupplier nanos;
-  private final Map<Watcher, Watching> watchers = new HashMap<>();
+  private final Map<Watcher, Watching> watchers = new LinkedHashMap<>();
 
   private record Watcher(ActorRef<KeyValuePush> to, String prefix) {}
 

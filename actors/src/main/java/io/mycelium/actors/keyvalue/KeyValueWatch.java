@@ -11,11 +11,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * One watch on a store. It is repeated well before the store forgets it, which also brings what was
  * missed while the owner of the store moved.
  */
-final class KeyValueWatch {
+public final class KeyValueWatch {
   /** Three tries before the store forgets the watcher. */
   static final Duration REPEAT = KeyValueActor.WATCH_TTL.dividedBy(3);
 
-  sealed interface Command {}
+  public sealed interface Command {}
 
   /** Ends the watch. */
   record Close() implements Command {}
@@ -48,7 +48,7 @@ final class KeyValueWatch {
    *
    * @param listener hears of each change, on the thread of the actor; must not block
    */
-  static Behavior<Command> create(
+  public static Behavior<Command> create(
       Consumer<KeyValueCommand> store, String prefix, Consumer<KeyValueEntry> listener) {
     return Behaviors.setup(
         context ->

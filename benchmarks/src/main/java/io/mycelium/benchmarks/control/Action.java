@@ -19,7 +19,7 @@ enum Action {
   POWER_OFF_ALL(Subject.NONE, 0.2),
   RESTART(Subject.NODE, 0.7),
   PARTITION(Subject.NODE, 1),
-  PAUSE(Subject.NODE, 1),
+  PAUSE(Subject.NODE, 2),
   CLOCK_AHEAD(Subject.NODE, 2),
   CLOCK_BEHIND(Subject.NODE, 2),
   MOVE_SHARDS(Subject.ENTITY, 4),
@@ -27,6 +27,7 @@ enum Action {
   KILL_SLOT(Subject.NODE, 1.5),
   FAIL_LOAD(Subject.NODE, 1.5),
   FAIL_FETCH(Subject.NODE, 1.5),
+  MEMORY_PRESSURE(Subject.NODE, 1),
 
   TASK(Subject.COMPONENT, 12),
   FAILING_TASK(Subject.COMPONENT, 3),
@@ -35,13 +36,21 @@ enum Action {
   TASK_CHAIN(Subject.COMPONENT, 2),
   JOB(Subject.COMPONENT, 1.5),
   RETRIED_JOB(Subject.COMPONENT, 1),
+  CANCELLED_JOB(Subject.COMPONENT, 1.5),
   SCHEDULE(Subject.COMPONENT, 1),
   RESIDENT(Subject.COMPONENT, 1),
   SERVICE(Subject.COMPONENT, 2),
   CONNECT(Subject.COMPONENT, 3),
   PUBLISH(Subject.COMPONENT, 1),
   DRAIN(Subject.NODE, 1),
-  PROMOTE(Subject.NODE, 1);
+  PROMOTE(Subject.NODE, 1),
+  PREHEAT(Subject.NODE, 3),
+  ROLLOUT(Subject.COMPONENT, 1.5),
+  STATEMENT(Subject.COMPONENT, 2),
+  PUT(Subject.COMPONENT, 8),
+  TOKEN(Subject.NONE, 4),
+  AUDIT(Subject.COMPONENT, 4),
+  ITEM_PAGE(Subject.COMPONENT, 3);
 
   /** The kind of name that a step has. */
   enum Subject {

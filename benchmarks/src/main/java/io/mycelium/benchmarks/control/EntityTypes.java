@@ -1,5 +1,6 @@
 package io.mycelium.benchmarks.control;
 
+import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetPorts;
@@ -14,13 +15,21 @@ import io.mycelium.actors.instance.Holders;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.ShardedInstances;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.ItemPageCommand;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPorts;
+import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueCommand;
 import io.mycelium.actors.node.Drains;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
+import io.mycelium.actors.release.ReleaseActor;
+import io.mycelium.actors.release.ReleaseCommand;
+import io.mycelium.actors.release.ReleaseLogActor;
+import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.resident.ResidentName;
@@ -38,6 +47,9 @@ import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskPorts;
 import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskSettings;
+import io.mycelium.actors.token.TokenActor;
+import io.mycelium.actors.token.TokenCommand;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
@@ -71,6 +83,7 @@ final class EntityTypes {
     types.homeBound(agent);
     types.spread();
     types.workloads();
+    types.stores();
   }
 
   private void homeBound(AgentPort agent) {
@@ -153,6 +166,31 @@ final class EntityTypes {
         ScheduleActor.KEY,
         new ScheduleCommand.Stop(),
         (id, shard) -> ScheduleActor.create(new ScheduleName(id), schedules, shard));
+  }
+
+  private void stores() {
+    Rollouts rollouts = new Rollouts(process.world);
+    add(
+        ReleaseLogActor.KEY,
+        new ReleaseLogCommand.Stop(),
+        (_, _) -> ReleaseLogActor.create(SimulatedReleases.ROOT.publicKeys(), clock));
+    add(
+        ReleaseActor.KEY,
+        new ReleaseCommand.Stop(),
+        (id, _) -> ReleaseActor.create(new ComponentId(id), () -> rollouts, rollouts, clock));
+    add(
+        KeyValueActor.KEY,
+        new KeyValueCommand.Stop(),
+        (id, _) -> KeyValueActor.create(id, clock, process::nanos));
+    add(TokenActor.KEY, new TokenCommand.Stop(), (_, _) -> TokenActor.create(clock));
+    add(
+        ComponentAuditActor.KEY,
+        new ComponentAuditActor.Command.Stop(),
+        (id, _) -> ComponentAuditActor.create(id, clock));
+    add(
+        ItemPageActor.KEY,
+        new ItemPageCommand.Stop(),
+        (id, shard) -> ItemPageActor.create(id, clock, shard));
   }
 
   private <M> void add(

@@ -68,6 +68,10 @@ final class Faults {
         machine.clockOffsetMs += stepMs;
         world.time.afterMs(step.forMs(), () -> machine.clockOffsetMs -= stepMs);
       }
+      case MEMORY_PRESSURE -> {
+        process.slots.growUntil(step.endMs());
+        return !process.slots.loaded.isEmpty();
+      }
       case KILL_SLOT -> {
         return process.slots.kill(step.number());
       }

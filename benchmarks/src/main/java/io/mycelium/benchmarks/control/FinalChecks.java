@@ -1,5 +1,7 @@
 package io.mycelium.benchmarks.control;
 
+import static java.util.stream.Collectors.toMap;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.mycelium.actors.event.Folding;
@@ -13,10 +15,21 @@ import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobReply;
 import io.mycelium.actors.job.JobState;
+import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueCommand;
+import io.mycelium.actors.keyvalue.KeyValueEntry;
+import io.mycelium.actors.keyvalue.KeyValueReply;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
 import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.release.ReleaseActor;
+import io.mycelium.actors.release.ReleaseCommand;
+import io.mycelium.actors.release.ReleaseLogActor;
+import io.mycelium.actors.release.ReleaseLogCommand;
+import io.mycelium.actors.release.ReleaseLogReply;
+import io.mycelium.actors.release.ReleaseReply;
+import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.schedule.ScheduleActor;
 import io.mycelium.actors.schedule.ScheduleCommand;
 import io.mycelium.actors.schedule.ScheduleReply;
@@ -25,6 +38,10 @@ import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.actors.task.TaskState;
+import io.mycelium.actors.token.TokenActor;
+import io.mycelium.actors.token.TokenCommand;
+import io.mycelium.actors.token.TokenHash;
+import io.mycelium.actors.token.TokenReply;
 import io.mycelium.api.TaskId;
 import io.mycelium.testbed.Checker;
 import io.mycelium.testbed.Observation;
@@ -34,6 +51,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
@@ -85,6 +103,55 @@ final class FinalChecks {
         ScheduleCommand.Describe::new,
         (ScheduleReply reply, ScheduleState replayed) ->
             reply instanceof ScheduleReply.Description is && is.state().equals(replayed));
+    compare(
+        ReleaseActor.KEY,
+        journal.releases,
+        ReleaseCommand.Describe::new,
+        (ReleaseReply reply, ReleaseState replayed) ->
+            reply instanceof ReleaseReply.Description is && is.state().equals(replayed));
+    askStores();
+  }
+
+  private void askStores() {
+    compareContents(
+        KeyValueActor.KEY,
+        StoreWorkload.STORE,
+        (ActorRef<KeyValueReply> to) -> new KeyValueCommand.Page("", "", to),
+        reply ->
+            ((KeyValueReply.Entries) reply)
+                .entries().stream()
+                    .collect(toMap(KeyValueEntry::key, entry -> StoreChecks.text(entry.value()))));
+    compareContents(
+        TokenActor.KEY,
+        TokenActor.ID,
+        (ActorRef<TokenReply> to) ->
+            new TokenCommand.Merge(List.of(), List.of(), -1, Workload.CAUSE, to),
+        reply ->
+            ((TokenReply.Current) reply)
+                .tokens().stream().collect(toMap(TokenHash::sha256, TokenHash::name)));
+    compareContents(
+        ReleaseLogActor.KEY,
+        ReleaseLogActor.ID,
+        (ActorRef<ReleaseLogReply> to) -> new ReleaseLogCommand.Read(1, Integer.MAX_VALUE, to),
+        reply -> {
+          List<byte[]> all = ((ReleaseLogReply.Statements) reply).statements();
+          return IntStream.range(0, all.size())
+              .boxed()
+              .collect(toMap(at -> "" + (at + 1), at -> StoreChecks.text(all.get(at))));
+        });
+  }
+
+  private <M, R> void compareContents(
+      EntityTypeKey<M> key,
+      String id,
+      Function<ActorRef<R>, M> read,
+      Function<R, Map<String, String>> contents) {
+    compare(
+        key,
+        id,
+        () -> world.stores.contents(key.name() + "|" + id),
+        read,
+        (reply, logged) -> contents.apply(reply).equals(logged));
   }
 
   void askInstances() {
@@ -123,7 +190,8 @@ final class FinalChecks {
           if (!before.equals(replayed.get())) {
             // An event was stored meanwhile, so the answer may be of either state.
             compare(key, id, replayed, describe, agrees);
-          } else if (!agrees.test(reply, before)) {
+          } else if (!agrees.test(reply, before)
+              && !journal.contested.contains(key.name() + "|" + id)) {
             world.safety.broken(
                 new Violation("REPLAY", "%s %s differs from its replay".formatted(key.name(), id)));
           }

@@ -3,6 +3,7 @@ package io.mycelium.benchmarks.control;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.instance.Bundle;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.Slot;
@@ -13,6 +14,7 @@ import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.service.Replica;
 import io.mycelium.actors.service.ServiceState;
 import io.mycelium.actors.witness.WitnessSet;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +48,11 @@ final class Liveness {
     world.clients.acknowledged.keySet().stream()
         .filter(world.journal.tasks.open::contains)
         .forEach(check::openTask);
+    check.require(
+        world.journal.releases.open.isEmpty(),
+        "ROLLOUTS_END",
+        world.journal.releases.open + " are still rolled out");
+    world.cluster.ready().forEach(check::watch);
     check.requests();
     // Last, because the agent's reading lags and would hide a lasting violation.
     world.cluster.members.forEach(check::references);
@@ -62,11 +69,12 @@ final class Liveness {
     return check.open.stream().findFirst();
   }
 
-  /** Why the entities, which were just woken, still record slots or leases. */
+  /** Why the entities, which were just woken, still record slots, leases or bundles. */
   static Optional<Violation> notEmpty(World world) {
     Liveness check = new Liveness(world);
     check.requests();
     check.records();
+    world.cluster.remaining().forEach(check::bundles);
     return check.open.stream().findFirst();
   }
 
@@ -118,6 +126,14 @@ final class Liveness {
           "the agent counts %s users of %s, which has %s leases"
               .formatted(held.users(), instance, leases));
     }
+  }
+
+  private void watch(NodeProcess node) {
+    require(
+        node.watched == null
+            || node.watched.equals(world.stores.contents("KeyValue|" + StoreWorkload.STORE)),
+        "WATCHES_FOLLOW",
+        "the watch on %s has outdated values".formatted(node.machine.name));
   }
 
   private void resident(String name, ResidentState state) {
@@ -222,13 +238,26 @@ final class Liveness {
     journal.instances.states.forEach(
         (id, state) ->
             require(
-                !state.busy(),
+                state.leases().isEmpty() && state.liveSlots().isEmpty(),
                 "REFERENCE_COUNTS",
                 "%s records the slots %s and %s leases"
                     .formatted(
                         id,
                         state.liveSlots().stream().map(Slot::phase).toList(),
                         state.leases().size())));
+  }
+
+  private void bundles(Machine machine) {
+    for (String component : SimulatedReleases.COMPONENTS) {
+      String id = new InstanceId(machine.id, new ComponentId(component)).toString();
+      for (Bundle bundle : journal.instances.of(id).bundles()) {
+        require(
+            bundle.phase() == Bundle.Phase.REMOVED || bundle.phase() == Bundle.Phase.FAILED,
+            "BUNDLES_GO",
+            "%s records %s as %s".formatted(id, bundle.version(), bundle.phase()));
+      }
+    }
+    require(machine.bundles.isEmpty(), "BUNDLES_GO", machine.name + " keeps a bundle");
   }
 
   private void require(boolean holds, String invariant, String detail) {

@@ -27,6 +27,7 @@ import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.node.NodeReply;
 import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.release.RolloutWaker;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.role.RoleReporter;
@@ -54,8 +55,9 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** Starts the product's agent, wakers and reporter in a process, and joins it to the fleet. */
 final class NodeBoot implements AgentPort {
+  static final long GIB = 1L << 30;
+
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final long GIB = 1L << 30;
   private static final FleetView.Capacity FREE = new FleetView.Capacity(1, GIB, GIB, 8 * GIB);
 
   private final NodeProcess process;
@@ -132,6 +134,7 @@ final class NodeBoot implements AgentPort {
           }
           agent.tell(new NodeAgent.Command.Incarnated(started.incarnation()));
           followStanding(started.incarnation());
+          process.witness.begin(started.incarnation());
           startWakers();
           startReporter();
           process.routing.start();
@@ -186,6 +189,11 @@ final class NodeBoot implements AgentPort {
     process.spawn(FleetWaker.create(process, _ -> process.view.membership(), SECOND));
     process.spawn(
         TaskWaker.create(machine.id, process, open, _ -> process.view.membership(), SECOND));
+    process.spawn(
+        RolloutWaker.create(
+            process,
+            () -> journal.call(() -> journal.releases.open.stream().map(ComponentId::new).toList()),
+            Duration.ofSeconds(10)));
     wake(ResidentActor.KEY, journal.residents.open, new ResidentCommand.Wake());
     wake(ServiceCommand.KEY, journal.services.open, new ServiceCommand.Wake());
     wake(JobActor.KEY, journal.jobs.open, new JobCommand.Wake());

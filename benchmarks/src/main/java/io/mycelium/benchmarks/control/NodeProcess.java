@@ -2,13 +2,16 @@ package io.mycelium.benchmarks.control;
 
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.event.Entities;
+import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.task.FleetView;
 import io.mycelium.persistence.AnsweringTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,12 +35,21 @@ final class NodeProcess implements Entities {
   final SimulatedSlots slots;
   final SimulatedView view;
   final SimulatedRouting routing;
+  final ObservationSigner witness;
   final AtomicLong incarnation = new AtomicLong();
   final AnsweringTime storeTime = new AnsweringTime(this::nanos);
   final Map<String, EntityTypes.Type<?>> types = new HashMap<>();
+
+  /** The entities that this process has ever started. */
+  final Set<String> hosted = new HashSet<>();
+
   FleetView.@Nullable NodeFacts card;
   Runnable onOrderlyStop = () -> {};
   List<MemoryReading.SlotMemory> memory = List.of();
+
+  /** The values that the watch of the key-value store has seen; null without a watch. */
+  @Nullable Map<String, String> watched;
+
   long heardAtMs;
   boolean dead;
   boolean deathIsProven;
@@ -56,6 +68,11 @@ final class NodeProcess implements Entities {
     this.slots = new SimulatedSlots(this);
     this.routing = new SimulatedRouting(this);
     this.view = new SimulatedView(this);
+    this.witness =
+        new ObservationSigner(
+            new ObservationSigner.Self(Rollouts.FLEET, machine.key, machine.key::publicKey),
+            machine::wallTime,
+            this);
     this.originNanos = world.time.nanos();
     this.heardAtMs = world.time.millis();
   }

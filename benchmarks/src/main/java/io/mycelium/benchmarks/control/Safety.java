@@ -17,20 +17,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** The invariants that hold at every moment, also during faults. */
 final class Safety {
   static final String SUCCEEDS = "succeeds";
 
-  /** The reasons for which a task gives up an attempt without knowing that it has stopped. */
-  private static final Pattern GIVEN_UP =
-      Pattern.compile("moved off|its time limit|did not confirm");
+  /** How long a task waits for the end of an attempt that it has given up. */
+  private static final long STOP_LIMIT_MS = 120_000;
 
   private final World world;
   private final Set<LeaseHolder> started = new HashSet<>();
   private final Set<LeaseHolder> succeeded = new HashSet<>();
-  private final Set<LeaseHolder> mayOverlap = new HashSet<>();
+  private final Set<LeaseHolder> expired = new HashSet<>();
+  private final Map<LeaseHolder, Long> givenUpAtMs = new HashMap<>();
   private final Map<LeaseHolder, Long> startedByWriter = new HashMap<>();
   private final Map<Long, WitnessSet> witnesses = new HashMap<>();
   private final Map<String, Instant> scheduledThrough = new HashMap<>();
@@ -70,9 +69,14 @@ final class Safety {
         .forEach(
             other ->
                 require(
-                    mayOverlap.contains(other.attempt() < attempt.attempt() ? other : attempt),
+                    mayOverlap(other.attempt() < attempt.attempt() ? other : attempt),
                     "NO_OVERLAP",
                     () -> name(attempt) + " runs beside attempt " + other.attempt()));
+  }
+
+  private boolean mayOverlap(LeaseHolder earlier) {
+    long now = world.time.millis();
+    return now - givenUpAtMs.getOrDefault(earlier, now) >= STOP_LIMIT_MS;
   }
 
   void ends(LeaseHolder attempt, String how) {
@@ -104,7 +108,7 @@ final class Safety {
       ofAttempt(new LeaseHolder(new TaskId(id), event.number("attempt")), event, writer);
     } else if (event.type().equals("component.lease-expired")) {
       JsonNode lease = event.fields().path("lease");
-      mayOverlap.add(
+      expired.add(
           new LeaseHolder(new TaskId(lease.path("task").asText()), lease.path("attempt").asLong()));
     } else if (event.type().startsWith("fleet.witnesses-")) {
       witnessed("the supervisor", world.journal.fleet.of(id).roles().witnesses().current());
@@ -115,11 +119,13 @@ final class Safety {
 
   private void ofAttempt(LeaseHolder attempt, LoggedEvent event, long writer) {
     String reason = event.text("reason");
-    if (GIVEN_UP.matcher(reason).find()) {
-      mayOverlap.add(attempt);
+    if (!(world.journal.tasks.of(attempt.task().value()) instanceof TaskState.Running)
+        && startedByWriter.containsKey(attempt)) {
+      givenUpAtMs.putIfAbsent(attempt, world.time.millis());
     }
     switch (event.type()) {
       case "task.running" -> startedByWriter.put(attempt, writer);
+      case "task.placed" -> ofItem(attempt.task().value());
       case "task.succeeded" ->
           require(
               succeeded.contains(attempt),
@@ -129,11 +135,19 @@ final class Safety {
           require(
               !reason.startsWith("unknown to the runner")
                   || startedByWriter.getOrDefault(attempt, 0L) != writer
-                  || mayOverlap.contains(attempt),
+                  || expired.contains(attempt),
               "NO_WASTED_ATTEMPT",
               () -> name(attempt) + " is lost for want of a message");
       default -> {}
     }
+  }
+
+  private void ofItem(String task) {
+    require(
+        !task.startsWith("job.")
+            || world.journal.jobs.open.contains(task.substring(4, task.lastIndexOf('.'))),
+        "JOB_COUNTS",
+        () -> task + " is placed after the end of its job");
   }
 
   /** All schedules are due each minute. */

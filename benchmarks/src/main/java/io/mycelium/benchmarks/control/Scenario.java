@@ -21,14 +21,17 @@ record Scenario(long seed, int nodes, List<Step> steps) {
       words(
           """
       * Agent* AgentCommand.* AgentCommand.Ensure AgentCommand.Unload AgentCommand.Hold
+      AgentCommand.Fetch AgentCommand.Remove AgentReport.Fetch* AgentReport.Removed
       AgentReport.* AgentReport.Loaded AgentReport.LoadFailed AgentReport.Unloaded
       AgentReport.Died AgentReport.InventoryIs Runner* RunnerCommand.* RunnerCommand.Start
       RunnerCommand.Cancel RunnerReport.* RunnerReport.Succeeded ComponentCommand.*
       ComponentCommand.Acquire ComponentCommand.Release ComponentCommand.Renew
-      ComponentCommand.Lost LeaseReply.* LeaseReply.Granted TaskCommand.* TaskCommand.Submit
+      ComponentCommand.Lost ComponentCommand.StopAttempt TaskCommand.Retry
+      LeaseReply.* LeaseReply.Granted TaskCommand.* TaskCommand.Submit
       TaskCommand.Cancel TaskCommand.Lease* TaskReply.* Node* NodeCommand.Start NodeCommand.Lost
       NodeCommand.ChangeKind Fleet* FleetCommand.NodeJoined FleetCommand.Member* RoleReply.*
-      Job* Schedule* Resident* ServiceCommand.* ServiceRouting.*
+      Job* Schedule* Resident* ServiceCommand.* ServiceRouting.* Release* ReleaseCommand.Observed
+      KeyValue* KeyValuePush.* Token* ComponentAudit* ItemPage*
       """);
 
   private static final List<String> EVENTS =
@@ -37,10 +40,12 @@ record Scenario(long seed, int nodes, List<Step> steps) {
       * task.* task.submitted task.placed task.running task.succeeded task.cancel*
       task.attempt-* component.* component.lease-* component.load-* component.slot-*
       component.unload-* node.* fleet.* fleet.witnesses-* job.* schedule.* resident.* service.*
+      release* key-value.* token.* component-audit.*
       """);
 
   private static final List<String> ENTITIES =
-      words("* Task* Component* Node* Fleet* Job* Schedule* Resident* Service*");
+      words(
+          "* Task* Component* Node* Fleet* Job* Schedule* Resident* Service* Release* KeyValue Tokens");
 
   /** The scenario of a seed. It omits some kinds of steps, because one kind can mask another. */
   static Scenario of(long seed) {

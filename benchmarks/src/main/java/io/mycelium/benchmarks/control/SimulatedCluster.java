@@ -55,6 +55,12 @@ final class SimulatedCluster {
         : null;
   }
 
+  /** Whether a process that has resumed after its removal may still write for an entity. */
+  boolean hasRemovedWriter(String entity) {
+    return processes.stream()
+        .anyMatch(process -> process.removed && process.runs() && process.hosted.contains(entity));
+  }
+
   /** The members that take requests. */
   List<NodeProcess> ready() {
     return members.stream().filter(member -> member.answers() && member.card != null).toList();

@@ -17,6 +17,9 @@ import io.mycelium.actors.job.JobState;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeEvent;
 import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.release.ReleaseActor;
+import io.mycelium.actors.release.ReleaseEvent;
+import io.mycelium.actors.release.ReleaseState;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentEvent;
 import io.mycelium.actors.resident.ResidentState;
@@ -35,10 +38,12 @@ import java.io.Serial;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +66,12 @@ final class SimulatedJournal {
       new Replay<>(ScheduleActor.EVENTS, ScheduleState.EMPTY);
   final Replay<ServiceEvent, ServiceState> services =
       new Replay<>(ServiceActor.EVENTS, ServiceState.EMPTY);
+  final Replay<ReleaseEvent, ReleaseState> releases =
+      new Replay<>(ReleaseActor.EVENTS, ReleaseState.EMPTY);
   final List<LoggedEvent> log = new ArrayList<>();
+
+  /** The entities whose last write may be a removed process's, unknown to their successors. */
+  final Set<String> contested = new HashSet<>();
 
   private final Map<String, Replay<?, ?>> replays =
       Map.of(
@@ -80,7 +90,9 @@ final class SimulatedJournal {
           "Schedule",
           schedules,
           "Service",
-          services);
+          services,
+          "Release",
+          releases);
   private final Map<String, List<Envelope>> events = new HashMap<>();
   private final World world;
 
@@ -152,6 +164,10 @@ final class SimulatedJournal {
     }
     write.forEach(event -> failOn(Action.FAIL_WRITE, event.payload().type()));
     write.forEach(this::store);
+    contested.remove(entity);
+    if (world.cluster.hasRemovedWriter(entity)) {
+      contested.add(entity);
+    }
     for (Envelope event : write) {
       if (world.faults.hit(Action.CRASH_AT_WRITE, event.payload().type()).isPresent()) {
         world.sharding.hostOf(entity).ifPresent(host -> host.exit("crashes after a write"));
@@ -170,8 +186,8 @@ final class SimulatedJournal {
     String entity = event.persistenceId();
     int separator = entity.indexOf('|');
     events.computeIfAbsent(entity, _ -> new ArrayList<>()).add(event);
-    Objects.requireNonNull(replays.get(entity.substring(0, separator)))
-        .add(entity.substring(separator + 1), event.payload());
+    Optional.ofNullable(replays.get(entity.substring(0, separator)))
+        .ifPresent(replay -> replay.add(entity.substring(separator + 1), event.payload()));
     try {
       LoggedEvent logged =
           new LoggedEvent(
@@ -183,6 +199,7 @@ final class SimulatedJournal {
       log.add(logged);
       world.story.stored(logged, event.digest());
       world.safety.stored(logged, event.writer());
+      world.stores.stored(logged);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

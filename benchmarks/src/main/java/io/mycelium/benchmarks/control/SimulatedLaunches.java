@@ -17,6 +17,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 record SimulatedLaunches(NodeProcess process) {
   CompletableFuture<Launch> item(TaskId task, JobState job) {
     Cause cause = job.submitter().cause("job");
+    if (job.cancelledBy() != null) {
+      return ask(task.value(), to -> new TaskCommand.Withdraw(job.plan().template(), cause, to))
+          .thenApply(reply -> Launch.of((TaskReply.Description) reply));
+    }
     return ask(task.value(), to -> new TaskCommand.Submit(job.plan().template(), cause, to))
         .thenCompose(
             reply ->

@@ -56,16 +56,17 @@ final class SimulatedNetwork {
                     Math::max));
     Runnable ifConnected =
         () -> {
+          // A frozen process reads what its socket has received when it resumes, also if removed.
           if (from.reaches(to)) {
-            arrive.run();
+            world.time.run(to, arrive);
           }
         };
-    world.time.after(to, arrival - world.time.nanos(), ifConnected);
+    world.time.after(null, arrival - world.time.nanos(), ifConnected);
     heldUntil(Action.REPEAT, name)
         .ifPresent(
             again ->
                 world.time.after(
-                    to, (toAgent ? arrival : again) - world.time.nanos(), ifConnected));
+                    null, (toAgent ? arrival : again) - world.time.nanos(), ifConnected));
   }
 
   private Optional<Long> heldUntil(Action fault, String name) {

@@ -8,33 +8,62 @@ import io.mycelium.api.Version;
 import io.mycelium.api.VersionRange;
 import io.mycelium.distribution.Digest;
 import io.mycelium.distribution.release.ReleaseLog;
+import io.mycelium.distribution.release.ReleaseStatement;
+import io.mycelium.distribution.release.SignedStatement;
+import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.PublicKeySet;
+import io.mycelium.distribution.trust.SigningKey;
 import java.nio.charset.StandardCharsets;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The release log, which all nodes know at once. The component "app" needs "lib". */
+/** The published releases, which all nodes know at once. The component "app" needs "lib". */
 final class SimulatedReleases implements Releases, FleetView.ReleaseView {
   static final List<String> COMPONENTS = List.of("app", "lib", "tool");
   static final long BYTES = 1_000;
+
+  static final SigningKey ROOT = rootKey();
 
   /** The signed log, from which promotion takes only the fleet's id. */
   static final ReleaseLog LOG =
       ReleaseLog.rootedIn(new PublicKeySet(new byte[32], new byte[1_952]));
 
-  private final List<Releases.Release> published = new ArrayList<>();
+  /** The newest first. */
+  final List<Releases.Release> published = new ArrayList<>();
 
   SimulatedReleases() {
     COMPONENTS.forEach(this::publish);
   }
 
-  void publish(String component) {
+  private static SigningKey rootKey() {
+    try {
+      SecureRandom fixed = SecureRandom.getInstance("SHA1PRNG");
+      fixed.setSeed(1);
+      return SigningKey.generate(fixed);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** The root's delegation of a name, which is the same in every run. */
+  static byte[] statement(String name) {
+    return SignedStatement.sign(
+            new ReleaseStatement.Delegate(new NamePattern(name), ROOT.publicKeys()),
+            ROOT.id(),
+            ROOT)
+        .cose();
+  }
+
+  Version publish(String component) {
     Version version = Version.parse("1.%s.0".formatted(published.size()));
     Digest root = Digest.of((component + version).getBytes(StandardCharsets.UTF_8));
     published.addFirst(
         new Releases.Release(
             new ComponentId(component), version, root, root, lastIndex() + 1, false, false));
+    return version;
   }
 
   @Override

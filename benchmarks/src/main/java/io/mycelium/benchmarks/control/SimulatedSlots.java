@@ -23,8 +23,12 @@ final class SimulatedSlots implements Slots {
   static final String ENDLESS = "serve";
   static final int PORT = 8080;
 
+  /** Two slots of this size exceed the soft limit of a node, and three its hard limit. */
+  private static final long GROWN_BYTES = NodeBoot.GIB / 100 * 48;
+
   final List<LoadedSlot> loaded = new ArrayList<>();
   private final NodeProcess process;
+  private long grownUntilMs;
 
   SimulatedSlots(NodeProcess process) {
     this.process = process;
@@ -42,6 +46,11 @@ final class SimulatedSlots implements Slots {
   /** The attempts that run in this process. */
   Stream<LeaseHolder> running() {
     return loaded.stream().flatMap(slot -> slot.attempts.keySet().stream());
+  }
+
+  /** Lets every slot take much memory for a time. */
+  void growUntil(long endMs) {
+    grownUntilMs = Math.max(grownUntilMs, endMs);
   }
 
   /** Ends one slot as the exit of its process does; false if there is none. */
@@ -115,7 +124,7 @@ final class SimulatedSlots implements Slots {
 
     @Override
     public long memoryBytes() {
-      return SimulatedReleases.BYTES;
+      return process.world.time.millis() < grownUntilMs ? GROWN_BYTES : SimulatedReleases.BYTES;
     }
 
     @Override

@@ -47,15 +47,16 @@ final class VirtualTime {
 
   /** Runs an action of a process: later if that is paused, and never if it is dead. */
   void after(@Nullable NodeProcess process, long delayNanos, Runnable action) {
-    queue.at(
-        nanos() + Math.max(0, delayNanos),
-        () -> {
-          if (process == null || process.admits(action)) {
-            current = process;
-            action.run();
-            current = null;
-          }
-        });
+    queue.at(nanos() + Math.max(0, delayNanos), () -> run(process, action));
+  }
+
+  /** The same without a delay, for an action that belongs to no process to call. */
+  void run(@Nullable NodeProcess process, Runnable action) {
+    if (process == null || process.admits(action)) {
+      current = process;
+      action.run();
+      current = null;
+    }
   }
 
   /** Runs an action of a process periodically. */

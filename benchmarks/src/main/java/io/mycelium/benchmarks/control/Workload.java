@@ -5,6 +5,11 @@ import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetSupervisor;
 import io.mycelium.actors.fleet.RoleReply;
+import io.mycelium.actors.instance.ComponentActor;
+import io.mycelium.actors.instance.ComponentCommand;
+import io.mycelium.actors.instance.InstanceId;
+import io.mycelium.actors.instance.PreheatReply;
+import io.mycelium.actors.instance.Releases;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobPlan;
@@ -45,16 +50,19 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Turns the requests of a scenario into commands of clients. */
 final class Workload {
-  private static final Cause CAUSE = Cause.of("user", "request");
+  static final Cause CAUSE = Cause.of("user", "request");
+
   private static final Submitter USER = new Submitter("user", "ADMIN", "first");
   private static final Submitter RETRY = new Submitter("user", "ADMIN", "retry");
 
   private final World world;
   private final Clients clients;
+  private final StoreWorkload stores;
 
   Workload(World world) {
     this.world = world;
     this.clients = world.clients;
+    this.stores = new StoreWorkload(world);
   }
 
   static String idOf(Step step) {
@@ -119,7 +127,13 @@ final class Workload {
               () ->
                   atEnd(
                       step,
-                      () -> job(id, to -> new JobCommand.Cancel(USER, to), _ -> retryJob(id))));
+                      () ->
+                          job(id, to -> new JobCommand.Cancel(USER, to), _ -> retryJob(id, step))));
+      case CANCELLED_JOB ->
+          submitJob(
+              id,
+              step,
+              () -> atEnd(step, () -> job(id, to -> new JobCommand.Cancel(USER, to), _ -> {})));
       case SCHEDULE -> addSchedule(id, step, brief);
       case RESIDENT -> addResident(step, endless);
       case SERVICE -> addService(step, endless);
@@ -135,6 +149,13 @@ final class Workload {
               FleetSupervisor.ID,
               to -> new FleetCommand.Promote(node(step), null, false, CAUSE, to),
               _ -> {});
+      case PREHEAT -> preheat(step);
+      case ROLLOUT -> new Rollouts(world).start(step);
+      case STATEMENT -> stores.statement(step);
+      case PUT -> stores.put(step);
+      case TOKEN -> stores.token(step);
+      case AUDIT -> stores.audit(step);
+      case ITEM_PAGE -> stores.itemPage(step);
       default -> throw new IllegalArgumentException(step + " is no request");
     }
   }
@@ -197,13 +218,16 @@ final class Workload {
     job(id, to -> new JobCommand.Submit(plan, USER, to), _ -> accepted.run());
   }
 
-  private void retryJob(String id) {
+  /** A job of size 3 is cancelled again after its retry. */
+  private void retryJob(String id, Step step) {
     job(
         id,
         to -> new JobCommand.Retry(RETRY, to),
         reply -> {
           if (reply instanceof JobReply.Refused && world.journal.jobs.open.contains(id)) {
-            world.time.afterMs(1_000, () -> retryJob(id));
+            world.time.afterMs(1_000, () -> retryJob(id, step));
+          } else if (step.number() == 3) {
+            job(id, to -> new JobCommand.Cancel(RETRY, to), _ -> {});
           }
         });
   }
@@ -247,6 +271,20 @@ final class Workload {
         step.subject(),
         to -> new ServiceCommand.Add(rule, true, CAUSE, to),
         _ -> {});
+  }
+
+  private void preheat(Step step) {
+    List<Releases.Release> all = world.releases.published;
+    Releases.Release release = all.get(step.number() % all.size());
+    clients.<ComponentCommand, PreheatReply>ask(
+        ComponentActor.KEY,
+        new InstanceId(node(step), release.component()).toString(),
+        to -> new ComponentCommand.Preheat(release.version(), CAUSE, to),
+        reply -> {
+          if (reply instanceof PreheatReply.Refused && world.time.millis() < step.endMs()) {
+            world.time.afterMs(1_000, () -> preheat(step));
+          }
+        });
   }
 
   private void drain(Step step) {
