@@ -293,10 +293,7 @@ public final class ComponentActor
         new PreheatReply.Refused("instance %s is not ready yet".formatted(id), true));
   }
 
-  /**
-   * Whether the node's agent can be reached: the entity is on its member, or its worker is
-   * connected.
-   */
+  /** Whether the entity is on its member, or its worker is connected. */
   private boolean atHome() {
     return ports.hands().isOn(id.node());
   }

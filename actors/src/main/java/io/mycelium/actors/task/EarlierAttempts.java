@@ -77,6 +77,12 @@ final class EarlierAttempts {
         && stopped(report.attempt());
   }
 
+  /** Whether a worker may report on an attempt: the current one, or that which was given up. */
+  boolean ranOn(TaskState state, long attempt, NodeId node) {
+    return TaskDecisions.runsOn(state, attempt, node)
+        || (givenUp != null && givenUp.attempt() == attempt && givenUp.node().equals(node));
+  }
+
   /** The events that record the outcome of an earlier attempt, once. */
   List<TaskEvent> stale(TaskState state, RunnerReport report) {
     List<TaskEvent> stale = TaskDecisions.stale(state, report);

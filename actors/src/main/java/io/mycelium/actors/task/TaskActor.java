@@ -167,7 +167,7 @@ public final class TaskActor extends AuditedEntity<TaskCommand, TaskEvent, TaskS
       case TaskCommand.FromInstance(LeaseReply reply) -> fromInstance(state, reply);
       case TaskCommand.FromRunner(RunnerReport report) -> fromRunner(state, report);
       case TaskCommand.FromWorker(var node, RunnerReport report) ->
-          TaskDecisions.runsOn(state, report.attempt(), node)
+          earlier.ranOn(state, report.attempt(), node)
               ? fromRunner(state, report)
               : Decision.none();
       case TaskCommand.TryPlace() ->

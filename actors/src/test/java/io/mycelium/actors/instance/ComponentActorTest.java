@@ -362,22 +362,6 @@ class ComponentActorTest {
   }
 
   @Test
-  void lease_onAWorkerWithoutContact_lasts_andGetsItsWholeTimeAfterwards() {
-    var _ = warm();
-    hands.outOfContact(true);
-    nanos.addAndGet(3 * TTL.toNanos());
-    entity.runCommand(new ComponentCommand.Sweep());
-    hands.outOfContact(false);
-    nanos.addAndGet(TTL.toNanos());
-    entity.runCommand(new ComponentCommand.Sweep());
-    assertThat(lost).isEmpty();
-
-    nanos.addAndGet(1);
-    entity.runCommand(new ComponentCommand.Sweep());
-    assertThat(lost).containsExactly("t/1");
-  }
-
-  @Test
   void release_whenYanked_drainsAndTakesNoNewLease() {
     Lease lease = warm();
     releases.yank(ONE);
@@ -405,8 +389,7 @@ class ComponentActorTest {
 
   @Test
   void grant_isWitnessedByTheNodeItself_andNotWhileItIsAway() {
-    warm();
-    LeaseHolder holder = new LeaseHolder(new TaskId("t"), 1);
+    LeaseHolder holder = warm().holder();
     assertThat(releases.seen).containsExactly("1.0.0 true by %s: lease granted".formatted(holder));
     hands.belongTo(OTHER);
     acquire("t2", 1);

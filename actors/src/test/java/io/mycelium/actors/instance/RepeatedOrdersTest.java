@@ -54,4 +54,17 @@ class RepeatedOrdersTest {
     instance.tell(stop);
     task.expectMessage(new RunnerReport.NotRunning(lease.task(), 1));
   }
+
+  @Test
+  void lease_onAWorkerWithoutContact_lasts_andGetsItsWholeTimeAfterwards() {
+    Lease lease = leased();
+    instance.hands.outOfContact(true);
+    instance.sweepAfter(LiveInstance.LONG.multipliedBy(3));
+    instance.hands.outOfContact(false);
+    instance.sweepAfter(LiveInstance.LONG);
+    assertThat(instance.state().leases()).containsExactly(lease);
+
+    instance.sweepAfter(Duration.ofNanos(1));
+    assertThat(instance.state().leases()).isEmpty();
+  }
 }

@@ -114,4 +114,21 @@ class EarlierAttemptsTest {
 
     assertThat(runsAfterAGrant()).isTrue();
   }
+
+  @Test
+  void report_ofAWorker_countsOnlyFromTheNodeOfItsAttempt() {
+    Lease first = lease();
+    task.<TaskReply>runCommand(to -> new TaskCommand.Move(first.node(), CAUSE, to));
+    task.runCommand(
+        new TaskCommand.FromWorker(lease().node(), new RunnerReport.Cancelled(TASK, 1)));
+    assertThat(runsAfterAGrant()).isFalse();
+    task.runCommand(new TaskCommand.FromWorker(first.node(), new RunnerReport.Cancelled(TASK, 1)));
+    assertThat(runsAfterAGrant()).isTrue();
+
+    RunnerReport success = new RunnerReport.Succeeded(TASK, 2, new byte[0]);
+    assertThat(task.runCommand(new TaskCommand.FromWorker(first.node(), success)).events())
+        .isEmpty();
+    assertThat(task.runCommand(new TaskCommand.FromWorker(lease().node(), success)).state().state())
+        .isInstanceOf(TaskState.Ended.class);
+  }
 }

@@ -23,7 +23,6 @@ import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.task.TaskReply.Phase;
 import io.mycelium.api.ComponentId;
-import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.time.Instant;
@@ -497,16 +496,5 @@ class TaskActorTest {
   void describe_ofNoTask_isUnknown() {
     assertThat(task.<TaskReply>runCommand(TaskCommand.Describe::new).reply())
         .isEqualTo(new TaskReply.Unknown(TASK));
-  }
-
-  @Test
-  void report_ofAWorker_countsOnlyFromTheNodeOfTheAttempt() {
-    NodeId placedOn = start().lease().node();
-    RunnerReport success = new RunnerReport.Succeeded(TASK, 1, new byte[0]);
-
-    assertThat(task.runCommand(new TaskCommand.FromWorker(Tasks.node(99), success)).events())
-        .isEmpty();
-    assertThat(types(task.runCommand(new TaskCommand.FromWorker(placedOn, success)).events()))
-        .containsExactly("task.succeeded");
   }
 }
