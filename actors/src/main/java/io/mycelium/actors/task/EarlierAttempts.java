@@ -3,6 +3,7 @@ package io.mycelium.actors.task;
 import io.mycelium.actors.event.Envelope;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.RunnerReport;
+import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
