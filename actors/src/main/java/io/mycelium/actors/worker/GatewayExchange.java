@@ -75,7 +75,15 @@ public final class GatewayExchange {
   /** From the supervisor, each second: the incarnations of the workers that it holds present. */
   public record Present(Map<NodeId, Long> incarnations) {}
 
-  private record Listed(Set<ActorRef<GatewayMessage>> gateways) {}
+  /** The exchanges of the reachable members, this one included. */
+  public record Listed(Set<ActorRef<GatewayMessage>> gateways) {}
+
+  /** Makes an exchange known to the others, and tells it each {@link Listed}. */
+  @FunctionalInterface
+  public interface Directory {
+    /** Called once, by the exchange that has this context. */
+    void join(ActorContext<Object> exchange);
+  }
 
   private record Tick() {}
 
@@ -97,7 +105,10 @@ public final class GatewayExchange {
   private long ticks;
 
   private GatewayExchange(
-      Ports ports, ActorContext<Object> context, TimerScheduler<Object> timers) {
+      Ports ports,
+      Directory directory,
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers) {
     this.ports = ports;
     this.context = context;
     this.self = context.getSelf().narrow();
@@ -105,22 +116,31 @@ public final class GatewayExchange {
     this.heard = new HeardWorkers(ports.grants().silence(), ports.capabilities());
     this.losses = new LossRounds(ports.grants());
     this.gateways = Set.of(self);
+    directory.join(context);
+  }
+
+  private static void joinReceptionist(ActorContext<Object> context) {
     ActorRef<Receptionist.Listing> listings =
         context.messageAdapter(
             Receptionist.Listing.class,
             listing -> new Listed(Set.copyOf(listing.getServiceInstances(KEY))));
-    context.getSystem().receptionist().tell(Receptionist.register(KEY, self));
+    context.getSystem().receptionist().tell(Receptionist.register(KEY, context.getSelf().narrow()));
     context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listings));
   }
 
   /** The exchange of this member; it takes {@link Changed} and {@link Present}. */
   public static Behavior<Object> create(Ports ports) {
+    return create(ports, GatewayExchange::joinReceptionist);
+  }
+
+  /** The same with another directory than the cluster's receptionist. */
+  public static Behavior<Object> create(Ports ports, Directory directory) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     Behaviors.receiveMessage(
-                        new GatewayExchange(ports, context, timers)::receive)));
+                        new GatewayExchange(ports, directory, context, timers)::receive)));
   }
 
   private Behavior<Object> receive(Object message) {

@@ -44,6 +44,7 @@ import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskObserver;
 import io.mycelium.actors.task.TaskPorts;
 import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskSettings;
@@ -52,10 +53,12 @@ import io.mycelium.actors.token.TokenCommand;
 import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.node.gateway.WorkerAgent;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -94,19 +97,25 @@ final class EntityTypes {
         (id, _) ->
             NodeActor.create(
                 new NodeId(id), new ShardedInstances(new NodeId(id), process), drains, clock));
-    ComponentPorts ports =
-        new ComponentPorts(
-            agent,
-            process.world.releases,
-            process,
-            new TaskHolders(process),
-            drains,
-            clock,
-            process.storeTime::nanos);
+    Function<NodeId, ComponentPorts> ports =
+        node ->
+            new ComponentPorts(
+                node.equals(agent.node()) ? agent : new WorkerAgent(node, process.gateway.board),
+                process.world.releases,
+                process,
+                new TaskHolders(process),
+                drains,
+                clock,
+                process.storeTime::nanos);
     add(
         ComponentActor.KEY,
         new ComponentCommand.Stop(),
-        (id, shard) -> ComponentActor.create(InstanceId.parse(id), () -> INSTANCES, ports, shard));
+        (id, shard) ->
+            ComponentActor.create(
+                InstanceId.parse(id),
+                () -> INSTANCES,
+                ports.apply(InstanceId.parse(id).node()),
+                shard));
   }
 
   private void spread() {
@@ -114,7 +123,17 @@ final class EntityTypes {
     TaskQueue queue = new TaskQueue(QueueLimits.from(World.CONFIG), () -> 1 / 64.0);
     TaskPorts tasks =
         new TaskPorts(
-            process, process.view, queue, clock, process::nanos, TaskSettings.DEFAULTS, _ -> {});
+            process,
+            process.view,
+            queue,
+            clock,
+            process::nanos,
+            TaskSettings.DEFAULTS,
+            _ -> {},
+            TaskObserver.NONE,
+            granted ->
+                WorkerAgent.withRunner(
+                    granted, process.gateway.placeholder(), process.gateway.board));
     add(
         TaskActor.KEY,
         new TaskCommand.Stop(),
@@ -127,7 +146,8 @@ final class EntityTypes {
             process::nanos,
             FleetPorts.Pace.DEFAULTS,
             new FleetPorts.RolePorts(
-                PROMOTION, () -> SimulatedReleases.LOG, () -> SimulatedReleases.LOG));
+                PROMOTION, () -> SimulatedReleases.LOG, () -> SimulatedReleases.LOG),
+            process.gateway::present);
     add(FleetSupervisor.KEY, new FleetCommand.Stop(), (_, _) -> FleetSupervisor.create(fleet));
   }
 

@@ -41,6 +41,7 @@ final class Liveness {
   static Optional<Violation> notWhole(World world) {
     Liveness check = new Liveness(world);
     check.nodes();
+    world.cluster.workers.forEach(check::worker);
 
     world.journal.residents.states.forEach(check::resident);
     world.journal.services.states.forEach(check::service);
@@ -55,7 +56,7 @@ final class Liveness {
     world.cluster.ready().forEach(check::watch);
     check.requests();
     // Last, because the agent's reading lags and would hide a lasting violation.
-    world.cluster.members.forEach(check::references);
+    world.cluster.agents().forEach(check::references);
     return check.open.stream().findFirst();
   }
 
@@ -75,6 +76,7 @@ final class Liveness {
     check.requests();
     check.records();
     world.cluster.remaining().forEach(check::bundles);
+    world.cluster.workers.forEach(check::bundles);
     return check.open.stream().findFirst();
   }
 
@@ -116,6 +118,24 @@ final class Liveness {
         "the sclerotia are %s, the witnesses %s".formatted(fleet.sclerotia(), witnesses.nodes()));
   }
 
+  private void worker(Machine machine) {
+    long incarnation = machine.running().map(process -> process.incarnation.get()).orElse(0L);
+    require(
+        journal
+                .fleet
+                .of(FleetSupervisor.ID)
+                .node(machine.id)
+                .filter(
+                    known ->
+                        known.standing() == FleetState.Standing.PRESENT
+                            && known.incarnation() == incarnation)
+                .isPresent()
+            && world.cluster.ready().stream()
+                .allMatch(member -> member.gateway.board.connected(machine.id).isPresent()),
+        "CONVERGENCE",
+        "worker %s is not connected".formatted(machine.name));
+  }
+
   private void references(NodeProcess node) {
     for (MemoryReading.SlotMemory held : node.memory) {
       String instance = new InstanceId(node.machine.id, held.slot().component()).toString();
@@ -138,7 +158,7 @@ final class Liveness {
 
   private void resident(String name, ResidentState state) {
     boolean onAll = Objects.requireNonNull(state.rule()).selector().kind() == Selector.Kind.ALL;
-    for (NodeProcess node : world.cluster.ready()) {
+    for (NodeProcess node : world.cluster.readyAgents()) {
       long wanted =
           onAll || journal.nodes.of(node.machine.id.value()).kind().isSclerotium() ? 1 : 0;
       long running = tasks("resident." + name, node).count();
@@ -153,7 +173,7 @@ final class Liveness {
     List<TaskId> healthy =
         state.in(Replica.Stage.HEALTHY).stream().map(Replica::task).sorted().toList();
     List<TaskId> running =
-        world.cluster.ready().stream()
+        world.cluster.readyAgents().stream()
             .flatMap(node -> tasks("service." + name, node))
             .sorted()
             .toList();
@@ -219,7 +239,7 @@ final class Liveness {
   }
 
   private void slots() {
-    for (NodeProcess node : world.cluster.members) {
+    for (NodeProcess node : world.cluster.agents()) {
       node.slots
           .running()
           .forEach(

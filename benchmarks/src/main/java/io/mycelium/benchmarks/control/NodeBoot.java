@@ -58,7 +58,7 @@ final class NodeBoot implements AgentPort {
   static final long GIB = 1L << 30;
 
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final FleetView.Capacity FREE = new FleetView.Capacity(1, GIB, GIB, 8 * GIB);
+  static final FleetView.Capacity FREE = new FleetView.Capacity(1, GIB, GIB, 8 * GIB);
 
   private final NodeProcess process;
   private final World world;
@@ -69,20 +69,27 @@ final class NodeBoot implements AgentPort {
     this.process = process;
     this.world = process.world;
     this.machine = process.machine;
-    this.agent =
-        process.spawn(
-            NodeAgent.create(
-                process.incarnation,
-                new NodeAgent.Parts(
-                    new SporeBoard(),
-                    Behaviors.ignore(),
-                    _ -> Behaviors.ignore(),
-                    _ -> Behaviors.ignore(),
-                    this::manager)));
+    this.agent = startAgent(process, process);
+  }
+
+  /** Starts the agent of a member or a worker, which reaches its instances through these. */
+  static ActorRef<NodeAgent.Command> startAgent(NodeProcess process, Entities entities) {
+    return process.spawn(
+        NodeAgent.create(
+            process.incarnation,
+            new NodeAgent.Parts(
+                new SporeBoard(),
+                Behaviors.ignore(),
+                _ -> Behaviors.ignore(),
+                _ -> Behaviors.ignore(),
+                incarnation -> manager(process, entities, incarnation))));
   }
 
   void start() {
     EntityTypes.register(process, this);
+    if (!world.cluster.workers.isEmpty()) {
+      process.gateway.start();
+    }
     untilAnswered(
         NodeActor.KEY,
         machine.id.value(),
@@ -92,8 +99,11 @@ final class NodeBoot implements AgentPort {
         reply -> join((NodeReply.Started) reply));
   }
 
-  private Behavior<DynamicComponentManager.Message> manager(LongSupplier incarnation) {
-    ShardedInstances instances = new ShardedInstances(machine.id, process);
+  private static Behavior<DynamicComponentManager.Message> manager(
+      NodeProcess process, Entities entities, LongSupplier incarnation) {
+    World world = process.world;
+    Machine machine = process.machine;
+    ShardedInstances instances = new ShardedInstances(machine.id, entities);
     MemoryPorts memory =
         new MemoryPorts(
             new MemorySettings(

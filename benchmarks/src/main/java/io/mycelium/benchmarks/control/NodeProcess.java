@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -35,6 +36,7 @@ final class NodeProcess implements Entities {
   final SimulatedSlots slots;
   final SimulatedView view;
   final SimulatedRouting routing;
+  final SimulatedGateway gateway;
   final ObservationSigner witness;
   final AtomicLong incarnation = new AtomicLong();
   final AnsweringTime storeTime = new AnsweringTime(this::nanos);
@@ -45,6 +47,7 @@ final class NodeProcess implements Entities {
 
   FleetView.@Nullable NodeFacts card;
   Runnable onOrderlyStop = () -> {};
+  BooleanSupplier leaseHasExpired = () -> false;
   List<MemoryReading.SlotMemory> memory = List.of();
 
   /** The values that the watch of the key-value store has seen; null without a watch. */
@@ -68,6 +71,7 @@ final class NodeProcess implements Entities {
     this.slots = new SimulatedSlots(this);
     this.routing = new SimulatedRouting(this);
     this.view = new SimulatedView(this);
+    this.gateway = new SimulatedGateway(this);
     this.witness =
         new ObservationSigner(
             new ObservationSigner.Self(Rollouts.FLEET, machine.key, machine.key::publicKey),

@@ -62,7 +62,7 @@ final class Safety {
     if (process.removed) {
       return;
     }
-    world.cluster.members.stream()
+    world.cluster.agents().stream()
         .filter(member -> !member.dead)
         .flatMap(member -> member.slots.running())
         .filter(other -> other.task().equals(attempt.task()))

@@ -51,6 +51,9 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(names = "--no-shrink", description = "Only names the seed that fails.")
   private boolean noShrink;
 
+  @Option(names = "--workers", description = "Makes two of the nodes workers.")
+  private boolean workers;
+
   @Option(
       names = "--planted",
       description = "Plants bugs in copies of the sources, and searches for each for --minutes.")
@@ -66,10 +69,13 @@ public final class SimulateCommand implements Callable<Integer> {
         limit >= 0 && limit <= MAX_MINUTES,
         "--minutes is %s; give 0 to %s".formatted(limit, MAX_MINUTES));
     if (replay != null) {
-      require(seed == null && minutes == null && !planted, "--replay takes no other option");
+      require(
+          seed == null && minutes == null && !planted && !workers,
+          "--replay takes no other option");
       return tell(Simulation.run(read(replay)));
     }
     if (planted) {
+      require(!workers, "--planted takes no --workers");
       return PlantedBug.searchAll(first, limit, this::print) ? 0 : 1;
     }
     return search(first, limit * 60);
@@ -77,7 +83,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private int search(long first, double seconds) {
     Totals totals = new Totals(first);
-    Iterator<Simulation.Result> runs = Simulation.runsFrom(first, seconds == 0 ? 1 : RUNS_AT_ONCE);
+    Iterator<Simulation.Result> runs =
+        Simulation.runsFrom(first, seconds == 0 ? 1 : RUNS_AT_ONCE, workers);
     double progressAt = PROGRESS_SECONDS;
     do {
       Simulation.Result result = runs.next();

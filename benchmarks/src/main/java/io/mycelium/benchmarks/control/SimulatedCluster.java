@@ -5,6 +5,7 @@ import io.mycelium.actors.witness.WitnessSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Membership, the leases of nodes and the wardens, with the times of the profile {@code lan}. */
@@ -12,21 +13,26 @@ final class SimulatedCluster {
   static final long UNREACHABLE_MS = 7_000;
 
   private static final long TICK_MS = 500;
-  private static final long LEASE_MS = 13_000;
+  static final long LEASE_MS = 13_000;
   private static final long REMOVAL_MS = 15_000;
   private static final long RESTART_MS = 2_000;
   private static final String ACTORS = "/user/";
 
   final List<Machine> machines;
+  final List<Machine> workers;
   final List<NodeProcess> members = new ArrayList<>();
 
   private final World world;
   private final List<NodeProcess> processes = new ArrayList<>();
 
-  SimulatedCluster(World world, int nodes) {
+  SimulatedCluster(World world, int nodes, int workerCount) {
     this.world = world;
     this.machines =
         IntStream.rangeClosed(1, nodes).mapToObj(number -> new Machine(world, number)).toList();
+    this.workers =
+        IntStream.rangeClosed(nodes + 1, nodes + workerCount)
+            .mapToObj(number -> new Machine(world, number))
+            .toList();
   }
 
   void start() {
@@ -35,7 +41,11 @@ final class SimulatedCluster {
         TICK_MS,
         () -> {
           List.copyOf(members).forEach(this::watch);
-          machines.forEach(this::startIfDown);
+          workers.forEach(this::watchWorker);
+          all().forEach(this::startIfDown);
+          if (!workers.isEmpty()) {
+            members.forEach(member -> member.gateway.updateListing());
+          }
           members.stream()
               .filter(NodeProcess::runs)
               .forEach(member -> member.afterMs(0, member.view::gossip));
@@ -45,7 +55,29 @@ final class SimulatedCluster {
   }
 
   Machine machine(String name) {
-    return machines.get(Integer.parseInt(name.substring(1)) - 1);
+    return all().get(Integer.parseInt(name.substring(1)) - 1);
+  }
+
+  /** The machines of the members, and then those of the workers. */
+  List<Machine> all() {
+    return Stream.concat(machines.stream(), workers.stream()).toList();
+  }
+
+  /** The processes of the workers that have not ended. */
+  Stream<NodeProcess> workerProcesses() {
+    return workers.stream()
+        .flatMap(machine -> Stream.ofNullable(machine.process))
+        .filter(process -> !process.dead);
+  }
+
+  /** The members and the workers. */
+  List<NodeProcess> agents() {
+    return Stream.concat(members.stream(), workerProcesses()).toList();
+  }
+
+  /** The ready members and the workers. */
+  List<NodeProcess> readyAgents() {
+    return Stream.concat(ready().stream(), workerProcesses()).toList();
   }
 
   /** The process of the actor with this path; null for Pekko's own actors. */
@@ -81,7 +113,8 @@ final class SimulatedCluster {
   boolean destroy(NodeProcess process) {
     WitnessSet witnesses = world.journal.fleet.of(FleetSupervisor.ID).roles().witnesses().current();
     boolean survivable =
-        machines.size() > 3
+        machines.contains(process.machine)
+            && machines.size() > 3
             && remaining().size() == machines.size()
             && witnesses.nodes().size() == 3;
     if (survivable) {
@@ -111,6 +144,28 @@ final class SimulatedCluster {
     }
   }
 
+  /** The warden kills a frozen worker at the end of its lease, and attests a death to a member. */
+  private void watchWorker(Machine machine) {
+    NodeProcess process = machine.process;
+    if (process == null || process.removed) {
+      return;
+    }
+    if (!process.runs() && process.leaseHasExpired.getAsBoolean()) {
+      process.exit("is killed at the end of its lease");
+    }
+    if (process.dead) {
+      process.removed = true;
+      machine.offUntilMs = Math.max(machine.offUntilMs, world.time.millis() + RESTART_MS);
+      ready().stream()
+          .filter(_ -> process.deathIsProven && !machine.isCutOff())
+          .findFirst()
+          .ifPresent(
+              member ->
+                  member.afterMs(
+                      0, () -> member.gateway.lost(machine.id, process.incarnation.get())));
+    }
+  }
+
   private void remove(NodeProcess member) {
     world.story.note(member.machine.name + " is removed from the cluster");
     member.removed = true;
@@ -135,10 +190,14 @@ final class SimulatedCluster {
         && world.time.millis() >= machine.offUntilMs) {
       NodeProcess next = new NodeProcess(world, machine, processes.size() + 1);
       processes.add(next);
-      members.add(next);
+      boolean isMember = machines.contains(machine);
+      if (isMember) {
+        members.add(next);
+      }
       machine.process = next;
       world.story.note(machine.name + " starts");
-      next.afterMs(0, () -> new NodeBoot(next).start());
+      next.afterMs(
+          0, isMember ? () -> new NodeBoot(next).start() : () -> new SimulatedWorker(next).start());
     }
   }
 }

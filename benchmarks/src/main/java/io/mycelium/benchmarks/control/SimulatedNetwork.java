@@ -3,6 +3,7 @@ package io.mycelium.benchmarks.control;
 import io.mycelium.actors.event.WireMessage;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentReport;
+import io.mycelium.node.link.Frame;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +45,7 @@ final class SimulatedNetwork {
     if (!from.reaches(to) || world.faults.hit(Action.LOSE, name).isPresent()) {
       return;
     }
-    boolean toAgent = from.equals(to);
+    boolean toAgent = from.equals(to) || message instanceof Frame;
     long soonest = world.time.nanos() + world.time.draw(to.uid, MAX_LATENCY_NANOS);
     Optional<Long> overtaken = toAgent ? Optional.empty() : heldUntil(Action.REORDER, name);
     long arrival =

@@ -19,7 +19,7 @@ final class SimulatedView implements FleetViews {
   private final NodeProcess process;
   private final Map<NodeId, FleetView.NodeFacts> cards = new TreeMap<>();
   private final List<Runnable> listeners = new ArrayList<>();
-  private final CapabilityBoard capabilities = new CapabilityBoard();
+  final CapabilityBoard capabilities = new CapabilityBoard();
   private final List<Consumer<Membership.ClusterMember>> removals = new ArrayList<>();
   private List<FleetView.NodeFacts> nodes = List.of();
 
@@ -53,6 +53,7 @@ final class SimulatedView implements FleetViews {
                 card.drained()));
       }
     }
+    now.addAll(process.gateway.facts());
     now.sort(Comparator.comparing(FleetView.NodeFacts::node));
     if (!now.equals(nodes)) {
       nodes = List.copyOf(now);

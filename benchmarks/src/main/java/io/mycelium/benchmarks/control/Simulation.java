@@ -44,9 +44,9 @@ final class Simulation {
   }
 
   /** The runs of consecutive seeds, in their order; each run has a thread of its own. */
-  static Iterator<Result> runsFrom(long seed, int atOnce) {
+  static Iterator<Result> runsFrom(long seed, int atOnce, boolean withWorkers) {
     return Stream.iterate(seed, last -> last + 1)
-        .gather(Gatherers.mapConcurrent(atOnce, each -> run(Scenario.of(each))))
+        .gather(Gatherers.mapConcurrent(atOnce, each -> run(Scenario.of(each, withWorkers))))
         .iterator();
   }
 

@@ -31,7 +31,7 @@ final class World {
   World(Scenario scenario) {
     this.time = new VirtualTime(scenario.seed());
     this.story = new Story(time);
-    this.cluster = new SimulatedCluster(this, scenario.nodes());
+    this.cluster = new SimulatedCluster(this, scenario.nodes(), scenario.workers());
   }
 
   static World current() {

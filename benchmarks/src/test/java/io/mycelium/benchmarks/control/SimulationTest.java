@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
@@ -41,7 +42,7 @@ final class SimulationTest {
   @Test
   void fixedSeeds_withEveryKindOfFault_breakNoInvariant() {
     Set<Action> injected = EnumSet.noneOf(Action.class);
-    Iterator<Simulation.Result> runs = Simulation.runsFrom(1, 4);
+    Iterator<Simulation.Result> runs = Simulation.runsFrom(1, 4, false);
     for (int seed = 1; seed <= SEEDS; seed++) {
       Simulation.Result result = runs.next();
       assertThat(result.violation()).as("./mycelium simulate --seed %d", seed).isEmpty();
@@ -49,6 +50,22 @@ final class SimulationTest {
     }
     assertThat(injected)
         .containsExactlyElementsOf(Stream.of(Action.values()).filter(Action::isFault).toList());
+  }
+
+  @Test
+  void fixedSeeds_withWorkers_breakNoInvariant() {
+    Iterator<Simulation.Result> runs = Simulation.runsFrom(1, 4, true);
+    List<String> story = new ArrayList<>();
+    for (int seed = 1; seed <= SEEDS / 4; seed++) {
+      Simulation.Result result = runs.next();
+      assertThat(result.violation()).as("./mycelium simulate --workers --seed %d", seed).isEmpty();
+      if (result.scenario().nodes() == 3) {
+        result.story().lines().forEach(story::add);
+      }
+    }
+    assertThat(story)
+        .anyMatch(line -> line.endsWith("runs on n5"))
+        .anyMatch(line -> line.endsWith("n5 halts at the end of its lease"));
   }
 
   @Test

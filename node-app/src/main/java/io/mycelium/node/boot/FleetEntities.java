@@ -230,11 +230,7 @@ final class FleetEntities {
 
   /** A gateway puts the ignoring reference in the place of a worker's runner. */
   private LeaseReply.Granted withRunner(LeaseReply.Granted granted) {
-    Lease lease = granted.lease();
-    return granted.runner().equals(system.ignoreRef())
-        ? new LeaseReply.Granted(
-            lease, new WorkerAgent(lease.node(), ports.workers()).runner(lease, granted.runner()))
-        : granted;
+    return WorkerAgent.withRunner(granted, system.ignoreRef(), ports.workers());
   }
 
   private void spread() {

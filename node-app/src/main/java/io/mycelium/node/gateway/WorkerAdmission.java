@@ -150,7 +150,7 @@ public record WorkerAdmission(
   }
 
   /** Why the process with this start name and incarnation must exit; empty if it may go on. */
-  static Optional<Frame.Refused> ended(NodeState known, String start, long incarnation) {
+  public static Optional<Frame.Refused> ended(NodeState known, String start, long incarnation) {
     if (known.incarnation() != incarnation || !known.start().equals(start)) {
       return Optional.of(
           new Frame.Refused(

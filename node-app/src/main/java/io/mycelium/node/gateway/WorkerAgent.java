@@ -3,6 +3,7 @@ package io.mycelium.node.gateway;
 import io.mycelium.actors.instance.AgentCommand;
 import io.mycelium.actors.instance.AgentPort;
 import io.mycelium.actors.instance.Lease;
+import io.mycelium.actors.instance.LeaseReply;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.worker.WorkerBoard;
@@ -52,6 +53,16 @@ public record WorkerAgent(NodeId node, WorkerBoard board) implements AgentPort {
 
   private void send(Frame frame) {
     board.connected(node).ifPresent(worker -> worker.deliver(LinkCodec.write(frame)));
+  }
+
+  /** The grant with a worker's runner, if a gateway has put this placeholder there. */
+  public static LeaseReply.Granted withRunner(
+      LeaseReply.Granted granted, ActorRef<?> placeholder, WorkerBoard board) {
+    Lease lease = granted.lease();
+    return granted.runner().equals(placeholder)
+        ? new LeaseReply.Granted(
+            lease, new WorkerAgent(lease.node(), board).runner(lease, granted.runner()))
+        : granted;
   }
 
   /** The runner is found anew for each command, so it outlives any gateway. */
