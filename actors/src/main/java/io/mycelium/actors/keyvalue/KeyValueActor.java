@@ -7,7 +7,7 @@ import io.mycelium.actors.event.EventCodec;
 import io.mycelium.api.ComponentId;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,8 +28,8 @@ public final class KeyValueActor
   /** How long a watch lasts unless it is repeated. */
   public static final Duration WATCH_TTL = Duration.ofSeconds(30);
 
-  /** The most watchers of one store. */
-  public static final int MAX_WATCHERS = 1024;
+  /** The most watchers of one store: four for each node of the largest fleet. */
+  public static final int MAX_WATCHERS = 16_384;
 
   static final EventCodec<KeyValueEvent> EVENTS = EventCodec.of(KeyValueEvent.class);
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
@@ -38,7 +38,7 @@ public final class KeyValueActor
   private static final int MAX_BATCH = 16;
 
   private final LongSupplier nanos;
-  private final Map<Watcher, Watching> watchers = new HashMap<>();
+  private final Map<Watcher, Watching> watchers = new LinkedHashMap<>();
 
   private record Watcher(ActorRef<KeyValuePush> to, String prefix) {}
 

@@ -44,6 +44,11 @@ public final class ResidentActor
   private final OwnedTasks tasks;
   private final Runnable passivate;
 
+  /** The tasks of the last state that was asked for, since each answer of a task needs them. */
+  private List<OwnedTasks.Owned> owned = List.of();
+
+  private ResidentState ownedOf = ResidentState.EMPTY;
+
   private ResidentActor(
       ResidentName name,
       ResidentPorts ports,
@@ -93,6 +98,8 @@ public final class ResidentActor
     return switch (command) {
       case ResidentCommand.Add add -> add.cause();
       case ResidentCommand.Remove remove -> remove.cause();
+      case ResidentCommand.RecordOffline report ->
+          Cause.of("node:" + report.worker(), "record-offline");
       default -> own;
     };
   }
@@ -108,6 +115,8 @@ public final class ResidentActor
               new ResidentEvent.RemovalRequested(),
               replyTo);
       case ResidentCommand.Describe(var replyTo) -> Decision.reply(replyTo::tell, described(state));
+      case ResidentCommand.RecordOffline(var worker, var run, var replyTo) ->
+          storeIf(state.started() > 0, new ResidentEvent.RanOffline(worker, run), replyTo);
       case ResidentCommand.Tick() -> tick(state);
       case ResidentCommand.FromTask(var reply) ->
           tasks.answered(owned(state), reply, now())
@@ -155,7 +164,16 @@ public final class ResidentActor
         .thenRun(after -> tasks.carryOut(owned(state), owned(after)));
   }
 
-  private static List<OwnedTasks.Owned> owned(ResidentState state) {
+  @SuppressWarnings("ReferenceEquality") // Comparing the content would cost what this saves.
+  private List<OwnedTasks.Owned> owned(ResidentState state) {
+    if (state != ownedOf) {
+      ownedOf = state;
+      owned = tasksOf(state);
+    }
+    return owned;
+  }
+
+  private static List<OwnedTasks.Owned> tasksOf(ResidentState state) {
     ResidentRule rule = state.rule();
     List<OwnedTasks.Owned> owned = new ArrayList<>();
     state

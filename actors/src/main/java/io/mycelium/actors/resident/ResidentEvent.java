@@ -3,6 +3,7 @@ package io.mycelium.actors.resident;
 import io.mycelium.actors.event.EventType;
 import io.mycelium.actors.event.Extensible;
 import io.mycelium.actors.event.Openness;
+import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
 import io.mycelium.api.Version;
@@ -39,6 +40,10 @@ public sealed interface ResidentEvent {
   @EventType(name = "resident.task-ended")
   record TaskEnded(NodeId node, TaskId task, int failures, String reason)
       implements ResidentEvent {}
+
+  /** A worker has run a task without a link. A report that is repeated is recorded again. */
+  @EventType(name = "resident.ran-offline")
+  record RanOffline(NodeId node, OfflineRun run) implements ResidentEvent {}
 
   /** The resident is to be removed once its tasks have ended. */
   @EventType(name = "resident.removal-requested")

@@ -177,6 +177,10 @@ public record Work(
     /** It goes on for this long, in a process that outlives the JVM of its node. */
     @EventType(name = "Continue")
     record Continue(Duration ttl) implements OnCutOff {}
+
+    /** A worker runs and restarts it by itself for this long; on a member it stops. */
+    @EventType(name = "Offline")
+    record Offline(Duration limit) implements OnCutOff {}
   }
 
   @Override

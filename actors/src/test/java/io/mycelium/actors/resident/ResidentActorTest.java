@@ -16,6 +16,7 @@ import io.mycelium.actors.event.Golden;
 import io.mycelium.actors.event.RecordingEntities;
 import io.mycelium.actors.event.RoundTrips;
 import io.mycelium.actors.task.FleetView;
+import io.mycelium.actors.task.OfflineRun;
 import io.mycelium.actors.task.TaskCommand;
 import io.mycelium.actors.task.TaskReply;
 import io.mycelium.api.TaskId;
@@ -37,6 +38,7 @@ final class ResidentActorTest {
   private static final ActorTestKit ACTORS = AuditedKit.system();
   private static final Cause CAUSE = Cause.of("ada", "add-resident");
   private static final TaskId FIRST = NAME.task(1);
+  private static final OfflineRun OFFLINE = new OfflineRun(FIRST, 1_001, ONE, 5, 7, "it failed");
   private static final ResidentRule RULE = rule("all", "serve");
 
   private final RecordingEntities entities = new RecordingEntities();
@@ -107,6 +109,20 @@ final class ResidentActorTest {
   }
 
   @Test
+  void removal_whenAnOlderNodeIgnoresTheWithdrawalOfItsTask_ends() {
+    var _ = add(RULE, false);
+    var _ = after(new ResidentCommand.Tick());
+    kit.<ResidentReply>runCommand(to -> new ResidentCommand.Remove(CAUSE, to));
+
+    for (int round = 0; round < 70; round++) {
+      var _ = after(new ResidentCommand.Tick());
+      var _ = after(new ResidentCommand.FromTask(new TaskReply.Unknown(FIRST)));
+    }
+
+    assertThat(kit.getState().state().rule()).isNull();
+  }
+
+  @Test
   void view_thatIsBehindTheLog_doesNotGoBackToAnOlderVersion() {
     var _ = add(RULE, false);
     var _ = after(new ResidentCommand.Tick());
@@ -124,6 +140,25 @@ final class ResidentActorTest {
   }
 
   @Test
+  void offlineRun_isRecordedOnlyByAResidentThatHasHadATask() {
+    assertThat(record()).isEmpty();
+    var _ = add(RULE, false);
+    var _ = after(new ResidentCommand.Tick());
+
+    assertThat(record()).containsExactly(new ResidentEvent.RanOffline(node(1), OFFLINE));
+  }
+
+  private List<ResidentEvent> record() {
+    return kit
+        .runCommand(
+            new ResidentCommand.RecordOffline(node(1), OFFLINE, ACTORS.system().ignoreRef()))
+        .events()
+        .stream()
+        .map(stored -> ResidentActor.EVENTS.decode(stored.payload()))
+        .toList();
+  }
+
+  @Test
   void eventsAndState_keepTheirStoredForm() {
     List<ResidentEvent> events =
         List.of(
@@ -132,6 +167,7 @@ final class ResidentActorTest {
             new ResidentEvent.TaskEnded(node(1), FIRST, 1, "boom"),
             new ResidentEvent.RemovalRequested(),
             new ResidentEvent.TaskStopping(node(1), FIRST, "removed"),
+            new ResidentEvent.RanOffline(node(1), OFFLINE),
             new ResidentEvent.Removed());
     ResidentState state =
         ResidentState.EMPTY.after(events.get(0)).after(events.get(1)).after(events.get(2));
@@ -157,6 +193,7 @@ final class ResidentActorTest {
             new ResidentCommand.Add(rule("zone=north", "serve", "qemu"), true, CAUSE, to),
             new ResidentCommand.Remove(CAUSE, to),
             new ResidentCommand.Describe(to),
+            new ResidentCommand.RecordOffline(node(1), OFFLINE, to),
             new ResidentCommand.Wake(),
             new ResidentCommand.Stop(),
             new ResidentCommand.Tick(),

@@ -50,6 +50,7 @@ class TaskMessagesTest {
             new TaskCommand.KeepLog(1, Tasks.LOG, replyTo),
             new TaskCommand.AwaitEnd(replyTo),
             new TaskCommand.Retry(CAUSE, replyTo),
+            new TaskCommand.Withdraw(Tasks.search(), CAUSE, replyTo),
             new TaskCommand.Move(node(1), CAUSE, replyTo),
             new TaskCommand.Steer(SEARCH, 1, List.of(node(1)), true, replyTo),
             new TaskCommand.NodeEnded(1, "lost", true),
@@ -109,7 +110,8 @@ class TaskMessagesTest {
                 0,
                 List.of(Tasks.BOOK),
                 500,
-                1),
+                1,
+                30_000),
             new RunnerCommand.Rebound(TASK, 1, List.of(lease(1, node(1), SEARCH))),
             new RunnerCommand.Cancel(TASK, 1),
             new RunnerCommand.Watch(TASK, 1, replyTo)));

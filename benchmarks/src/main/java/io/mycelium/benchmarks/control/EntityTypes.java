@@ -1,5 +1,6 @@
 package io.mycelium.benchmarks.control;
 
+import io.mycelium.actors.componentaudit.ComponentAuditActor;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.fleet.FleetCommand;
 import io.mycelium.actors.fleet.FleetPorts;
@@ -14,13 +15,21 @@ import io.mycelium.actors.instance.Holders;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.Lease;
 import io.mycelium.actors.instance.ShardedInstances;
+import io.mycelium.actors.job.ItemPageActor;
+import io.mycelium.actors.job.ItemPageCommand;
 import io.mycelium.actors.job.JobActor;
 import io.mycelium.actors.job.JobCommand;
 import io.mycelium.actors.job.JobName;
 import io.mycelium.actors.job.JobPorts;
+import io.mycelium.actors.keyvalue.KeyValueActor;
+import io.mycelium.actors.keyvalue.KeyValueCommand;
 import io.mycelium.actors.node.Drains;
 import io.mycelium.actors.node.NodeActor;
 import io.mycelium.actors.node.NodeCommand;
+import io.mycelium.actors.release.ReleaseActor;
+import io.mycelium.actors.release.ReleaseCommand;
+import io.mycelium.actors.release.ReleaseLogActor;
+import io.mycelium.actors.release.ReleaseLogCommand;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.resident.ResidentName;
@@ -35,15 +44,21 @@ import io.mycelium.actors.service.ServiceName;
 import io.mycelium.actors.task.QueueLimits;
 import io.mycelium.actors.task.TaskActor;
 import io.mycelium.actors.task.TaskCommand;
+import io.mycelium.actors.task.TaskObserver;
 import io.mycelium.actors.task.TaskPorts;
 import io.mycelium.actors.task.TaskQueue;
 import io.mycelium.actors.task.TaskSettings;
+import io.mycelium.actors.token.TokenActor;
+import io.mycelium.actors.token.TokenCommand;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NodeId;
 import io.mycelium.api.TaskId;
+import io.mycelium.node.gateway.WorkerAgent;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -71,6 +86,7 @@ final class EntityTypes {
     types.homeBound(agent);
     types.spread();
     types.workloads();
+    types.stores();
   }
 
   private void homeBound(AgentPort agent) {
@@ -81,19 +97,25 @@ final class EntityTypes {
         (id, _) ->
             NodeActor.create(
                 new NodeId(id), new ShardedInstances(new NodeId(id), process), drains, clock));
-    ComponentPorts ports =
-        new ComponentPorts(
-            agent,
-            process.world.releases,
-            process,
-            new TaskHolders(process),
-            drains,
-            clock,
-            process.storeTime::nanos);
+    Function<NodeId, ComponentPorts> ports =
+        node ->
+            new ComponentPorts(
+                node.equals(agent.node()) ? agent : new WorkerAgent(node, process.gateway.board),
+                process.world.releases,
+                process,
+                new TaskHolders(process),
+                drains,
+                clock,
+                process.storeTime::nanos);
     add(
         ComponentActor.KEY,
         new ComponentCommand.Stop(),
-        (id, shard) -> ComponentActor.create(InstanceId.parse(id), () -> INSTANCES, ports, shard));
+        (id, shard) ->
+            ComponentActor.create(
+                InstanceId.parse(id),
+                () -> INSTANCES,
+                ports.apply(InstanceId.parse(id).node()),
+                shard));
   }
 
   private void spread() {
@@ -101,7 +123,17 @@ final class EntityTypes {
     TaskQueue queue = new TaskQueue(QueueLimits.from(World.CONFIG), () -> 1 / 64.0);
     TaskPorts tasks =
         new TaskPorts(
-            process, process.view, queue, clock, process::nanos, TaskSettings.DEFAULTS, _ -> {});
+            process,
+            process.view,
+            queue,
+            clock,
+            process::nanos,
+            TaskSettings.DEFAULTS,
+            _ -> {},
+            TaskObserver.NONE,
+            granted ->
+                WorkerAgent.withRunner(
+                    granted, process.gateway.placeholder(), process.gateway.board));
     add(
         TaskActor.KEY,
         new TaskCommand.Stop(),
@@ -114,7 +146,8 @@ final class EntityTypes {
             process::nanos,
             FleetPorts.Pace.DEFAULTS,
             new FleetPorts.RolePorts(
-                PROMOTION, () -> SimulatedReleases.LOG, () -> SimulatedReleases.LOG));
+                PROMOTION, () -> SimulatedReleases.LOG, () -> SimulatedReleases.LOG),
+            process.gateway::present);
     add(FleetSupervisor.KEY, new FleetCommand.Stop(), (_, _) -> FleetSupervisor.create(fleet));
   }
 
@@ -153,6 +186,31 @@ final class EntityTypes {
         ScheduleActor.KEY,
         new ScheduleCommand.Stop(),
         (id, shard) -> ScheduleActor.create(new ScheduleName(id), schedules, shard));
+  }
+
+  private void stores() {
+    Rollouts rollouts = new Rollouts(process.world);
+    add(
+        ReleaseLogActor.KEY,
+        new ReleaseLogCommand.Stop(),
+        (_, _) -> ReleaseLogActor.create(SimulatedReleases.ROOT.publicKeys(), clock));
+    add(
+        ReleaseActor.KEY,
+        new ReleaseCommand.Stop(),
+        (id, _) -> ReleaseActor.create(new ComponentId(id), () -> rollouts, rollouts, clock));
+    add(
+        KeyValueActor.KEY,
+        new KeyValueCommand.Stop(),
+        (id, _) -> KeyValueActor.create(id, clock, process::nanos));
+    add(TokenActor.KEY, new TokenCommand.Stop(), (_, _) -> TokenActor.create(clock));
+    add(
+        ComponentAuditActor.KEY,
+        new ComponentAuditActor.Command.Stop(),
+        (id, _) -> ComponentAuditActor.create(id, clock));
+    add(
+        ItemPageActor.KEY,
+        new ItemPageCommand.Stop(),
+        (id, shard) -> ItemPageActor.create(id, clock, shard));
   }
 
   private <M> void add(

@@ -3,6 +3,7 @@ package io.mycelium.benchmarks.control;
 import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.fleet.FleetState;
 import io.mycelium.actors.fleet.FleetSupervisor;
+import io.mycelium.actors.instance.Bundle;
 import io.mycelium.actors.instance.InstanceId;
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.Slot;
@@ -13,6 +14,7 @@ import io.mycelium.actors.schedule.ScheduleState;
 import io.mycelium.actors.service.Replica;
 import io.mycelium.actors.service.ServiceState;
 import io.mycelium.actors.witness.WitnessSet;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ final class Liveness {
   static Optional<Violation> notWhole(World world) {
     Liveness check = new Liveness(world);
     check.nodes();
+    world.cluster.workers.forEach(check::worker);
 
     world.journal.residents.states.forEach(check::resident);
     world.journal.services.states.forEach(check::service);
@@ -46,9 +49,14 @@ final class Liveness {
     world.clients.acknowledged.keySet().stream()
         .filter(world.journal.tasks.open::contains)
         .forEach(check::openTask);
+    check.require(
+        world.journal.releases.open.isEmpty(),
+        "ROLLOUTS_END",
+        world.journal.releases.open + " are still rolled out");
+    world.cluster.ready().forEach(check::watch);
     check.requests();
     // Last, because the agent's reading lags and would hide a lasting violation.
-    world.cluster.members.forEach(check::references);
+    world.cluster.agents().forEach(check::references);
     return check.open.stream().findFirst();
   }
 
@@ -62,11 +70,13 @@ final class Liveness {
     return check.open.stream().findFirst();
   }
 
-  /** Why the entities, which were just woken, still record slots or leases. */
+  /** Why the entities, which were just woken, still record slots, leases or bundles. */
   static Optional<Violation> notEmpty(World world) {
     Liveness check = new Liveness(world);
     check.requests();
     check.records();
+    world.cluster.remaining().forEach(check::bundles);
+    world.cluster.workers.forEach(check::bundles);
     return check.open.stream().findFirst();
   }
 
@@ -108,6 +118,24 @@ final class Liveness {
         "the sclerotia are %s, the witnesses %s".formatted(fleet.sclerotia(), witnesses.nodes()));
   }
 
+  private void worker(Machine machine) {
+    long incarnation = machine.running().map(process -> process.incarnation.get()).orElse(0L);
+    require(
+        journal
+                .fleet
+                .of(FleetSupervisor.ID)
+                .node(machine.id)
+                .filter(
+                    known ->
+                        known.standing() == FleetState.Standing.PRESENT
+                            && known.incarnation() == incarnation)
+                .isPresent()
+            && world.cluster.ready().stream()
+                .allMatch(member -> member.gateway.board.connected(machine.id).isPresent()),
+        "CONVERGENCE",
+        "worker %s is not connected".formatted(machine.name));
+  }
+
   private void references(NodeProcess node) {
     for (MemoryReading.SlotMemory held : node.memory) {
       String instance = new InstanceId(node.machine.id, held.slot().component()).toString();
@@ -120,9 +148,17 @@ final class Liveness {
     }
   }
 
+  private void watch(NodeProcess node) {
+    require(
+        node.watched == null
+            || node.watched.equals(world.stores.contents("KeyValue|" + StoreWorkload.STORE)),
+        "WATCHES_FOLLOW",
+        "the watch on %s has outdated values".formatted(node.machine.name));
+  }
+
   private void resident(String name, ResidentState state) {
     boolean onAll = Objects.requireNonNull(state.rule()).selector().kind() == Selector.Kind.ALL;
-    for (NodeProcess node : world.cluster.ready()) {
+    for (NodeProcess node : world.cluster.readyAgents()) {
       long wanted =
           onAll || journal.nodes.of(node.machine.id.value()).kind().isSclerotium() ? 1 : 0;
       long running = tasks("resident." + name, node).count();
@@ -137,7 +173,7 @@ final class Liveness {
     List<TaskId> healthy =
         state.in(Replica.Stage.HEALTHY).stream().map(Replica::task).sorted().toList();
     List<TaskId> running =
-        world.cluster.ready().stream()
+        world.cluster.readyAgents().stream()
             .flatMap(node -> tasks("service." + name, node))
             .sorted()
             .toList();
@@ -203,7 +239,7 @@ final class Liveness {
   }
 
   private void slots() {
-    for (NodeProcess node : world.cluster.members) {
+    for (NodeProcess node : world.cluster.agents()) {
       node.slots
           .running()
           .forEach(
@@ -222,13 +258,26 @@ final class Liveness {
     journal.instances.states.forEach(
         (id, state) ->
             require(
-                !state.busy(),
+                state.leases().isEmpty() && state.liveSlots().isEmpty(),
                 "REFERENCE_COUNTS",
                 "%s records the slots %s and %s leases"
                     .formatted(
                         id,
                         state.liveSlots().stream().map(Slot::phase).toList(),
                         state.leases().size())));
+  }
+
+  private void bundles(Machine machine) {
+    for (String component : SimulatedReleases.COMPONENTS) {
+      String id = new InstanceId(machine.id, new ComponentId(component)).toString();
+      for (Bundle bundle : journal.instances.of(id).bundles()) {
+        require(
+            bundle.phase() == Bundle.Phase.REMOVED || bundle.phase() == Bundle.Phase.FAILED,
+            "BUNDLES_GO",
+            "%s records %s as %s".formatted(id, bundle.version(), bundle.phase()));
+      }
+    }
+    require(machine.bundles.isEmpty(), "BUNDLES_GO", machine.name + " keeps a bundle");
   }
 
   private void require(boolean holds, String invariant, String detail) {

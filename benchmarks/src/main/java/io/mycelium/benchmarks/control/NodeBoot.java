@@ -27,6 +27,7 @@ import io.mycelium.actors.node.NodeDescription;
 import io.mycelium.actors.node.NodeKind;
 import io.mycelium.actors.node.NodeReply;
 import io.mycelium.actors.node.NodeState;
+import io.mycelium.actors.release.RolloutWaker;
 import io.mycelium.actors.resident.ResidentActor;
 import io.mycelium.actors.resident.ResidentCommand;
 import io.mycelium.actors.role.RoleReporter;
@@ -54,9 +55,10 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 
 /** Starts the product's agent, wakers and reporter in a process, and joins it to the fleet. */
 final class NodeBoot implements AgentPort {
+  static final long GIB = 1L << 30;
+
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final long GIB = 1L << 30;
-  private static final FleetView.Capacity FREE = new FleetView.Capacity(1, GIB, GIB, 8 * GIB);
+  static final FleetView.Capacity FREE = new FleetView.Capacity(1, GIB, GIB, 8 * GIB);
 
   private final NodeProcess process;
   private final World world;
@@ -67,20 +69,27 @@ final class NodeBoot implements AgentPort {
     this.process = process;
     this.world = process.world;
     this.machine = process.machine;
-    this.agent =
-        process.spawn(
-            NodeAgent.create(
-                process.incarnation,
-                new NodeAgent.Parts(
-                    new SporeBoard(),
-                    Behaviors.ignore(),
-                    _ -> Behaviors.ignore(),
-                    _ -> Behaviors.ignore(),
-                    this::manager)));
+    this.agent = startAgent(process, process);
+  }
+
+  /** Starts the agent of a member or a worker, which reaches its instances through these. */
+  static ActorRef<NodeAgent.Command> startAgent(NodeProcess process, Entities entities) {
+    return process.spawn(
+        NodeAgent.create(
+            process.incarnation,
+            new NodeAgent.Parts(
+                new SporeBoard(),
+                Behaviors.ignore(),
+                _ -> Behaviors.ignore(),
+                _ -> Behaviors.ignore(),
+                incarnation -> manager(process, entities, incarnation))));
   }
 
   void start() {
     EntityTypes.register(process, this);
+    if (!world.cluster.workers.isEmpty()) {
+      process.gateway.start();
+    }
     untilAnswered(
         NodeActor.KEY,
         machine.id.value(),
@@ -90,8 +99,11 @@ final class NodeBoot implements AgentPort {
         reply -> join((NodeReply.Started) reply));
   }
 
-  private Behavior<DynamicComponentManager.Message> manager(LongSupplier incarnation) {
-    ShardedInstances instances = new ShardedInstances(machine.id, process);
+  private static Behavior<DynamicComponentManager.Message> manager(
+      NodeProcess process, Entities entities, LongSupplier incarnation) {
+    World world = process.world;
+    Machine machine = process.machine;
+    ShardedInstances instances = new ShardedInstances(machine.id, entities);
     MemoryPorts memory =
         new MemoryPorts(
             new MemorySettings(
@@ -132,6 +144,7 @@ final class NodeBoot implements AgentPort {
           }
           agent.tell(new NodeAgent.Command.Incarnated(started.incarnation()));
           followStanding(started.incarnation());
+          process.witness.begin(started.incarnation());
           startWakers();
           startReporter();
           process.routing.start();
@@ -186,6 +199,11 @@ final class NodeBoot implements AgentPort {
     process.spawn(FleetWaker.create(process, _ -> process.view.membership(), SECOND));
     process.spawn(
         TaskWaker.create(machine.id, process, open, _ -> process.view.membership(), SECOND));
+    process.spawn(
+        RolloutWaker.create(
+            process,
+            () -> journal.call(() -> journal.releases.open.stream().map(ComponentId::new).toList()),
+            Duration.ofSeconds(10)));
     wake(ResidentActor.KEY, journal.residents.open, new ResidentCommand.Wake());
     wake(ServiceCommand.KEY, journal.services.open, new ServiceCommand.Wake());
     wake(JobActor.KEY, journal.jobs.open, new JobCommand.Wake());

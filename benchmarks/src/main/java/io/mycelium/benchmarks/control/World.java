@@ -25,12 +25,13 @@ final class World {
   final Faults faults = new Faults(this);
   final Clients clients = new Clients(this);
   final Safety safety = new Safety(this);
+  final StoreChecks stores = new StoreChecks(this);
   private @Nullable ActorSystem system;
 
   World(Scenario scenario) {
     this.time = new VirtualTime(scenario.seed());
     this.story = new Story(time);
-    this.cluster = new SimulatedCluster(this, scenario.nodes());
+    this.cluster = new SimulatedCluster(this, scenario.nodes(), scenario.workers());
   }
 
   static World current() {

@@ -95,7 +95,7 @@ public record WorkerAdmission(
       // A gateway may have failed between the two writes; the supervisor loses only what it knows.
       var _ = join(worker, known.incarnation());
       return new Frame.Refused(
-          Remedy.RETRY,
+          Remedy.WAIT,
           "an earlier process of this worker still holds its lease. That ends within %d s of its last contact; if it does not, this directory is a copy of a running worker's: move it away and join with a new token"
               .formatted(grants.lease().toSeconds() + 5));
     }
@@ -150,7 +150,7 @@ public record WorkerAdmission(
   }
 
   /** Why the process with this start name and incarnation must exit; empty if it may go on. */
-  static Optional<Frame.Refused> ended(NodeState known, String start, long incarnation) {
+  public static Optional<Frame.Refused> ended(NodeState known, String start, long incarnation) {
     if (known.incarnation() != incarnation || !known.start().equals(start)) {
       return Optional.of(
           new Frame.Refused(
