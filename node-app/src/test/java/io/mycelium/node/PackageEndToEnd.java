@@ -3,7 +3,6 @@ package io.mycelium.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.security.auth.module.UnixSystem;
-import io.mycelium.cli.Verbs;
 import io.mycelium.fleet.operator.ProgramVersion;
 import io.mycelium.persistence.cassandra.CassandraServer;
 import java.nio.file.Files;
@@ -115,10 +114,7 @@ final class PackageEndToEnd {
     shell.environment().put("MYCELIUM_ISOLATION_MINIMUM", "process");
     done("up", "--nodes", "1", "--detach");
     done("keys", "generate", "home/publisher");
-    String prepared = installation.resolve("components/empty/target/bundle").toString();
-    done("bundle", "create", prepared, "--key", "home/publisher.key", "-o", "home/empty.bundle");
-    done("release", "delegate", "empty", "home/publisher.pub");
-    done("release", "publish", "home/empty.bundle", "--key", "home/publisher.key");
+    publish("empty", installation.resolve("components/empty/target/bundle"));
 
     done("task", "submit", "--component", "empty", "--operation", "nothing", "--wait");
     assertThat(done("describe", "instances", "empty")).contains("\"isolation\":\"process\"");
@@ -158,26 +154,26 @@ final class PackageEndToEnd {
     unpack(WORKER);
     String address = "127.47.0." + new SecureRandom().nextInt(2, 255);
     done("up", "--advertise", address, "--detach");
-    shell.environment().put("MYCELIUM_JOIN_TOKEN", ask("join-token", "create").strip());
+    shell.environment().put("MYCELIUM_JOIN_TOKEN", done("join-token", "create").strip());
     assertThat(shell.done(onWorker("join", address, "--detach"))).contains("READY worker-1");
     Path sources = Files.createDirectory(temp.resolve("sources"));
     SampleComponents.script(sources.resolve("copy"));
     SampleComponents.painter(sources.resolve("painter"), installation.resolve("lib"));
-    Path input = Files.writeString(sources.resolve("in.txt"), "through a worker");
-    ask("publish", sources.resolve("copy").toString());
-    ask("keys", "generate", temp.resolve("publisher").toString());
+    Files.writeString(sources.resolve("in.txt"), "through a worker");
+    shell.done(List.of("chmod", "-R", "a+rX", "sources"));
+    done("publish", "sources/copy");
+    done("keys", "generate", "home/publisher");
     publish("empty", installation.resolve("components/empty/target/bundle"));
     publish("painter", sources.resolve("painter"));
 
-    ask("run", "empty", "nothing", "--on", "worker-1");
-    ask("run", "copy", "main", "--on=worker-1", "--file=" + input, "--output-dir=" + temp + "/o");
-    assertThat(temp.resolve("o/out.txt")).hasContent("through a worker");
-    assertThat(ask("run", "painter", "where", "--on", "worker-1"))
+    done("run", "empty", "nothing", "--on", "worker-1");
+    done("run", "copy", "main", "--on", "worker-1", "--file=sources/in.txt", "--output-dir=home/o");
+    assertThat(temp.resolve("home/o/out.txt")).hasContent("through a worker");
+    assertThat(done("run", "painter", "where", "--on", "worker-1"))
         .contains(worker.resolve("runtime").toString(), "ChildProgram");
-    Verbs.Ended bound = verbs().execute(List.of("run", "painter", "paint", "--on", "worker-1"));
-    assertThat(bound.code()).isOne();
-    assertThat(bound.toString()).contains("needs the JDK module java.desktop");
-    ask("run", "painter", "paint");
+    assertThat(shell.refused(command("run", "painter", "paint", "--on", "worker-1")))
+        .contains("needs the JDK module java.desktop");
+    done("run", "painter", "paint");
 
     assertThat(shell.done(onWorker("status", "-o", "yaml"))).contains("worker");
     assertThat(shell.done(onWorker("doctor"))).contains("this worker reaches " + address);
@@ -188,23 +184,11 @@ final class PackageEndToEnd {
         .doesNotContainPattern("NoClassDefFoundError: (?!java/awt)");
   }
 
-  private void publish(String component, Path prepared) {
-    String bundle = temp.resolve(component + ".bundle").toString();
-    String key = temp.resolve("publisher.key").toString();
-    ask("bundle", "create", prepared.toString(), "--key", key, "-o", bundle);
-    ask("release", "delegate", component, temp.resolve("publisher.pub").toString());
-    ask("release", "publish", bundle, "--key", key);
-  }
-
-  /** Gives the founder a command from this JVM, which saves the start of another. */
-  private String ask(String... arguments) {
-    Verbs.Ended ended = verbs().execute(List.of(arguments));
-    assertThat(ended.code()).as(ended.toString()).isZero();
-    return ended.output();
-  }
-
-  private Verbs verbs() {
-    return new Verbs(Mycelium::commandLine, temp.resolve("home/fleet"));
+  private void publish(String component, Path prepared) throws Exception {
+    String bundle = "home/%s.bundle".formatted(component);
+    done("bundle", "create", prepared.toString(), "--key", "home/publisher.key", "-o", bundle);
+    done("release", "delegate", component, "home/publisher.pub");
+    done("release", "publish", bundle, "--key", "home/publisher.key");
   }
 
   private void unpack(Path archive) throws Exception {
