@@ -116,7 +116,10 @@ final class InstanceEffects {
       order.replyTo().tell(new RunnerReport.NotRunning(lease.task(), lease.attempt()));
     } else if (runner != null) {
       stopAttempt(lease);
-      runner.tell(new RunnerCommand.Watch(lease.task(), lease.attempt(), order.replyTo()));
+      ports
+          .hands()
+          .runner(lease, runner)
+          .tell(new RunnerCommand.Watch(lease.task(), lease.attempt(), order.replyTo()));
     }
   }
 

@@ -32,6 +32,11 @@ public record OfflineRun(
     return attempt > BASE && attempt <= BASE + MAX_RUNS && task.value().startsWith("resident.");
   }
 
+  /** The same run with another start. */
+  public OfflineRun since(long nowMs) {
+    return new OfflineRun(task, attempt, version, nowMs, nowMs, outcome);
+  }
+
   /** The same run, known up to this time. */
   public OfflineRun until(long nowMs, String how) {
     return new OfflineRun(task, attempt, version, fromMs, nowMs, how);

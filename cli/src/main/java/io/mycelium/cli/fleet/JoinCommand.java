@@ -137,9 +137,12 @@ public final class JoinCommand implements Callable<Integer> {
     }
     if (worker && !fleet.isWorker()) {
       WorkerArchive.refuseMember(root);
-      throw new RefusedException(
-          "%s belongs to a member, which can't become a worker; leave --worker out, or choose another directory with --data"
-              .formatted(root));
+      // The fleet may have promoted the worker, and its start script must go on working.
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "note: %s belongs to a member, which never becomes a worker; it starts as a member%n",
+              root);
     }
     WardenStart.requireStopped(root);
     if (fleet.isWorker()) {

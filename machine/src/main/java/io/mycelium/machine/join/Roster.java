@@ -90,8 +90,15 @@ public final class Roster {
    * @param before the roster as the node read it last
    */
   public boolean hasForgotten(String name, List<FleetMember> before) {
-    return before.stream().anyMatch(each -> each.name().equals(name))
-        && records.get(name).isEmpty();
+    // A backup from before a promotion knows the member only as a worker.
+    return before.stream()
+        .filter(each -> each.name().equals(name))
+        .anyMatch(
+            own ->
+                records
+                    .get(name)
+                    .filter(stored -> own.worker() || !stored.value().worker())
+                    .isEmpty());
   }
 
   /** Whether the node is marked as removed. */

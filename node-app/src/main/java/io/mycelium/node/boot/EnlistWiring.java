@@ -116,12 +116,18 @@ final class EnlistWiring {
     machine.admission().withdraw(token);
   }
 
-  /** A worker's side: obtains what a member needs, and then runs {@code restart}. Blocks. */
+  /** A worker's side: obtains what a member needs, and then stops the process. Blocks. */
   static void accept(
       WorkerSetup worker,
       RelayEndpoint.Request request,
       Consumer<RelayEndpoint.Answer> reply,
-      Runnable restart) {
+      boolean runsOffline) {
+    if (runsOffline) {
+      reply.accept(
+          new RelayEndpoint.Answer(
+              FAILED, "it has offline residents, which a member would not keep running"));
+      return;
+    }
     try {
       JoinToken token = JoinToken.parse(request.query().getOrDefault("token", ""));
       new JoinClient(worker.directory().root(), token, worker.name(), InstantSource.system())
@@ -134,6 +140,6 @@ final class EnlistWiring {
     }
     LOG.info("the fleet lacks a sclerotium, so this worker starts again as a member");
     reply.accept(new RelayEndpoint.Answer(DONE, ""));
-    restart.run();
+    worker.stop().run();
   }
 }

@@ -62,10 +62,13 @@ final class OfflineWiring {
     return orders;
   }
 
-  /** A member has answered within the last second. */
+  /**
+   * A member has answered. That renews the offline time only of orders that the fleet has repeated.
+   */
   void linked() {
-    orders.linked();
-    absence = counting(new OfflineFolder.Absence(InstantSource.system().millis(), 0));
+    if (orders.linked()) {
+      absence = counting(new OfflineFolder.Absence(InstantSource.system().millis(), 0));
+    }
   }
 
   /** Stores what has changed, in the background; to be called once the release log is read. */
@@ -77,13 +80,13 @@ final class OfflineWiring {
 
   private void save() {
     try {
-      // The orders come last, since they are of no use without the others.
+      // The orders come first, since a removed one must not outlast a failure of the others.
+      folder.save(orders);
       folder.save(context.registry());
       if (nextSave.isOver() || !stored) {
         folder.save(absence.get());
         nextSave = Deadline.after(SAVE_EVERY);
       }
-      folder.save(orders);
       stored = !folder.orders().orders().isEmpty();
     } catch (UncheckedIOException e) {
       LOG.warn("the orders of offline residents are not saved yet: {}", e.getMessage());

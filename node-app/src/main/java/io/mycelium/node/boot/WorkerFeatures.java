@@ -297,7 +297,8 @@ final class WorkerFeatures implements AutoCloseable {
                         frame.number(), LinkCodec.write(RelayEndpoint.Answer.class, answer)));
     switch (request.route()) {
       case RelayedLogs.ROUTE -> reply.accept(logs.sources().serve(request));
-      case EnlistWiring.ROUTE -> EnlistWiring.accept(setup, request, reply, setup.stop());
+      case EnlistWiring.ROUTE ->
+          EnlistWiring.accept(setup, request, reply, !offline.orders().isEmpty());
       default -> reply.accept(new RelayRoutes(routes()).serve(request));
     }
   }

@@ -101,6 +101,7 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
   private final LinkProbe probe;
   private volatile boolean started;
   private volatile boolean unreached;
+  private long lastContactNanos;
   private String said = "";
   private String reported = "";
 
@@ -270,9 +271,11 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
       return;
     }
     Duration silence = Duration.ofNanos(System.nanoTime() - lease.contactNanos());
-    if (silence.compareTo(OFFLINE_MARGIN) < 0) {
+    if (lease.contactNanos() != lastContactNanos) {
+      lastContactNanos = lease.contactNanos();
       offline.linked();
-    } else if (silence.plus(OFFLINE_MARGIN).compareTo(lease.length()) >= 0 && leaveTheFleet()) {
+    }
+    if (silence.plus(OFFLINE_MARGIN).compareTo(lease.length()) >= 0 && leaveTheFleet()) {
       features.goOffline(uplink.incarnation());
     }
   }
@@ -350,6 +353,16 @@ final class WorkerNode implements RunningNode, Uplink.Listener {
   @Override
   public void waiting(String reason) {
     unreached = true;
+    say(reason);
+  }
+
+  @Override
+  public void contested(String reason) {
+    unreached = false;
+    say(reason);
+  }
+
+  private void say(String reason) {
     String text = "the worker has no link to the fleet: " + reason;
     // A reason may hold times, which differ in each round.
     String gist = text.replaceAll("[0-9]", "");

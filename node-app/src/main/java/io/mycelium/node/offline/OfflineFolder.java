@@ -57,7 +57,16 @@ public final class OfflineFolder {
   public synchronized void save(StandingOrders current) {
     StandingOrders.Saved now = current.saved();
     if (!now.equals(orders)) {
-      write("orders", now);
+      try {
+        write("orders", now);
+      } catch (UncheckedIOException e) {
+        // A full disk must not keep an order that the fleet has taken back.
+        if (!now.orders().containsAll(orders.orders())
+            && root.resolve("orders").toFile().delete()) {
+          orders = StandingOrders.Saved.NONE;
+        }
+        throw e;
+      }
       orders = now;
     }
   }

@@ -36,6 +36,8 @@ public final class OfflineResidents {
   /** The outcome of a run until it has another. */
   private static final String INTERRUPTED = "it ended with the worker's process";
 
+  private static final String TIME_OVER = "its offline time was over";
+
   private final Ports ports;
   private final OfflineSlots slots;
 
@@ -89,12 +91,14 @@ public final class OfflineResidents {
           new OfflineRun(
               order.task(), attempt, order.loads().getLast().version(), now, now, INTERRUPTED);
       // INVARIANT: no run starts without its note on the disk.
-      if (note(run, INTERRUPTED) || adopted) {
-        LOG.info("{} runs without a link, as attempt {}", order.task(), attempt);
-        String outcome = outcome(order, run, adopted);
-        LOG.warn("attempt {} of {} has ended: {}", attempt, order.task(), outcome);
-        var _ = note(run, outcome);
+      while (!note(run.since(ports.clock().millis()), INTERRUPTED) && !adopted) {
+        Deadline.pauseUnlessInterrupted(NOTE_EVERY);
       }
+      LOG.info("{} runs without a link, as attempt {}", order.task(), attempt);
+      run = run.since(ports.clock().millis());
+      String outcome = adopted || mayStart(order) ? outcome(order, run, adopted) : TIME_OVER;
+      LOG.warn("attempt {} of {} has ended: {}", attempt, order.task(), outcome);
+      var _ = note(run, outcome);
       adopted = false;
       failures = steady.isOver() ? 1 : failures;
       Deadline.pauseUnlessInterrupted(RESTART.after(failures));
@@ -180,7 +184,7 @@ public final class OfflineResidents {
           .halt()
           .accept("%s does not stop, although its offline time is over".formatted(run.task()));
     }
-    return "its offline time was over";
+    return TIME_OVER;
   }
 
   private static boolean endsWithin(CompletableFuture<String> ended, long ms) {

@@ -31,6 +31,10 @@ public final class StandingOrders {
   private final Map<LeaseHolder, SlotKey> running = new HashMap<>();
   private final Map<String, StandingOrder> orders = new TreeMap<>();
   private final Map<String, Integer> idleSeconds = new HashMap<>();
+
+  /** The residents whose orders are from an earlier process, and may have been removed since. */
+  private final Set<String> unconfirmed = new HashSet<>();
+
   private final Map<String, Long> ownRuns = new TreeMap<>();
   private Frame.Settings settings;
   private boolean offline;
@@ -50,6 +54,7 @@ public final class StandingOrders {
   /** Continues from an earlier process. */
   public StandingOrders(Saved saved) {
     saved.orders().forEach(order -> orders.put(residentOf(order.task()), order));
+    unconfirmed.addAll(orders.keySet());
     ownRuns.putAll(saved.ownRuns());
     settings = saved.settings();
   }
@@ -119,6 +124,7 @@ public final class StandingOrders {
     }
     orders.remove(resident);
     idleSeconds.remove(resident);
+    unconfirmed.remove(resident);
     ownRuns
         .keySet()
         .removeIf(
@@ -163,8 +169,10 @@ public final class StandingOrders {
     running.values().removeIf(slot::equals);
   }
 
-  /** The worker has had a link for another second. */
-  public synchronized void linked() {
+  /**
+   * The worker has had a link for another second; returns whether the fleet still wants all orders.
+   */
+  public synchronized boolean linked() {
     for (StandingOrder order : List.copyOf(orders.values())) {
       String resident = residentOf(order.task());
       if (!running.containsKey(order.holder())
@@ -173,6 +181,7 @@ public final class StandingOrders {
         idleSeconds.remove(resident);
       }
     }
+    return unconfirmed.stream().noneMatch(orders::containsKey);
   }
 
   /** Admits no more orders, if there are standing ones and no other attempt runs or slot loads. */

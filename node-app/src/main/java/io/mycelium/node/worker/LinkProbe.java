@@ -14,9 +14,13 @@ public final class LinkProbe implements Uplink.Listener {
   /** A link that lasts shorter is not worth a restart of the residents. */
   private static final int STEADY_TICKS = 10;
 
+  /** The fleet has given up the worker's own lease by then, so a copy must hold it. */
+  private static final int CONTESTED_TICKS = 90;
+
   private final Uplink.Listener worker;
   private final Supplier<String> startNames;
   private final Function<Uplink.Listener, Uplink> links;
+  private final AtomicInteger contestedTicks = new AtomicInteger(-1);
   private volatile String start = "";
   private volatile @Nullable Uplink link;
   private final AtomicInteger linkedTicks = new AtomicInteger(-1);
@@ -31,7 +35,9 @@ public final class LinkProbe implements Uplink.Listener {
     this.links = links;
   }
 
-  /** To be called every {@link Uplink#TICK}; true once, when a session has been steady. */
+  /**
+   * To be called every {@link Uplink#TICK}; true when a session has been steady, or a copy runs.
+   */
   public boolean tick() {
     Uplink current = link;
     if (current == null) {
@@ -41,7 +47,12 @@ public final class LinkProbe implements Uplink.Listener {
       current.start();
     }
     current.tick();
-    return linkedTicks.updateAndGet(ticks -> ticks < 0 ? ticks : ticks + 1) == STEADY_TICKS;
+    int linked = count(linkedTicks);
+    return count(contestedTicks) == CONTESTED_TICKS || linked == STEADY_TICKS;
+  }
+
+  private static int count(AtomicInteger since) {
+    return since.updateAndGet(ticks -> ticks < 0 ? ticks : ticks + 1);
   }
 
   /** Ends the session, so that the next process need not wait for its lease. */
@@ -70,6 +81,7 @@ public final class LinkProbe implements Uplink.Listener {
   @Override
   public void connected(boolean open) {
     linkedTicks.set(open ? 0 : -1);
+    contestedTicks.set(-1);
   }
 
   @Override
@@ -77,7 +89,14 @@ public final class LinkProbe implements Uplink.Listener {
 
   @Override
   public void waiting(String reason) {
+    contestedTicks.set(-1);
     worker.waiting(reason);
+  }
+
+  @Override
+  public void contested(String reason) {
+    contestedTicks.compareAndSet(-1, 0);
+    worker.contested(reason);
   }
 
   @Override

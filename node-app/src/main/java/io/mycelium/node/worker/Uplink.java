@@ -71,6 +71,11 @@ public final class Uplink implements AutoCloseable {
     /** No gateway has taken the worker in a round of tries. */
     void waiting(String reason);
 
+    /** A gateway answers that another process of this worker holds the lease. */
+    default void contested(String reason) {
+      waiting(reason);
+    }
+
     /** The process must stop its attempts at once, and end. */
     void ended(Frame.Refused why);
   }
@@ -175,7 +180,7 @@ public final class Uplink implements AutoCloseable {
       for (long tries = 1;
           answer instanceof Frame.Refused refused && refused.remedy() == Frame.Remedy.WAIT;
           tries++) {
-        listener.waiting(
+        listener.contested(
             "%s at %s: %s".formatted(gateway.name(), gateway.gateway(), refused.reason()));
         Deadline.pauseUnlessInterrupted(REDIAL.jittered(tries, random));
         sent = nanos.getAsLong();

@@ -130,4 +130,16 @@ final class ClusterFormationTest {
     roster.register(self);
     assertThat(roster.hasForgotten("node-1", List.of(self))).isFalse();
   }
+
+
+  @Test
+  void roster_thatKnowsAPromotedMemberAsAWorker_isOfAnEarlierBackup() {
+    Roster roster = new Roster(store, _ -> false);
+    FleetMember worker = new FleetMember("worker-1", "id-1", "", "", false, false, true, "");
+    FleetMember promoted = new FleetMember("worker-1", "id-1", "", "", false, false);
+    roster.register(worker);
+
+    assertThat(roster.hasForgotten("worker-1", List.of(worker))).isFalse();
+    assertThat(roster.hasForgotten("worker-1", List.of(promoted))).isTrue();
+  }
 }

@@ -98,15 +98,17 @@ class StandingOrdersTest {
 
   @Test
   void order_outlivesItsProcess_untilTheFleetHasHadTimeToRepeatIt(@TempDir Path folder) {
-    IntStream.range(0, 100).forEach(_ -> orders.linked());
+    assertThat(IntStream.range(0, 100).allMatch(_ -> orders.linked())).isTrue();
     assertThat(orders.nextRun(RESIDENT)).isEqualTo(1);
     new OfflineFolder(folder).save(orders);
 
     StandingOrders next = new StandingOrders(new OfflineFolder(folder).orders());
     assertThat(next.nextRun(RESIDENT)).isEqualTo(2);
-    IntStream.range(0, 30).forEach(_ -> next.linked());
+    assertThat(IntStream.range(0, 30).noneMatch(_ -> next.linked()))
+        .as("no renewal of its time")
+        .isTrue();
     assertThat(next.isEmpty()).isFalse();
-    next.linked();
+    assertThat(next.linked()).isTrue();
     assertThat(next.isEmpty()).isTrue();
   }
 
