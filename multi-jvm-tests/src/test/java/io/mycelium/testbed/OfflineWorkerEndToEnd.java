@@ -81,7 +81,16 @@ final class OfflineWorkerEndToEnd {
     publish();
     assertThat(verbs.refused(add("sensor", "1s")))
         .contains("offline is 1s", "from 30 s to 365 days");
-    assertThat(verbs.refused("run", "sensor", "sensor", "--option", "offline=1h"))
+    assertThat(
+            verbs.refused(
+                "task",
+                "submit",
+                "--component",
+                "sensor",
+                "--operation",
+                "sensor",
+                "--option",
+                "offline=1h"))
         .contains("only a resident");
     verbs.done(add("sensor", "1h"));
     verbs.done(add("brief", "30s"));

@@ -50,6 +50,9 @@ final class WorkerHostsEndToEnd {
               .withSetting("mycelium.promotion.restart-grace", "15s")
               .publishing("network-services", "1h"));
 
+  /** Above 1 if a drained member has refused the task first. */
+  private static long attempt;
+
   private final HostFleet fleet = FLEET.fleet();
   private final Tasks tasks = fleet.tasks();
   private final Ticks ticks = new Ticks(fleet.work().resolve("ticks"));
@@ -68,6 +71,7 @@ final class WorkerHostsEndToEnd {
       JsonNode task =
           fleet.tasks().awaitProgress(fleet.tasks().submit(ticks.withProgram("lasting", LONG)));
       assertThat(task.path("node").asText()).isEqualTo(worker);
+      attempt = task.path("attempt").asLong();
     }
     fleet.nodes().forEach(node -> fleet.verbs().done("node", "resume", node.name()));
   }
@@ -133,7 +137,7 @@ final class WorkerHostsEndToEnd {
     }
 
     assertThat(gateway()).isNotEqualTo(gateway);
-    assertThat(ticks.of("lasting")).containsOnlyKeys(1L);
+    assertThat(ticks.of("lasting")).containsOnlyKeys(attempt);
   }
 
   private HostNode gateway() {
@@ -170,11 +174,11 @@ final class WorkerHostsEndToEnd {
           "a promotion that the NAT prevents",
           Waiting.LIMIT,
           () -> log().contains("it stays a worker"));
-      assertThat(tasks.awaitProgress("lasting").path("attempt").asLong()).isEqualTo(1);
+      assertThat(tasks.awaitProgress("lasting").path("attempt").asLong()).isEqualTo(attempt);
     }
 
     assertThat(worker().pid()).isEqualTo(pid);
-    assertThat(ticks.of("lasting.program")).containsOnlyKeys(1L);
+    assertThat(ticks.of("lasting.program")).containsOnlyKeys(attempt);
   }
 
   @Test
@@ -184,7 +188,9 @@ final class WorkerHostsEndToEnd {
 
     try (Fault _ = nat().isolate()) {
       Waiting.awaitTrue(
-          "the next attempt", Waiting.LIMIT, () -> ticks.of("lasting.program").containsKey(2L));
+          "the next attempt",
+          Waiting.LIMIT,
+          () -> ticks.of("lasting.program").containsKey(attempt + 1));
     }
 
     assertThat(ticks.overlaps(_ -> false)).isEmpty();

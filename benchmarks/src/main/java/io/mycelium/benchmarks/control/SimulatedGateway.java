@@ -157,6 +157,8 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
     private boolean greeted;
     private long incarnation;
     private long revision;
+    private long statusesSent;
+    private long statusesReceived;
     private long heardAtMs = world.time.millis();
 
     Session(SimulatedWorker worker, Frame.Hello hello) {
@@ -166,7 +168,20 @@ final class SimulatedGateway implements GatewayExchange.Sessions {
     }
 
     void up(Frame frame) {
-      world.network.send(worker.process, process, frame, () -> received(frame));
+      // A status is sent once, and a socket can't lose it and go on.
+      long before = statusesSent;
+      long own = frame instanceof Frame.Status ? ++statusesSent : before;
+      world.network.send(
+          worker.process,
+          process,
+          frame,
+          () -> {
+            if (statusesReceived < before) {
+              close();
+            }
+            statusesReceived = own;
+            received(frame);
+          });
     }
 
     private void down(Frame frame) {

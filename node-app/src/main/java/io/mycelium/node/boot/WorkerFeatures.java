@@ -114,7 +114,7 @@ final class WorkerFeatures implements AutoCloseable {
             streams,
             holders -> downloads.metered(peers.search().among(holders)));
     this.logs = new LogWiring(context, files.store(), RelayedLogs.Relay.NONE);
-    this.remote = new LinkFacilities(setup.calls());
+    this.remote = new LinkFacilities(setup.calls(), offline.orders());
     this.orders =
         new LinkOrders(
             setup.calls(),

@@ -32,8 +32,7 @@ public final class Replies {
     waiting.put(number, reply);
     var _ = reply.whenComplete((_, _) -> waiting.remove(number));
     if (!send.test(new Frame.Request(number, to, id, LinkCodec.write(to.request(), request)))) {
-      reply.completeExceptionally(
-          Frame.Failure.UNANSWERED.exception("the link has no room for the request"));
+      reply.completeExceptionally(Frame.Failure.UNANSWERED.exception("the link is full or closed"));
     }
     return reply;
   }

@@ -6,13 +6,16 @@ import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.RunnerCommand;
 import io.mycelium.actors.instance.RunnerReport;
 import io.mycelium.actors.resident.ResidentName;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.TaskId;
 import io.mycelium.node.link.Frame;
 import io.mycelium.runtime.memory.SlotKey;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -36,6 +39,7 @@ public final class StandingOrders {
   private final Set<String> unconfirmed = new HashSet<>();
 
   private final Map<String, Long> ownRuns = new TreeMap<>();
+  private final Map<String, String> secretNames = new TreeMap<>();
   private Frame.Settings settings;
   private boolean offline;
 
@@ -43,12 +47,16 @@ public final class StandingOrders {
    * What outlives the process.
    *
    * @param ownRuns how many runs of each task the worker has started by itself
+   * @param secretNames for each component, the gateway's last list of its secrets' names, in hex
    */
   public record Saved(
-      List<StandingOrder> orders, Map<String, Long> ownRuns, Frame.Settings settings) {
+      List<StandingOrder> orders,
+      Map<String, Long> ownRuns,
+      Map<String, String> secretNames,
+      Frame.Settings settings) {
     /** Before the first order. */
     public static final Saved NONE =
-        new Saved(List.of(), Map.of(), new Frame.Settings(0, List.of()));
+        new Saved(List.of(), Map.of(), Map.of(), new Frame.Settings(0, List.of()));
   }
 
   /** Continues from an earlier process. */
@@ -56,6 +64,7 @@ public final class StandingOrders {
     saved.orders().forEach(order -> orders.put(residentOf(order.task()), order));
     unconfirmed.addAll(orders.keySet());
     ownRuns.putAll(saved.ownRuns());
+    secretNames.putAll(saved.secretNames());
     settings = saved.settings();
   }
 
@@ -65,7 +74,8 @@ public final class StandingOrders {
 
   /** Equal for as long as nothing changes. */
   public synchronized Saved saved() {
-    return new Saved(List.copyOf(orders.values()), Map.copyOf(ownRuns), settings);
+    return new Saved(
+        List.copyOf(orders.values()), Map.copyOf(ownRuns), Map.copyOf(secretNames), settings);
   }
 
   /** Whether there is no order. */
@@ -76,6 +86,16 @@ public final class StandingOrders {
   /** The fleet has sent its live settings. */
   public synchronized void use(Frame.Settings live) {
     settings = live;
+  }
+
+  /** Keeps the names of a component's secrets, which a program asks for before each start. */
+  public synchronized void useSecretNames(ComponentId component, byte[] answer) {
+    secretNames.put(component.value(), HexFormat.of().formatHex(answer));
+  }
+
+  /** The last such answer. */
+  public synchronized Optional<byte[]> secretNames(ComponentId component) {
+    return Optional.ofNullable(secretNames.get(component.value())).map(HexFormat.of()::parseHex);
   }
 
   /** Notes an order for the agent, and says whether it may be carried out. */

@@ -2,6 +2,7 @@ package io.mycelium.node.worker;
 
 import io.mycelium.actors.instance.LeaseHolder;
 import io.mycelium.actors.instance.TaskFile;
+import io.mycelium.api.ComponentId;
 import io.mycelium.api.NotAvailableException.Facility;
 import io.mycelium.distribution.bundle.Extras;
 import io.mycelium.distribution.bundle.Manifest;
@@ -9,6 +10,7 @@ import io.mycelium.fleet.api.UnavailableException;
 import io.mycelium.node.api.PolicyGate;
 import io.mycelium.node.attempt.LateLogs;
 import io.mycelium.node.link.Recipient;
+import io.mycelium.node.offline.StandingOrders;
 import io.mycelium.runtime.port.SlotPorts;
 import io.mycelium.runtime.services.PortCalls;
 import java.io.UncheckedIOException;
@@ -20,7 +22,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The facilities that a worker's gateway runs for it. Calls block. */
-public record LinkFacilities(LinkCalls calls) implements PolicyGate, LateLogs.Tasks {
+public record LinkFacilities(LinkCalls calls, StandingOrders standing)
+    implements PolicyGate, LateLogs.Tasks {
   /** The ports of a new slot; the gateway checks the permissions again. */
   public Map<Facility, Object> ports(Manifest manifest) {
     List<String> permissions = manifest.declaration().extras().permissions();
@@ -41,13 +44,27 @@ public record LinkFacilities(LinkCalls calls) implements PolicyGate, LateLogs.Ta
     return PortCalls.proxy(
         SlotPorts.typeOf(facility),
         (method, arguments) ->
-            (byte[])
-                calls.call(
-                    Recipient.FACILITY,
-                    manifest.component().value(),
-                    new Recipient.FacilityCall(manifest.version(), facility, method, arguments),
-                    // All other calls can be repeated, as the component API says.
-                    !method.equals("append")));
+            call(
+                manifest.component(),
+                new Recipient.FacilityCall(manifest.version(), facility, method, arguments)));
+  }
+
+  private byte[] call(ComponentId component, Recipient.FacilityCall call) {
+    boolean listsSecrets = call.facility() == Facility.SECRETS && call.method().equals("names");
+    Optional<byte[]> known =
+        listsSecrets && calls.isOffline() ? standing.secretNames(component) : Optional.empty();
+    if (known.isPresent()) {
+      return known.get();
+    }
+    // All other calls can be repeated, as the component API says.
+    byte[] answer =
+        (byte[])
+            calls.call(
+                Recipient.FACILITY, component.value(), call, !call.method().equals("append"));
+    if (listsSecrets) {
+      standing.useSecretNames(component, answer);
+    }
+    return answer;
   }
 
   @Override
