@@ -114,7 +114,7 @@ final class WorkerFeatures implements AutoCloseable {
             streams,
             holders -> downloads.metered(peers.search().among(holders)));
     this.logs = new LogWiring(context, files.store(), RelayedLogs.Relay.NONE);
-    this.remote = new LinkFacilities(setup.calls());
+    this.remote = new LinkFacilities(setup.calls(), offline.orders());
     this.orders =
         new LinkOrders(
             setup.calls(),
@@ -297,7 +297,8 @@ final class WorkerFeatures implements AutoCloseable {
                         frame.number(), LinkCodec.write(RelayEndpoint.Answer.class, answer)));
     switch (request.route()) {
       case RelayedLogs.ROUTE -> reply.accept(logs.sources().serve(request));
-      case EnlistWiring.ROUTE -> EnlistWiring.accept(setup, request, reply, setup.stop());
+      case EnlistWiring.ROUTE ->
+          EnlistWiring.accept(setup, request, reply, !offline.orders().isEmpty());
       default -> reply.accept(new RelayRoutes(routes()).serve(request));
     }
   }
