@@ -139,7 +139,8 @@ final class HelmChartTest {
   void workers_whenAdded_leaveTheMembersAsTheyAre() {
     String members = "--show-only=templates/statefulset.yaml";
 
-    assertThat(api.done("helm", "template", "m", CHART, members, "--set=workers.replicas=2").strip())
+    assertThat(
+            api.done("helm", "template", "m", CHART, members, "--set=workers.replicas=2").strip())
         .isEqualTo(api.done("helm", "template", "m", CHART, members, "--set=workers=null").strip());
   }
 
