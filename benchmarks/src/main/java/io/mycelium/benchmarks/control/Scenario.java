@@ -21,17 +21,16 @@ record Scenario(long seed, int nodes, List<Step> steps) {
       words(
           """
       * Agent* AgentCommand.* AgentCommand.Ensure AgentCommand.Unload AgentCommand.Hold
-      AgentCommand.Fetch AgentCommand.Remove AgentReport.Fetch* AgentReport.Removed
-      AgentReport.* AgentReport.Loaded AgentReport.LoadFailed AgentReport.Unloaded
-      AgentReport.Died AgentReport.InventoryIs Runner* RunnerCommand.* RunnerCommand.Start
-      RunnerCommand.Cancel RunnerReport.* RunnerReport.Succeeded ComponentCommand.*
-      ComponentCommand.Acquire ComponentCommand.Release ComponentCommand.Renew
-      ComponentCommand.Lost ComponentCommand.StopAttempt TaskCommand.Retry
-      LeaseReply.* LeaseReply.Granted TaskCommand.* TaskCommand.Submit
-      TaskCommand.Cancel TaskCommand.Lease* TaskReply.* Node* NodeCommand.Start NodeCommand.Lost
-      NodeCommand.ChangeKind Fleet* FleetCommand.NodeJoined FleetCommand.Member* RoleReply.*
-      Job* Schedule* Resident* ServiceCommand.* ServiceRouting.* Release* ReleaseCommand.Observed
-      KeyValue* KeyValuePush.* Token* ComponentAudit* ItemPage*
+      AgentCommand.Fetch AgentCommand.Remove AgentReport.Fetch* AgentReport.Removed AgentReport.*
+      AgentReport.Loaded AgentReport.LoadFailed AgentReport.Unloaded AgentReport.Died
+      AgentReport.InventoryIs Runner* RunnerCommand.* RunnerCommand.Start RunnerCommand.Cancel
+      RunnerReport.* RunnerReport.Succeeded ComponentCommand.* ComponentCommand.Acquire
+      ComponentCommand.Release ComponentCommand.Renew ComponentCommand.Lost
+      ComponentCommand.StopAttempt TaskCommand.Retry LeaseReply.* LeaseReply.Granted TaskCommand.*
+      TaskCommand.Submit TaskCommand.Cancel TaskCommand.Lease* TaskReply.* Node* NodeCommand.Start
+      NodeCommand.Lost NodeCommand.ChangeKind Fleet* FleetCommand.NodeJoined FleetCommand.Member*
+      RoleReply.* Job* Schedule* Resident* ServiceCommand.* ServiceRouting.* Release*
+      ReleaseCommand.Observed KeyValue* KeyValuePush.* Token* ComponentAudit* ItemPage*
       """);
 
   private static final List<String> EVENTS =
