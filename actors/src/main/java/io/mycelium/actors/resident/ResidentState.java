@@ -57,7 +57,8 @@ public record ResidentState(
 
   /** Sorts the runs by node. */
   public ResidentState {
-    runs = Collections.unmodifiableMap(new TreeMap<>(runs));
+    // A map that is known to be sorted is copied without comparing its keys.
+    runs = Collections.unmodifiableSortedMap(new TreeMap<>(runs));
   }
 
   @Override
