@@ -80,6 +80,7 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
   private final LinkOrders orders;
   private final AtomicBoolean ended = new AtomicBoolean();
   private volatile OptionalLong connectedNanos = OptionalLong.empty();
+  private volatile @Nullable Thread dialler;
   private volatile String problem = "it has no session";
   private int ticks = ThreadLocalRandom.current().nextInt(RELEASE_LOG_TICKS);
 
@@ -197,7 +198,8 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
   @Override
   public Wire dial(FleetMember gateway) throws IOException {
     URI address = URI.create("tcp://" + gateway.gateway());
-    return machine.channels.connect(
+    dialler = Thread.currentThread();
+    return machine.channels.connectPatiently(
         new NodeId(gateway.id()),
         new InetSocketAddress(address.getHost(), address.getPort()),
         Purposes.LINK);
@@ -255,6 +257,8 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
   /** Ends the process without a word; false if it has ended before. */
   boolean halt() {
     uplink.close();
+    // The end of a real process also closes a connection that is still in its handshake.
+    Optional.ofNullable(dialler).ifPresent(Thread::interrupt);
     host.system().classicSystem().stop(Adapter.toClassic(manager));
     return !ended.getAndSet(true);
   }

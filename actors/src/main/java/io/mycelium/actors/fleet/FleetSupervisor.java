@@ -172,7 +172,10 @@ public final class FleetSupervisor extends AuditedEntity<FleetCommand, FleetEven
             after -> {
               roles.stored(after, events);
               unacknowledged.add(joined.node());
-              tellSome(after);
+              // A worker gets no role, and repeats its join while it waits for an old lease.
+              if (!after.isWorker(joined.node())) {
+                tellSome(after);
+              }
               Node node = after.node(joined.node()).orElseThrow();
               joined.replyTo().tell(new FleetReply.Joined(node.kind(), node.term()));
             });

@@ -17,6 +17,9 @@ public final class NodeChannels {
 
   private static final int LIMIT_MS = 5_000;
 
+  /** A connection that is given up in the server's backlog still costs it half a handshake. */
+  private static final int PATIENT_LIMIT_MS = 30_000;
+
   /** Takes over a connection from an authenticated node. */
   @FunctionalInterface
   public interface Handler {
@@ -40,10 +43,21 @@ public final class NodeChannels {
 
   /** Connects to a node; fails if another node answers at that address. */
   public Wire connect(NodeId node, InetSocketAddress address, int purpose) throws IOException {
+    return connect(node, address, purpose, LIMIT_MS);
+  }
+
+  /** The same for a caller that has no other node to try, and so waits for a busy one. */
+  public Wire connectPatiently(NodeId node, InetSocketAddress address, int purpose)
+      throws IOException {
+    return connect(node, address, purpose, PATIENT_LIMIT_MS);
+  }
+
+  private Wire connect(NodeId node, InetSocketAddress address, int purpose, int handshakeMs)
+      throws IOException {
     SocketChannel channel = SocketChannel.open();
     try {
       channel.socket().connect(address, LIMIT_MS);
-      channel.socket().setSoTimeout(LIMIT_MS);
+      channel.socket().setSoTimeout(handshakeMs);
       Wire outer = transport.client(channel);
       outer.write(ByteBuffer.allocate(Hello.BYTES).putInt(MAGIC).putInt(purpose).clear());
       Wire wire = outer.provenPeer().isPresent() ? outer : tls.client(channel);

@@ -46,6 +46,7 @@ final class PeerConnection implements Runnable {
   private final PeerLimits limits;
   private volatile long deadlineNanos;
   private volatile boolean stranger = true;
+  private volatile boolean handedOver;
 
   /** Whether the server has ended it, which is no news. */
   private volatile boolean ended;
@@ -70,6 +71,11 @@ final class PeerConnection implements Runnable {
   /** Whether it has not been let in yet: it may never say a word. */
   boolean isStranger() {
     return stranger;
+  }
+
+  /** Whether it has become a channel of an authenticated node. */
+  boolean isHandedOver() {
+    return handedOver;
   }
 
   boolean isOverdue(long now) {
@@ -113,7 +119,6 @@ final class PeerConnection implements Runnable {
 
   @Override
   public void run() {
-    boolean handedOver = false;
     try {
       Wire wire = environment.settings().transport().server(channel);
       ByteBuffer hello = Frame.readFully(wire, ByteBuffer.allocate(Hello.BYTES));

@@ -49,6 +49,15 @@ public final class PeerServer implements AutoCloseable {
   /** The oldest connections of a crowded address that get the time to finish their handshakes. */
   private static final int SPARED = 24;
 
+  /** With so many handshakes open, further connections wait in the backlog while channels open. */
+  private static final int BUSY_STRANGERS = 16;
+
+  /** Silent connections open no channel, so they hold up the backlog for no longer than this. */
+  private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final Duration BUSY_PAUSE = Duration.ofMillis(2);
+  private static final Duration SLOW_PAUSE = Duration.ofMillis(50);
+
   private final ServerSocketChannel listener;
   private final PeerConnection.Environment environment;
   private final PeerLimits limits;
@@ -63,6 +72,8 @@ public final class PeerServer implements AutoCloseable {
   private final LongSupplier nanos;
 
   private volatile @Nullable NodeChannels channels;
+  private volatile long openedAtNanos;
+  private volatile boolean slow;
 
   /** Only the accepting thread uses this field and the next. */
   private long dismissed;
@@ -85,6 +96,7 @@ public final class PeerServer implements AutoCloseable {
     this.limits = settings.limits();
     this.nanos = nanos;
     this.loggedAtNanos = nanos.getAsLong() - LOG_INTERVAL_NANOS;
+    this.openedAtNanos = nanos.getAsLong() - PROGRESS_NANOS;
     this.environment =
         new PeerConnection.Environment(
             tickets,
@@ -94,7 +106,7 @@ public final class PeerServer implements AutoCloseable {
             new UploadSlots(limits),
             settings,
             nanos,
-            connections::remove,
+            this::closed,
             () -> channels);
     try {
       listener = ServerSocketChannel.open().bind(address, MAX_BACKLOG);
@@ -119,6 +131,11 @@ public final class PeerServer implements AutoCloseable {
     channels = others;
   }
 
+  /** Whether to accept only 20 connections a second, which leaves the processors to other work. */
+  public void acceptSlowly(boolean slowly) {
+    slow = slowly;
+  }
+
   /** How many connections are open. */
   public int connectionCount() {
     return connections.size();
@@ -128,6 +145,7 @@ public final class PeerServer implements AutoCloseable {
     while (listener.isOpen()) {
       try {
         admit(listener.accept());
+        awaitTurn();
       } catch (IOException e) {
         if (listener.isOpen()) {
           LOG.warn("cannot accept a connection: {}", e.toString());
@@ -136,6 +154,25 @@ public final class PeerServer implements AutoCloseable {
         }
       }
     }
+  }
+
+  /** Handshakes that share the processors all end late, so a crowd takes turns. */
+  private void awaitTurn() {
+    if (slow) {
+      Deadline.pauseUnlessInterrupted(SLOW_PAUSE);
+    }
+    while (listener.isOpen()
+        && nanos.getAsLong() - openedAtNanos < PROGRESS_NANOS
+        && connections.stream().filter(PeerConnection::isStranger).count() >= BUSY_STRANGERS) {
+      Deadline.pauseUnlessInterrupted(BUSY_PAUSE);
+    }
+  }
+
+  private void closed(PeerConnection connection) {
+    if (connection.isHandedOver()) {
+      openedAtNanos = nanos.getAsLong();
+    }
+    connections.remove(connection);
   }
 
   private void admit(SocketChannel channel) throws IOException {

@@ -72,6 +72,7 @@ final class ContextWiring implements AutoCloseable {
   private final AgentPort agent;
   private final CardSigner signer;
   private final JournalReader journal;
+  private final DataPlane dataPlane;
   private final NodeChannels channels;
   private final StreamExchange streams;
   private final SecretKeys keys;
@@ -111,6 +112,7 @@ final class ContextWiring implements AutoCloseable {
     this.kubernetes =
         new KubernetesWiring(
             context, setup, () -> store("kubernetes", "node:" + context.node()), secrets);
+    this.dataPlane = dataPlane;
     dataPlane.serve(channels);
   }
 
@@ -217,6 +219,7 @@ final class ContextWiring implements AutoCloseable {
   /** Names the gateway, which takes the channels of workers and opens those to them. */
   void serveWorkers(GatewayWiring wiring) {
     gateway = wiring;
+    dataPlane.started();
   }
 
   Link connect(NodeId node, int purpose) throws IOException {

@@ -63,6 +63,13 @@ final class DataPlane implements AutoCloseable {
                 PeerLimits.defaults().withMaxBytesPerSecond(settings.maxBytesPerSecond()),
                 access),
             System::nanoTime);
+    // The handshakes of a thousand waiting workers would delay the start, and be refused.
+    server.acceptSlowly(true);
+  }
+
+  /** The node has started, and takes workers. */
+  void started() {
+    server.acceptSlowly(false);
   }
 
   /** The transport of bundles, which also takes workers. */

@@ -28,12 +28,14 @@ import io.mycelium.persistence.plugin.SystemStore;
 import io.mycelium.runtime.port.SlotPorts;
 import io.mycelium.runtime.stream.Link;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
@@ -48,6 +50,7 @@ import org.slf4j.LoggerFactory;
 /** Wires a member's gateway to the data plane, the entities and the other gateways. */
 final class GatewayWiring {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayWiring.class);
+  private static final Duration CHECK_LIMIT = Duration.ofSeconds(2);
 
   private final NodeContext context;
   private final ContextWiring ports;
@@ -160,7 +163,17 @@ final class GatewayWiring {
     return members;
   }
 
+  /** The first check after a start wakes the entities of all nodes, and outlasts a hello. */
   private Optional<String> obstacle() {
+    return CompletableFuture.supplyAsync(this::oldNode, context.blocking())
+        .completeOnTimeout(
+            Optional.of("the member is checking the versions of the fleet's nodes"),
+            CHECK_LIMIT.toMillis(),
+            TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  private Optional<String> oldNode() {
     try {
       oldNodes.run();
       return Optional.empty();

@@ -30,6 +30,9 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
   private static final Duration RELAY_LIMIT = Duration.ofSeconds(25);
 
+  /** Covers the answer to a hello, and the pause of a worker that waits. */
+  private static final Duration HELLO_LIMIT = Duration.ofSeconds(20);
+
   /** Each worker's entity is asked for its standing once in so many ticks. */
   private static final int STANDING_TICKS = 4;
 
@@ -145,7 +148,9 @@ public final class Gateway implements GatewayExchange.Sessions, AutoCloseable {
 
   /** Closes silent connections, tells workers the news, and ends sessions that are void. */
   public void tick() {
-    connections.stream().filter(each -> each.wasSilent(silence)).forEach(Connection::close);
+    connections.stream()
+        .filter(each -> each.wasSilent(each.isDraining() ? silence : HELLO_LIMIT))
+        .forEach(Connection::close);
     long turn = ticks++ % STANDING_TICKS;
     sessions.values().stream()
         .filter(session -> Math.floorMod(session.worker().hashCode(), STANDING_TICKS) == turn)

@@ -66,7 +66,7 @@ public record WorkerAdmission(
       return new Frame.Refused(Remedy.OPERATOR, String.valueOf(e.getMessage()));
     } catch (CompletionException e) {
       return new Frame.Refused(
-          Remedy.RETRY,
+          Remedy.WAIT,
           "the fleet can't record the worker's start now; see 'mycelium status' on a member");
     }
   }
@@ -84,7 +84,7 @@ public record WorkerAdmission(
     JoinRules.requireClock(hello.timeMs(), clock.instant());
     Optional<String> refusal = obstacle.get();
     if (refusal.isPresent()) {
-      return new Frame.Refused(Remedy.RETRY, refusal.get());
+      return new Frame.Refused(Remedy.WAIT, refusal.get());
     }
     Roster.requireName(hello.name());
     register.accept(

@@ -93,6 +93,11 @@ public final class Connection implements AutoCloseable {
     }
   }
 
+  /** Whether the handshake has ended. */
+  public boolean isDraining() {
+    return writer != null;
+  }
+
   /**
    * Whether no byte has been read for this long, now or earlier. Frames that have waited through a
    * pause of this process are stale, since the other end has moved on.

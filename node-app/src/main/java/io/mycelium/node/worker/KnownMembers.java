@@ -144,6 +144,10 @@ public final class KnownMembers implements Uplink.Dialer, Supplier<SporeFleetVie
     InetAddress host =
         Machine.choose(List.of(InetAddress.getAllByName(member.gateway().substring(0, colon))));
     int port = Integer.parseInt(member.gateway().substring(colon + 1));
-    return channels.connect(new NodeId(member.id()), new InetSocketAddress(host, port), purpose);
+    NodeId node = new NodeId(member.id());
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    return purpose == Purposes.LINK && gateways().size() == 1
+        ? channels.connectPatiently(node, address, purpose)
+        : channels.connect(node, address, purpose);
   }
 }

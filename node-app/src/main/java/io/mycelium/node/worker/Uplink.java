@@ -38,13 +38,16 @@ public final class Uplink implements AutoCloseable {
 
   /** A process without a lease has none to lose, and leaves a busy gateway to those with one. */
   private static final Backoff FIRST_DIAL =
-      new Backoff(Duration.ofMillis(200), Duration.ofSeconds(8));
+      new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5));
+
+  /** After so many repeated hellos the worker tries another gateway, if it knows one. */
+  private static final int MAX_WAITS = 10;
 
   /** After this silence the worker tries another gateway, if it knows one. */
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
-  /** A first hello waits for three answers of entities. */
-  private static final Duration START_LIMIT = Duration.ofSeconds(12);
+  /** A first hello waits for a check and three answers of entities, after the pause before it. */
+  private static final Duration START_LIMIT = Duration.ofSeconds(18);
 
   private static final Duration GOODBYE_LIMIT = Duration.ofSeconds(1);
 
@@ -53,7 +56,7 @@ public final class Uplink implements AutoCloseable {
     /** The members that take workers, those that are known to be reachable first. */
     List<FleetMember> gateways();
 
-    /** Connects to one of them. Blocks for some seconds at most. */
+    /** Connects to one of them. Blocks for half a minute at most. */
     Wire dial(FleetMember gateway) throws IOException;
   }
 
@@ -173,11 +176,13 @@ public final class Uplink implements AutoCloseable {
       next.write(listener.hello(incarnation, ++sessions));
       Frame answer = next.read();
       for (long tries = 1;
-          answer instanceof Frame.Refused refused && refused.remedy() == Frame.Remedy.WAIT;
+          answer instanceof Frame.Refused refused
+              && refused.remedy() == Frame.Remedy.WAIT
+              && (known == 1 || tries <= MAX_WAITS);
           tries++) {
         listener.waiting(
             "%s at %s: %s".formatted(gateway.name(), gateway.gateway(), refused.reason()));
-        Deadline.pauseUnlessInterrupted(REDIAL.jittered(tries, random));
+        Deadline.pauseUnlessInterrupted(FIRST_DIAL.jittered(tries, random));
         sent = nanos.getAsLong();
         next.write(listener.hello(incarnation, sessions));
         answer = next.read();
@@ -268,7 +273,7 @@ public final class Uplink implements AutoCloseable {
   }
 
   private void end(Frame.Refused why) {
-    if (why.remedy() != Frame.Remedy.RETRY && !closing) {
+    if (why.remedy() != Frame.Remedy.RETRY && why.remedy() != Frame.Remedy.WAIT && !closing) {
       close();
       listener.ended(why);
     }

@@ -3,6 +3,7 @@ package io.mycelium.node.boot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mycelium.actors.spore.CardSigner;
 import io.mycelium.api.ComponentId;
@@ -31,16 +32,23 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,6 +119,29 @@ final class NodeChannelsTest {
   }
 
   @Test
+  void crowd_beyondTheLimitOfHandshakes_takesTurns_andLosesNoConnection() throws Exception {
+    // The clock stands still, so the first channel is recent on a slow machine too.
+    try (PeerServer server = server(tls(callee), () -> 0);
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      server.serve(new NodeChannels(tls(callee), tls(callee), (_, _, wire) -> wire.close()));
+      NodeChannels client = new NodeChannels(tls(caller), tls(caller), (_, _, _) -> {});
+      Callable<Integer> open =
+          () -> {
+            try (Wire wire =
+                client.connectPatiently(new NodeId(callee.nodeId()), server.address(), 7)) {
+              return wire.read(ByteBuffer.allocate(1));
+            }
+          };
+      assertThat(open.call()).isEqualTo(-1);
+      await().atMost(Duration.ofSeconds(20)).until(() -> server.connectionCount() == 0);
+
+      for (Future<Integer> each : threads.invokeAll(Collections.nCopies(150, open))) {
+        assertThat(each.get()).isEqualTo(-1);
+      }
+    }
+  }
+
+  @Test
   void certificate_ofAComponent_isNotThatOfANode() throws CertificateException {
     CardSigner signer = CardSigner.of(caller.certificate().getPublicKey(), caller.key());
     ComponentIdentity.Node node =
@@ -166,11 +197,15 @@ final class NodeChannelsTest {
   }
 
   private static PeerServer server(Transport transport) {
+    return server(transport, System::nanoTime);
+  }
+
+  private static PeerServer server(Transport transport, LongSupplier nanos) {
     return new PeerServer(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
         new TicketBook(RANDOM, System::nanoTime, Duration.ofSeconds(1)),
         _ -> Optional.empty(),
         new PeerServerSettings(transport, PeerLimits.defaults(), BundleAccess.ALL),
-        System::nanoTime);
+        nanos);
   }
 }
