@@ -15,6 +15,7 @@ import io.mycelium.api.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -26,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The event-sourced entity of one service. {@link ServiceDecisions} decides; this class persists
@@ -50,6 +52,9 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
   private final Runnable passivate;
   private final Runnable subscribe;
 
+  /** Noted on arrival: after a failed write, a stashed command can be handled after later ones. */
+  private @Nullable List<ActorRef<ServiceRouting>> newestListing;
+
   private ServiceActor(
       ServiceName name,
       ResidentPorts ports,
@@ -69,9 +74,10 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
     ActorRef<Receptionist.Listing> listings =
         context.messageAdapter(
             Receptionist.Listing.class,
-            found ->
-                new ServiceCommand.Members(
-                    List.copyOf(found.getServiceInstances(ServiceRouting.KEY))));
+            found -> {
+              newestListing = List.copyOf(found.getServiceInstances(ServiceRouting.KEY));
+              return new ServiceCommand.Members(newestListing);
+            });
     this.subscribe =
         () ->
             context
@@ -142,7 +148,7 @@ public final class ServiceActor extends AuditedEntity<ServiceCommand, ServiceEve
         yield reconcile(state);
       }
       case ServiceCommand.Members(var actors) -> {
-        members.listed(actors);
+        members.listed(Objects.requireNonNullElse(newestListing, actors));
         members.push(state, now());
         yield Decision.none();
       }
