@@ -13,18 +13,25 @@ import java.util.List;
 /** One Cassandra node on a host of its own, run by {@code scripts/cassandra}. */
 final class CassandraHost implements AutoCloseable {
   private static final String SCRIPT_PROPERTY = "mycelium.testbed.cassandra";
-  private static final String KEYSPACE = "fleet";
-  private static final int PORT = 9042;
+  static final String KEYSPACE = "fleet";
+  static final int PORT = 9042;
   private static final int CONNECT_MS = 1_000;
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
   private final Host host;
+  private final Host seed;
   private final Path script;
   private final Tunnel tunnel;
   private volatile Process process;
 
   CassandraHost(Host host, Path home) {
+    this(host, host, home);
+  }
+
+  /** A member of the seed's cluster. */
+  CassandraHost(Host host, Host seed, Path home) {
     this.host = host;
+    this.seed = seed;
     this.script =
         Path.of(System.getProperty(SCRIPT_PROPERTY, home.resolve("scripts/cassandra").toString()))
             .toAbsolutePath();
@@ -42,16 +49,12 @@ final class CassandraHost implements AutoCloseable {
   }
 
   private Process start() {
-    return host.start(host.command(script.toString(), "cassandra", host.address()));
+    return host.start(
+        host.command(script.toString(), "cassandra", host.address(), "" + PORT, seed.address()));
   }
 
   Host host() {
     return host;
-  }
-
-  /** The journal's address for the other hosts. */
-  String journal() {
-    return "cassandra://%s/%s".formatted(host.name(), KEYSPACE);
   }
 
   void awaitReady() {

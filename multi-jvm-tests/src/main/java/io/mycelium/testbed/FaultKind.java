@@ -1,8 +1,8 @@
 package io.mycelium.testbed;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
+import static io.mycelium.testbed.FaultProbes.connects;
+import static java.util.function.Predicate.not;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -34,14 +34,21 @@ public enum FaultKind {
   /** The disk of a host is full. */
   FULL_DISK,
   /** No node reaches Cassandra. */
-  STORE_AWAY;
+  STORE_AWAY,
+  /** SIGSTOP for one Cassandra node of a {@linkplain HostFleet#lasting lasting} fleet. */
+  STORE_SILENT,
+  /** The wall clock of a host of a lasting fleet steps forwards, and back at the end. */
+  CLOCK_AHEAD,
+  /** The wall clock of a host of a lasting fleet steps backwards, and forwards at the end. */
+  CLOCK_BEHIND;
+
+  /** One step is within the minute by which the clocks of a fleet may differ. */
+  private static final List<Duration> STEPS =
+      List.of(Duration.ofSeconds(20), Duration.ofMinutes(5), Duration.ofHours(2));
 
   private static final Duration DELAYED_BY = Duration.ofMillis(150);
   private static final int LOSS_PERCENT = 20;
   private static final int LOSS_PROBES = 50;
-  private static final int CASSANDRA_PORT = 9042;
-  private static final int CONNECT_MS = 500;
-  private static final int SLOW_CONNECT_MS = 10_000;
 
   /** A fault in force, and a probe of its effect. */
   record Injected(Runnable undo, BooleanSupplier hasFired) {
@@ -55,8 +62,14 @@ public enum FaultKind {
     }
   }
 
-  /** Injects the fault at the first node of the list, which holds all nodes in any order. */
-  Injected inject(HostFleet fleet, List<HostNode> nodes) {
+  /**
+   * Injects the fault at the first node of the list, which holds all nodes in any order.
+   *
+   * @param variant chooses the step of a clock and the Cassandra node; not negative
+   */
+  Injected inject(HostFleet fleet, List<HostNode> nodes, int variant) {
+    Duration step = STEPS.get(variant % STEPS.size());
+    Host store = fleet.stores().get(variant % fleet.stores().size());
     HostNode node = nodes.getFirst();
     Host host = node.host();
     List<Host> all = nodes.stream().map(HostNode::host).toList();
@@ -81,7 +94,9 @@ public enum FaultKind {
           new Injected(
               fleet.network().partitionOneWay(List.of(host), all.subList(1, all.size())), isCutOff);
       case BLOCK_PORT -> new Injected(host.blockPort(HostNode.CLUSTER_PORT), isCutOff);
-      case DELAY -> new Injected(host.delay(DELAYED_BY), () -> isSlow(fleet.client(), host));
+      case DELAY ->
+          new Injected(
+              host.delay(DELAYED_BY), () -> FaultProbes.isSlow(fleet.client(), host, DELAYED_BY));
       case PACKET_LOSS ->
           new Injected(
               host.losePackets(LOSS_PERCENT),
@@ -89,30 +104,24 @@ public enum FaultKind {
                   IntStream.range(0, LOSS_PROBES)
                       .anyMatch(_ -> !connects(fleet.client(), host, HostNode.API_PORT)));
       case FULL_DISK -> new Injected(host.fillDisk());
-      case STORE_AWAY ->
-          new Injected(
-              fleet.store().isolate(),
-              () -> !connects(fleet.client(), fleet.store(), CASSANDRA_PORT));
+      case STORE_AWAY -> cutOffStores(fleet);
+      case STORE_SILENT -> new Injected(store.freeze(), () -> FaultProbes.isSilent(store));
+      case CLOCK_AHEAD -> stepClock(node, step);
+      case CLOCK_BEHIND -> stepClock(node, step.negated());
     };
   }
 
-  private static boolean isSlow(Host from, Host to) {
-    long begun = System.nanoTime();
-    return connects(from, to, HostNode.API_PORT, SLOW_CONNECT_MS)
-        && System.nanoTime() - begun >= DELAYED_BY.toNanos();
+  private static Injected stepClock(HostNode node, Duration by) {
+    return new Injected(node.host().stepClock(by), () -> FaultProbes.showsOffset(node, by));
   }
 
-  private static boolean connects(Host from, Host to, int port) {
-    return connects(from, to, port, CONNECT_MS);
-  }
-
-  private static boolean connects(Host from, Host to, int port, int limitMs) {
-    try (Socket socket = from.socket()) {
-      socket.connect(new InetSocketAddress(to.address(), port), limitMs);
-      return true;
-    } catch (IOException dropped) {
-      return false;
-    }
+  private static Injected cutOffStores(HostFleet fleet) {
+    List<Host> stores = fleet.stores();
+    List<Host> others = fleet.network().hosts().stream().filter(not(stores::contains)).toList();
+    return new Injected(
+        fleet.network().partition(stores, others),
+        () ->
+            stores.stream().noneMatch(each -> connects(fleet.client(), each, CassandraHost.PORT)));
   }
 
   /** The name used in reports, for example {@code power-off}. */

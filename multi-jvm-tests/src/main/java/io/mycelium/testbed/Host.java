@@ -33,17 +33,18 @@ public final class Host {
   private final Path folder;
   private final HostDisk disk;
   private volatile @Nullable Namespaces running;
+  private volatile @Nullable HostClock clock;
   private volatile Runnable service = () -> {};
   private int boots;
   private int powerFaults;
   private int diskFaults;
 
-  Host(Network network, String name, int number) {
+  Host(Network network, String name, int number, boolean lasts) {
     this.network = network;
     this.name = name;
     this.number = number;
     this.folder = network.work().resolve(name);
-    this.disk = HostDisk.create(folder);
+    this.disk = HostDisk.create(folder, lasts);
   }
 
   /** The host name, which all hosts of the network resolve. */
@@ -84,7 +85,9 @@ public final class Host {
    * exit code; signals must go to {@link #processes}.
    */
   public ProcessBuilder command(String... command) {
-    ProcessBuilder builder = Programs.builder(namespaces().command(directory(), List.of(command)));
+    HostClock own = clock;
+    List<String> words = own == null ? List.of(command) : own.around(command);
+    ProcessBuilder builder = Programs.builder(namespaces().command(directory(), words));
     Map<String, String> environment = builder.environment();
     environment.keySet().removeAll(OF_THE_USER);
     // Hosts share the start-up cache, which takes long to make.
@@ -238,6 +241,32 @@ public final class Host {
         network.router().delay(address(), time));
   }
 
+  /** Gives the programs that start from now on a wall clock for {@link #stepClock}. */
+  public synchronized Host withOwnClock() {
+    if (clock == null) {
+      clock = new HostClock(folder);
+      hideSharedMemory(namespaces());
+    }
+    return this;
+  }
+
+  /** Otherwise libfaketime shares a lock between processes, which a frozen one could hold. */
+  private static void hideSharedMemory(Namespaces namespaces) {
+    namespaces.run("mount -t tmpfs -o ro tmpfs /dev/shm");
+  }
+
+  /** Steps the wall clock by whole seconds, forwards or backwards. Undoing it steps back. */
+  public Fault stepClock(Duration by) {
+    HostClock own = clock;
+    if (own == null) {
+      throw new FleetException(
+          "%s has the machine's clock: call withOwnClock first".formatted(name));
+    }
+    own.step(by);
+    return network.fault(
+        "step the clock of %s by %s".formatted(name, by), () -> own.step(by.negated()));
+  }
+
   synchronized void boot() {
     Namespaces namespaces = Namespaces.create();
     try {
@@ -258,6 +287,9 @@ public final class Host {
           network.hostsFile(),
           directory(),
           folder.resolve("passwd"));
+      if (clock != null) {
+        hideSharedMemory(namespaces);
+      }
       disk.mount(namespaces);
       if (diskFaults == 0) {
         disk.free(namespaces);
@@ -279,6 +311,10 @@ public final class Host {
     if (namespaces != null) {
       namespaces.close();
     }
+  }
+
+  void awaitDiskRelease() {
+    disk.awaitRelease();
   }
 
   /** Copies the logs from its disk to {@code boot-N} in its folder on the real machine. */

@@ -3,6 +3,7 @@ package io.mycelium.testbed;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.lang.foreign.Arena;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -19,8 +20,12 @@ record HostDisk(Path image, Path mountPoint) {
   private static final long EXT4_IOC_SHUTDOWN = 0x8004587dL;
   private static final int WITHOUT_LOG_FLUSH = 2;
 
-  static HostDisk create(Path folder) {
+  /** Makes an empty disk, unless the folder has one that is to be kept. */
+  static HostDisk create(Path folder, boolean keeps) {
     HostDisk disk = new HostDisk(folder.resolve("disk.img"), folder.resolve("disk"));
+    if (keeps && Files.exists(disk.image)) {
+      return disk;
+    }
     Programs.done(
         Programs.builder(
             Programs.script(
@@ -37,8 +42,13 @@ record HostDisk(Path image, Path mountPoint) {
 
   void mount(Namespaces host) {
     // Otherwise mount would reuse the loop device, and with it the file system that was shut down.
-    Waiting.awaitTrue("the release of " + image, Waiting.LIMIT, () -> !isAttached());
+    awaitRelease();
     host.run("mount -o loop,noinit_itable \"$1\" \"$2\"", image, mountPoint);
+  }
+
+  /** Waits until the kernel has let go of the image, which follows the end of a host. */
+  void awaitRelease() {
+    Waiting.awaitTrue("the release of " + image, Waiting.LIMIT, () -> !isAttached());
   }
 
   private boolean isAttached() {

@@ -1,5 +1,7 @@
 package io.mycelium.testbed;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mycelium.distribution.FileTree;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,49 +25,81 @@ import java.util.stream.Stream;
  * directory.
  */
 public final class HostFleet implements AutoCloseable {
+  private static final int LASTING_STORES = 3;
+
   private final Path home;
   private final Network network;
   private final List<Host> planned;
   private final Host client;
-  private final CassandraHost store;
+  private final CassandraCluster store;
   private final Publisher publisher;
   private final List<HostNode> nodes = new CopyOnWriteArrayList<>();
   private volatile int lastReady;
   private volatile String token = "";
 
-  private HostFleet(Path home, Network network, int hosts) {
+  private HostFleet(Path home, Network network, int hosts, int stores) {
     this.home = home;
     this.network = network;
     this.planned = IntStream.rangeClosed(1, hosts).mapToObj(this::addHost).toList();
     this.client = network.add("client");
-    this.store = new CassandraHost(network.add("store"), home);
+    this.store = new CassandraCluster(network, home, stores);
     this.publisher = new Publisher(verbs(), home, work(), List.of("--key", rootKey().toString()));
   }
 
   /** Founds a fleet on the first host, joins the others by token, and publishes from the client. */
   public static HostFleet start(FleetPlan plan) {
-    HostFleet fleet = bare(plan.nodes());
+    return bare(plan.nodes()).after(fleet -> fleet.form(plan));
+  }
+
+  /**
+   * A fleet for every {@link FaultKind}: it has three Cassandra nodes, and each node's host has its
+   * own clock. If the folder holds such a fleet that was closed, that one boots from its disks.
+   */
+  public static HostFleet lasting(FleetPlan plan, Path folder) {
+    FleetPlan replicated =
+        plan.withSetting("mycelium.journal.cassandra.replication", "" + LASTING_STORES);
+    return bare(Network.create(folder, true), plan.nodes(), LASTING_STORES)
+        .after(fleet -> fleet.planned.forEach(Host::withOwnClock))
+        .after(
+            fleet -> {
+              if (Files.exists(fleet.authority())) {
+                fleet.planned.forEach(host -> fleet.adopt(host).start());
+                fleet.awaitAllUp();
+              } else {
+                fleet.form(replicated);
+              }
+            });
+  }
+
+  /** Closes the fleet if the step fails. */
+  private HostFleet after(Consumer<HostFleet> step) {
     try {
-      fleet.found(plan);
-      fleet.planned.stream().skip(1).forEach(fleet::join);
-      fleet.login();
-      fleet.awaitAllUp();
-      plan.components().forEach(fleet.publisher::publish);
-      plan.components().keySet().forEach(fleet::awaitRelease);
-      return fleet;
+      step.accept(this);
+      return this;
     } catch (RuntimeException e) {
-      try (fleet) {
-        throw new FleetException(e.getMessage() + "\n" + fleet.logs(), e);
+      try (HostFleet _ = this) {
+        throw new FleetException(e.getMessage() + "\n" + logs(), e);
       }
     }
   }
 
+  private void form(FleetPlan plan) {
+    found(plan);
+    planned.stream().skip(1).forEach(this::join);
+    login();
+    awaitAllUp();
+    plan.components().forEach(publisher::publish);
+    plan.components().keySet().forEach(this::awaitRelease);
+  }
+
   /** The hosts and a running Cassandra, but no fleet yet. */
   static HostFleet bare(int hosts) {
-    Path home = Fleet.home();
-    Network network = Network.create(FleetPlan.newFolder("hosts-"));
+    return bare(Network.create(FleetPlan.newFolder("hosts-")), hosts, 1);
+  }
+
+  private static HostFleet bare(Network network, int hosts, int stores) {
     try {
-      HostFleet fleet = new HostFleet(home, network, hosts);
+      HostFleet fleet = new HostFleet(Fleet.home(), network, hosts, stores);
       fleet.store.awaitReady();
       return fleet;
     } catch (RuntimeException e) {
@@ -81,7 +116,15 @@ public final class HostFleet implements AutoCloseable {
     Host first = planned.getFirst();
     plan.writeSettings(first.file(HostNode.DATA));
     Verbs verbs = verbsOn(first);
-    verbs.done("journal", "init", store.journal());
+    if (stores().size() > 1) {
+      // Cassandra nodes take clients before they know each other.
+      Waiting.awaitTrue(
+          "a keyspace on all Cassandra nodes",
+          Waiting.LIMIT,
+          () -> verbs.run("journal", "init", store.journal()).code() == 0);
+    } else {
+      verbs.done("journal", "init", store.journal());
+    }
     verbs.done("up", "--journal", store.journal(), "--advertise", first.name(), "--detach");
     adopt(first);
   }
@@ -115,8 +158,8 @@ public final class HostFleet implements AutoCloseable {
       Path data = host.file(HostNode.DATA);
       try {
         token = Json.parse(Files.readString(data.resolve("client.json"))).path("token").asText();
-        Files.copy(data.resolve("authority/authority.crt"), authority());
-        Files.copy(data.resolve("root.key"), rootKey());
+        Files.copy(data.resolve("authority/authority.crt"), authority(), REPLACE_EXISTING);
+        Files.copy(data.resolve("root.key"), rootKey(), REPLACE_EXISTING);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -151,9 +194,14 @@ public final class HostFleet implements AutoCloseable {
     return network;
   }
 
-  /** The host of Cassandra. Any fault of this host makes the store unavailable. */
+  /** The first host of Cassandra. If it is the only one, its faults make the store unavailable. */
   public Host store() {
-    return store.host();
+    return stores().getFirst();
+  }
+
+  /** All hosts of Cassandra. */
+  public List<Host> stores() {
+    return store.hosts();
   }
 
   /** The host from which {@link #verbs}, {@link #tasks} and {@link HostNode#api} act. */

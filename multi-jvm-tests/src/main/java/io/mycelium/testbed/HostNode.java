@@ -136,12 +136,15 @@ public final class HostNode {
 
   /** Kills the warden only; undoing the fault starts a new one, which adopts the node. */
   public Fault killWarden() {
-    ProcessHandle warden = process("warden", () -> WardenFile.read(host.file(DATA)).pid());
-    Processes.kill(warden.pid(), Waiting.LIMIT);
+    Processes.kill(warden().pid(), Waiting.LIMIT);
     return fleet.network().fault("kill the warden of " + host, this::start);
   }
 
-  private ProcessHandle jvm() {
+  ProcessHandle warden() {
+    return process("warden", () -> WardenFile.read(host.file(DATA)).pid());
+  }
+
+  ProcessHandle jvm() {
     return process("node", () -> entry(host).pid());
   }
 
@@ -152,7 +155,7 @@ public final class HostNode {
   }
 
   /** Runs {@code mycelium up} as a service manager would, without waiting. */
-  private void start() {
+  void start() {
     if (host.isOn()) {
       service = host.start(verbs().builder(Map.of(), "up"));
     }

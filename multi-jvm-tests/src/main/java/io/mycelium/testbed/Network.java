@@ -22,11 +22,13 @@ public final class Network implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
 
   private final Path work;
+  private final boolean lasts;
   private final Router router;
   private final List<Host> hosts = new CopyOnWriteArrayList<>();
   private final List<Fault> faults = new CopyOnWriteArrayList<>();
 
-  private Network(Path work) throws IOException {
+  private Network(Path work, boolean lasts) throws IOException {
+    this.lasts = lasts;
     this.work = Files.createDirectories(work.toAbsolutePath().normalize());
     Files.writeString(hostsFile(), "127.0.0.1 localhost\n");
     this.router = new Router();
@@ -34,12 +36,17 @@ public final class Network implements AutoCloseable {
 
   /** A network without hosts, which keeps their disks and logs in this folder. */
   public static Network create(Path work) {
+    return create(work, false);
+  }
+
+  /** The hosts of a network that lasts boot from the disks that the folder has. */
+  static Network create(Path work, boolean lasts) {
     Programs.require("unshare", "util-linux");
     Programs.require("ip", "iproute2");
     Programs.require("nft", "nftables");
     Programs.require("mkfs.ext4", "e2fsprogs");
     try {
-      return new Network(work);
+      return new Network(work, lasts);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -53,7 +60,7 @@ public final class Network implements AutoCloseable {
           "'%s' can't be a host name: use a new one that matches %s".formatted(name, NAME));
     }
     requireRange("the number of hosts", hosts.size() + 1L, 1, MAX_HOSTS);
-    Host host = new Host(this, name, hosts.size() + 1);
+    Host host = new Host(this, name, hosts.size() + 1, lasts);
     try {
       Files.writeString(hostsFile(), host.address() + " " + name + "\n", APPEND);
     } catch (IOException e) {
@@ -145,6 +152,9 @@ public final class Network implements AutoCloseable {
     } finally {
       hosts.forEach(Host::shutDown);
       router.close();
+    }
+    if (lasts) {
+      hosts.forEach(Host::awaitDiskRelease);
     }
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * A snapshot of a settled fleet, the input of a {@link Checker}. Resources are named like {@code
@@ -41,16 +42,22 @@ public record Observation(
       views.put(node.id(), node.isReady() ? items(node.api(), "/v1/nodes", "items") : Map.of());
     }
     try (EventLog log = fleet.openLog()) {
-      return of(fleet.anyReady().api(), views, log, acknowledged);
+      return of(fleet.anyReady().api(), views, log, acknowledged, _ -> true);
     }
   }
 
   /** Observes a fleet on hosts. */
   public static Observation of(HostFleet fleet, Map<String, String> acknowledged) {
+    return of(fleet, acknowledged, _ -> true);
+  }
+
+  /** The same, but asks only the entities of these tasks, since each takes a recovery. */
+  static Observation of(
+      HostFleet fleet, Map<String, String> acknowledged, Predicate<String> asked) {
     Map<String, Map<String, JsonNode>> views = new TreeMap<>();
     fleet.nodes().forEach(node -> views.put(node.id(), items(node.api(), "/v1/nodes", "items")));
     try (EventLog log = fleet.openLog()) {
-      return of(fleet.anyReady().api(), views, log, acknowledged);
+      return of(fleet.anyReady().api(), views, log, acknowledged, asked);
     }
   }
 
@@ -58,7 +65,8 @@ public record Observation(
       NodeApi api,
       Map<String, Map<String, JsonNode>> views,
       EventLog log,
-      Map<String, String> acknowledged) {
+      Map<String, String> acknowledged,
+      Predicate<String> asked) {
     // Read the log first: a query could wake an entity that the fleet itself failed to wake.
     List<LoggedEvent> events = log.events("");
     Map<String, JsonNode> replayed = new TreeMap<>();
@@ -71,6 +79,7 @@ public record Observation(
             .forEach((name, facts) -> live.put(kind + "/" + name, facts));
       }
     }
+    replayed.keySet().removeIf(name -> name.startsWith("tasks/") && !asked.test(name));
     // The task list also comes from a replay, so each task's entity is queried directly.
     for (String name : replayed.keySet()) {
       if (name.startsWith("tasks/") && !isOpen(replayed.getOrDefault(name, Json.parse("{}")))) {

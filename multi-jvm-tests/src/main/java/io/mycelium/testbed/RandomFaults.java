@@ -1,11 +1,22 @@
 package io.mycelium.testbed;
 
+import static io.mycelium.testbed.FaultKind.BLOCK_PORT;
+import static io.mycelium.testbed.FaultKind.FREEZE_HOST;
+import static io.mycelium.testbed.FaultKind.FREEZE_NODE;
+import static io.mycelium.testbed.FaultKind.KILL_NODE;
+import static io.mycelium.testbed.FaultKind.ONE_WAY_PARTITION;
+import static io.mycelium.testbed.FaultKind.PACKET_LOSS;
+import static io.mycelium.testbed.FaultKind.PARTITION;
+import static io.mycelium.testbed.FaultKind.POWER_OFF;
+import static io.mycelium.testbed.FaultKind.STORE_AWAY;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -14,9 +25,9 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * Injects faults into a fleet of at least three hosts, in rounds of one or two. After each round
- * the faults are undone, and the fleet must recover by itself. The seed decides kinds, victims and
- * durations, but not the timing inside the fleet.
+ * Injects faults into a fleet of at least three hosts, in rounds. After each round the faults are
+ * undone, and the fleet must recover by itself. The seed decides kinds, victims and durations, but
+ * not the timing inside the fleet.
  */
 public final class RandomFaults {
   /** Durations range from well below the time that the cluster takes to remove a node to above. */
@@ -24,11 +35,26 @@ public final class RandomFaults {
 
   private static final int MAX_SECONDS = 25;
 
+  /** The kinds that need no {@linkplain HostFleet#lasting lasting} fleet. */
+  static final List<FaultKind> FOR_ANY_FLEET = List.copyOf(EnumSet.range(KILL_NODE, STORE_AWAY));
+
+  /** The kinds that can take a node out of the cluster. */
+  private static final EnumSet<FaultKind> REMOVING =
+      EnumSet.of(
+          KILL_NODE,
+          FREEZE_NODE,
+          FREEZE_HOST,
+          POWER_OFF,
+          PARTITION,
+          ONE_WAY_PARTITION,
+          BLOCK_PORT,
+          PACKET_LOSS);
+
   /**
    * Faults that are in force together.
    *
-   * @param order the positions of the fleet's nodes; the first fault strikes the first of them, and
-   *     the second fault the second
+   * @param order the positions of the fleet's nodes; the first fault strikes the first of them, the
+   *     second fault the second, and so on
    */
   public record Round(List<FaultKind> kinds, List<Integer> order, Duration time) {
     /** Copies the lists. */
@@ -43,13 +69,13 @@ public final class RandomFaults {
 
   private RandomFaults() {}
 
-  /** Draws rounds with this many faults in all. Each kind comes once before any comes again. */
+  /**
+   * Draws rounds of one or two, with this many faults in all. Each kind that any fleet can have
+   * comes once before any comes again.
+   */
   public static List<Round> plan(long seed, int faults, int nodes) {
     SplittableRandom random = new SplittableRandom(seed);
-    List<FaultKind> kinds = new ArrayList<>();
-    while (kinds.size() < faults) {
-      kinds.addAll(shuffled(List.of(FaultKind.values()), random));
-    }
+    List<FaultKind> kinds = drawn(FOR_ANY_FLEET, faults, random);
     List<Round> rounds = new ArrayList<>();
     int drawn = 0;
     while (drawn < faults) {
@@ -62,6 +88,38 @@ public final class RandomFaults {
       drawn = next;
     }
     return rounds;
+  }
+
+  /**
+   * Draws rounds of four faults of all kinds, for a lasting fleet of at least five nodes. No fault
+   * strikes the spared node, and only two can remove theirs, so it keeps its majority.
+   */
+  public static List<Round> planSparing(long seed, int count, int nodes, int spared) {
+    Network.requireRange("the number of nodes", nodes, 5, Integer.MAX_VALUE);
+    Network.requireRange("the position of the spared node", spared, 0, nodes - 1L);
+    SplittableRandom random = new SplittableRandom(seed);
+    List<FaultKind> removing = drawn(List.copyOf(REMOVING), 2 * count, random);
+    List<FaultKind> others = drawn(List.copyOf(EnumSet.complementOf(REMOVING)), 2 * count, random);
+    List<Integer> victims = IntStream.range(0, nodes).filter(i -> i != spared).boxed().toList();
+    List<Round> rounds = new ArrayList<>();
+    for (int i = 0; i < 2 * count; i += 2) {
+      List<Integer> order = shuffled(victims, random);
+      order.add(spared);
+      rounds.add(
+          new Round(
+              List.of(removing.get(i), removing.get(i + 1), others.get(i), others.get(i + 1)),
+              order,
+              Duration.ofSeconds(random.nextInt(MIN_SECONDS, MAX_SECONDS + 1))));
+    }
+    return rounds;
+  }
+
+  private static List<FaultKind> drawn(List<FaultKind> from, int least, SplittableRandom random) {
+    List<FaultKind> kinds = new ArrayList<>();
+    while (kinds.size() < least) {
+      kinds.addAll(shuffled(from, random));
+    }
+    return kinds;
   }
 
   private static <T> List<T> shuffled(List<T> items, SplittableRandom random) {
@@ -89,12 +147,12 @@ public final class RandomFaults {
     List<FaultKind> fired = new ArrayList<>();
     List<Runnable> undo = new ArrayList<>();
     for (FaultKind kind : round.kinds()) {
-      FaultKind.Injected fault = kind.inject(fleet, nodes);
+      Collections.swap(nodes, 0, undo.size() % nodes.size());
+      FaultKind.Injected fault = kind.inject(fleet, nodes, (int) round.time().toSeconds());
       undo.addFirst(fault.undo());
       if (fault.hasFired().getAsBoolean()) {
         fired.add(kind);
       }
-      Collections.swap(nodes, 0, 1);
     }
     Awaitility.await()
         .atMost(round.time().plus(Waiting.LIMIT))

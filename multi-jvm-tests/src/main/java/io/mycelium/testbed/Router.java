@@ -2,6 +2,7 @@ package io.mycelium.testbed;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,10 @@ final class Router implements AutoCloseable {
 
   static String address(int number) {
     return SUBNET + number;
+  }
+
+  static boolean isOfAHost(InetAddress address) {
+    return address.getHostAddress().startsWith(SUBNET);
   }
 
   /** Gives a host the interface {@code eth0} with this address. */

@@ -142,6 +142,17 @@ final class CheckerTest {
     assertThat(plan).isNotEqualTo(RandomFaults.plan(8, 100, 5));
     assertThat(plan.stream().flatMap(round -> round.kinds().stream()))
         .hasSize(100)
+        .hasSameElementsAs(RandomFaults.FOR_ANY_FLEET);
+  }
+
+  @Test
+  void planSparing_hasEachKind_andNoFaultForTheSparedNode() {
+    List<RandomFaults.Round> plan = RandomFaults.planSparing(7, 4, 5, 2);
+
+    assertThat(plan).isEqualTo(RandomFaults.planSparing(7, 4, 5, 2));
+    assertThat(plan).allMatch(round -> round.order().indexOf(2) >= round.kinds().size());
+    assertThat(plan.stream().flatMap(round -> round.kinds().stream()))
+        .hasSize(16)
         .contains(FaultKind.values());
   }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** Rounds of faults under a load of tasks, judged by all checkers and by the tasks' own ticks. */
 final class FaultRun {
@@ -40,27 +41,45 @@ final class FaultRun {
 
   private final HostFleet fleet;
   private final Ticks ticks;
+  private final String prefix;
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
   private final AtomicInteger submitted = new AtomicInteger();
   private final AtomicInteger turn = new AtomicInteger();
+  private final List<String> lasting = new ArrayList<>();
   private final List<Semaphore> freeClients;
 
   FaultRun(HostFleet fleet) {
+    this(fleet, Ticks.publish(fleet), "");
+  }
+
+  /** One of several runs on a fleet; the ids of its tasks begin with the prefix. */
+  FaultRun(HostFleet fleet, Ticks ticks, String prefix) {
     this.fleet = fleet;
-    this.ticks = Ticks.publish(fleet);
+    this.ticks = ticks;
+    this.prefix = prefix;
     this.freeClients = fleet.nodes().stream().map(_ -> new Semaphore(MAX_CLIENTS)).toList();
   }
 
   /** Runs the rounds, and fails unless the fleet passes every check. */
   void verify(List<RandomFaults.Round> rounds) {
-    List<String> lasting = new ArrayList<>();
+    begin();
+    judge(run(rounds));
+  }
+
+  /** The tasks that the fleet accepted, with the last state that a client was told. */
+  Map<String, String> acknowledged() {
+    return acknowledged;
+  }
+
+  /** Runs a task on each node, and starts those that last through all rounds. */
+  void begin() {
     for (int i = 0; i < 2 * fleet.nodes().size(); i++) {
       // Placement prefers a node that has the bundle.
       HostNode node = fleet.nodes().get(i / 2);
       TaskOrder task =
           i % 2 == 0
-              ? ticks.task("first-" + i, Duration.ZERO).on(node)
-              : ticks.withProgram("lasting-" + i, LONG);
+              ? ticks.task(prefix + "first-" + i, Duration.ZERO).on(node)
+              : ticks.withProgram(prefix + "lasting-" + i, LONG);
       acknowledged.put(fleet.tasks().submit(task), "submitted");
       if (i % 2 == 0) {
         fleet.tasks().awaitSuccess(task.id());
@@ -69,6 +88,10 @@ final class FaultRun {
       }
     }
     lasting.forEach(fleet.tasks()::awaitProgress);
+  }
+
+  /** Runs the rounds under load, and then cancels the lasting tasks. */
+  List<RandomFaults.Done> run(List<RandomFaults.Round> rounds) {
     List<RandomFaults.Done> done;
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
@@ -84,8 +107,14 @@ final class FaultRun {
     System.out.printf(
         "fired: %s; %d of %d tasks were acknowledged%n",
         RandomFaults.fired(done), acknowledged.size(), submitted.get() + 2 * lasting.size());
+    return done;
+  }
 
-    assertThat(Checker.awaitAll(() -> Observation.of(fleet, acknowledged), REST_LIMIT)).isEmpty();
+  /** Fails unless the fleet passes every check. */
+  void judge(List<RandomFaults.Done> done) {
+    Supplier<Observation> observer =
+        () -> Observation.of(fleet, acknowledged, task -> task.contains(prefix));
+    assertThat(Checker.awaitAll(observer, REST_LIMIT)).isEmpty();
     assertThat(ticks.overlaps(time -> mayOverlap(done, time))).isEmpty();
     assertThat(acknowledged).containsValue("succeeded");
     assertThat(done).allSatisfy(each -> assertThat(each.fired()).isEqualTo(each.round().kinds()));
@@ -117,10 +146,11 @@ final class FaultRun {
 
   private void submitOne(HostNode node) {
     int number = submitted.incrementAndGet();
-    if (fleet.tasks().offer(node, ticks.task("load-" + number, SHORT)).isDone()) {
-      acknowledged.putIfAbsent("load-" + number, "submitted");
+    String id = prefix + "load-" + number;
+    if (fleet.tasks().offer(node, ticks.task(id, SHORT)).isDone()) {
+      acknowledged.putIfAbsent(id, "submitted");
     }
-    String earlier = "load-" + (number - ASKED_AFTER);
+    String earlier = prefix + "load-" + (number - ASKED_AFTER);
     NodeApi.Reply reply = node.api().get("/v1/tasks/" + earlier);
     if (reply.isDone()) {
       acknowledged.put(earlier, reply.body().at("/facts/state").asText());

@@ -30,7 +30,7 @@ import java.util.spi.ToolProvider;
  * service through a component's HTTP route, which also answers on the small side of a partition.
  */
 final class RaftClients implements AutoCloseable {
-  private static final String NAME = "relay";
+  static final String NAME = "relay";
   private static final String CONTRACT = "io.mycelium.consensus.api.Coordination";
   private static final String SOURCE =
       """
@@ -47,14 +47,15 @@ final class RaftClients implements AutoCloseable {
           context.http().route("POST", "/call", request -> {
             Map<String, Object> in = Json.object(request.body().readAllBytes());
             String value = (String) in.get("value");
+            String key = (String) in.getOrDefault("key", "register");
             Object result;
             if (value == null) {
-              result = store.get("register").orElse("");
+              result = store.get(key).orElse("");
             } else if (in.get("expected") instanceof String expected) {
               result = store.compareAndSet(
-                  "register", Optional.of(expected).filter(it -> !it.isEmpty()), value);
+                  key, Optional.of(expected).filter(it -> !it.isEmpty()), value);
             } else {
-              store.put("register", value);
+              store.put(key, value);
               result = true;
             }
             return new HttpRoutes.Response(
@@ -75,14 +76,19 @@ final class RaftClients implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Future<Void>> clients = new ArrayList<>();
 
-  RaftClients(HostFleet fleet, long seed) throws IOException {
+  /** Publishes the relay, and makes it a resident of these nodes. */
+  static void addRelay(HostFleet fleet, String on) throws IOException {
     Path bundle = fleet.publisher().sign(prepare(fleet), "10m", NAME + ".bundle");
     String publisher = fleet.work().resolve("publisher.pub").toString();
     fleet.verbs().done("release", "delegate", NAME, publisher, "--key", fleet.rootKey().toString());
     fleet.publisher().release(bundle);
     fleet
         .verbs()
-        .done("resident", "add", NAME, "--component", NAME, "--operation", "hold", "--on", "all");
+        .done("resident", "add", NAME, "--component", NAME, "--operation", "hold", "--on", on);
+  }
+
+  RaftClients(HostFleet fleet, long seed) throws IOException {
+    addRelay(fleet, "all");
     SplittableRandom seeds = new SplittableRandom(seed);
     for (HostNode node : fleet.nodes()) {
       SplittableRandom random = seeds.split();

@@ -20,7 +20,7 @@ final class RandomFaultsEndToEnd {
   @Timeout(value = 1, unit = TimeUnit.DAYS) // The count is open, and every wait has its own limit.
   void fleet_underRandomFaults_passesAllCheckers() {
     long seed = Long.getLong("faults.seed", new SecureRandom().nextLong());
-    int count = Integer.getInteger("faults.count", 2 * FaultKind.values().length);
+    int count = Integer.getInteger("faults.count", 2 * RandomFaults.FOR_ANY_FLEET.size());
     String again =
         "-Dfaults.seed=%d -Dfaults.count=%d; logs in %s"
             .formatted(seed, count, FLEET.fleet().work());

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -21,6 +22,12 @@ import java.util.stream.Stream;
 record Ticks(Path folder) {
   static final String COMPONENT = "ticker";
 
+  /**
+   * When the machine's monotonic clock was zero. Ticks count from it, so no clock step moves them.
+   */
+  private static final long ORIGIN_MS =
+      InstantSource.system().millis() - System.nanoTime() / 1_000_000;
+
   private static final String SOURCE =
       """
       package demo;
@@ -32,12 +39,13 @@ record Ticks(Path folder) {
         private ComponentContext context;
         public void start(ComponentContext c) { context = c; }
         public byte[] run(TaskContext t) throws Exception {
-          String[] order = new String(t.input()).split("\\"")[3].split(" ", 2);
+          String[] order = new String(t.input()).split("\\"")[3].split(" ", 3);
           long millis = Long.parseLong(order[0]);
-          Path folder = Path.of(order[1]);
+          long origin = Long.parseLong(order[1]);
+          Path folder = Path.of(order[2]);
           switch (t.operation()) {
             case "idle" -> t.awaitCancelled(Duration.ofMillis(millis));
-            case "tick" -> tick(t, folder, millis);
+            case "tick" -> tick(t, folder, millis, origin);
             default -> {
               String loop = "while :; do echo $0 $(date +%s%3N) >>$1.program; sleep 0.2; done";
               var command = List.of("sh", "-c", loop, "" + t.attempt(), t.task().value());
@@ -45,7 +53,7 @@ record Ticks(Path folder) {
               var spec = new Processes.Spec(t.task(), command, path, folder, 1 << 24);
               var program = context.processes().start(spec);
               try {
-                tick(t, folder, millis);
+                tick(t, folder, millis, origin);
               } finally {
                 program.stop(Duration.ZERO);
               }
@@ -53,9 +61,9 @@ record Ticks(Path folder) {
           }
           return ("" + t.attempt()).getBytes();
         }
-        private void tick(TaskContext t, Path folder, long millis) throws Exception {
+        private void tick(TaskContext t, Path folder, long millis, long origin) throws Exception {
           Path file = folder.resolve(t.task().value());
-          InstantSource clock = InstantSource.system();
+          InstantSource clock = () -> Instant.ofEpochMilli(origin + System.nanoTime() / 1_000_000);
           long end = clock.millis() + millis;
           do {
             String line = t.attempt() + " " + clock.millis() + "\\n";
@@ -87,7 +95,7 @@ record Ticks(Path folder) {
     return in(work);
   }
 
-  private static Ticks in(Path work) {
+  static Ticks in(Path work) {
     try {
       return new Ticks(Files.createDirectories(work.resolve("ticks")));
     } catch (IOException e) {
@@ -113,7 +121,7 @@ record Ticks(Path folder) {
   private TaskOrder order(String operation, String id, Duration time) {
     return TaskOrder.running(COMPONENT, operation)
         .withId(id)
-        .with(Map.of("order", time.toMillis() + " " + folder));
+        .with(Map.of("order", time.toMillis() + " " + ORIGIN_MS + " " + folder));
   }
 
   /** The times of the ticks in a file, by attempt. */

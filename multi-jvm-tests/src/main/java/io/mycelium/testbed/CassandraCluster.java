@@ -1,0 +1,67 @@
+package io.mycelium.testbed;
+
+import com.datastax.oss.driver.api.core.context.DriverContext;
+import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
+import com.datastax.oss.driver.api.core.loadbalancing.NodeDistanceEvaluator;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The Cassandra nodes of a fleet, on the hosts {@code store}, {@code store-2}, …. */
+final class CassandraCluster implements AutoCloseable {
+  private static final String EVALUATOR =
+      "datastax-java-driver.basic.load-balancing-policy.evaluator.class";
+
+  private final List<CassandraHost> members = new ArrayList<>();
+
+  /** Keeps the test's driver from seeking a host's address in the machine's own network. */
+  public static final class TunnelOnly implements NodeDistanceEvaluator {
+    /** The signature that the driver calls. */
+    public TunnelOnly(DriverContext context, String profile) {}
+
+    @Override
+    public @Nullable NodeDistance evaluateDistance(Node node, @Nullable String datacenter) {
+      return node.getEndPoint().resolve() instanceof InetSocketAddress socket
+              && Router.isOfAHost(socket.getAddress())
+          ? NodeDistance.IGNORED
+          : null;
+    }
+  }
+
+  CassandraCluster(Network network, Path home, int size) {
+    Host seed = network.add("store");
+    members.add(new CassandraHost(seed, home));
+    for (int number = 2; number <= size; number++) {
+      System.setProperty(EVALUATOR, TunnelOnly.class.getName());
+      members.getFirst().awaitReady();
+      members.add(new CassandraHost(network.add("store-" + number), seed, home));
+    }
+  }
+
+  List<Host> hosts() {
+    return members.stream().map(CassandraHost::host).toList();
+  }
+
+  /** The journal's address for the other hosts. */
+  String journal() {
+    String names = hosts().stream().map(Host::name).collect(Collectors.joining(","));
+    return "cassandra://%s/%s".formatted(names, CassandraHost.KEYSPACE);
+  }
+
+  void awaitReady() {
+    members.forEach(CassandraHost::awaitReady);
+  }
+
+  EventLog openLog() {
+    return members.getFirst().openLog();
+  }
+
+  @Override
+  public void close() {
+    members.forEach(CassandraHost::close);
+  }
+}

@@ -1,0 +1,58 @@
+package io.mycelium.testbed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Random faults of every kind in parts, on one fleet whose disks last. Each invocation goes on
+ * after the last part that has passed; the one after a complete run begins anew.
+ */
+@Tag("soak")
+final class SoakEndToEnd {
+  private static final int HOSTS = 5;
+  private static final FleetPlan PLAN =
+      new FleetPlan(HOSTS, Map.of(), Map.of(RaftCounters.COMPONENT, "1h"));
+
+  private final int total = Integer.getInteger("soak.faults", 200);
+  private final int perPart = Integer.getInteger("soak.part", 40);
+  private final int maxParts = Integer.getInteger("soak.parts", Integer.MAX_VALUE);
+  private final SoakFolder folder =
+      new SoakFolder(
+          Path.of(System.getProperty("soak.folder", Fleet.home() + "/build/soak"))
+              .toAbsolutePath());
+
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS) // The count is open, and every wait has its own limit.
+  void fleet_underAllFaultsAndLoads_losesNothing_andEndsWhereItBegan() throws IOException {
+    assertThat(perPart).as("soak.part").isPositive();
+    if (folder.progress().filter(progress -> progress.faults() < total).isEmpty()) {
+      found();
+    }
+    SoakProgress progress = folder.progress().orElseThrow();
+    for (int parts = 0; parts < maxParts && progress.faults() < total; parts++) {
+      try (HostFleet fleet = HostFleet.lasting(PLAN, folder.restore())) {
+        progress = new SoakPart(fleet, progress).run(Math.min(perPart, total - progress.faults()));
+      }
+      folder.keep(progress);
+      System.out.printf("%d of %d faults have passed%n", progress.faults(), total);
+    }
+  }
+
+  private void found() throws IOException {
+    try (HostFleet fleet = HostFleet.lasting(PLAN, folder.clear())) {
+      var _ = Ticks.publish(fleet);
+      RaftCounters.install(fleet);
+      WebService.install(fleet);
+      new WebService(fleet).awaitWhole();
+    }
+    folder.keep(SoakProgress.of(Long.getLong("faults.seed", new SecureRandom().nextLong())));
+  }
+}
