@@ -16,6 +16,11 @@ final class CassandraCluster implements AutoCloseable {
   private static final String EVALUATOR =
       "datastax-java-driver.basic.load-balancing-policy.evaluator.class";
 
+  /** The nodes start together and wait for each other's tokens. They leave the C2 compiler's processor time to the fleet. */
+  private static final String SHARING_A_MACHINE =
+      "-Dcassandra.allow_unsafe_join=true -Dcassandra.ring_delay_ms=30000"
+ + " -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1";
+
   private final List<CassandraHost> members = new ArrayList<>();
 
   /** Keeps the test's driver from seeking a host's address in the machine's own network. */
@@ -33,12 +38,12 @@ final class CassandraCluster implements AutoCloseable {
   }
 
   CassandraCluster(Network network, Path home, int size) {
+    String options = size > 1 ? SHARING_A_MACHINE : "";
     Host seed = network.add("store");
-    members.add(new CassandraHost(seed, home));
+    members.add(new CassandraHost(seed, seed, home, options));
     for (int number = 2; number <= size; number++) {
       System.setProperty(EVALUATOR, TunnelOnly.class.getName());
-      members.getFirst().awaitReady();
-      members.add(new CassandraHost(network.add("store-" + number), seed, home));
+      members.add(new CassandraHost(network.add("store-" + number), seed, home, options));
     }
   }
 

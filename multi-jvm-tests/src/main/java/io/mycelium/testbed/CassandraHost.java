@@ -20,16 +20,18 @@ final class CassandraHost implements AutoCloseable {
 
   private final Host host;
   private final Host seed;
+  private final String options;
   private final Path script;
   private final Tunnel tunnel;
   private volatile Process process;
 
   CassandraHost(Host host, Path home) {
-    this(host, host, home);
+    this(host, host, home, "");
   }
 
-  /** A member of the seed's cluster. */
-  CassandraHost(Host host, Host seed, Path home) {
+  /** A member of the seed's cluster, with these options for its JVM. */
+  CassandraHost(Host host, Host seed, Path home, String options) {
+    this.options = options;
     this.host = host;
     this.seed = seed;
     this.script =
@@ -49,8 +51,10 @@ final class CassandraHost implements AutoCloseable {
   }
 
   private Process start() {
-    return host.start(
-        host.command(script.toString(), "cassandra", host.address(), "" + PORT, seed.address()));
+    ProcessBuilder command = host.command(script.toString(), "cassandra", host.address(), "" + PORT, seed.address());
+    // This variable overrides the script's own options.
+    command.environment().put("_JAVA_OPTIONS", options);
+    return host.start(command);
   }
 
   Host host() {

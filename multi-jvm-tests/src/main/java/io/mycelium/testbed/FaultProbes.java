@@ -1,5 +1,7 @@
 package io.mycelium.testbed;
 
+import java.time.Instant;
+import java.util.Optional;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -52,7 +54,7 @@ final class FaultProbes {
     }
   }
 
-  /** Waits until the node's JVM dates its answers with this offset from the true time. */
+  /** Waits until the node's JVM shows this offset from the true time. */
   static boolean showsOffset(HostNode node, Duration offset) {
     InstantSource expected = InstantSource.offset(InstantSource.system(), offset);
     try {
@@ -60,8 +62,7 @@ final class FaultProbes {
           "the step of the clock",
           NodeApi.ANSWER_LIMIT,
           () ->
-              node.api()
-                  .date()
+              wallClock(node)
                   .map(date -> Duration.between(date, expected.instant()).abs())
                   .filter(error -> error.compareTo(CLOCK_TOLERANCE) < 0)
                   .isPresent());
@@ -69,5 +70,11 @@ final class FaultProbes {
     } catch (FleetException notSeen) {
       return false;
     }
+  }
+
+  /** The refusal of times in the wrong order names the node's "now", and needs no journal. */
+  private static Optional<Instant> wallClock(HostNode node) {
+    String[] words = node.api().get("/v1/audit/diff?from=now&to=2000-01-01").message().split(" is after ", 2);
+    return words.length == 2 ? Optional.of(Instant.parse(words[0])) : Optional.empty();
   }
 }

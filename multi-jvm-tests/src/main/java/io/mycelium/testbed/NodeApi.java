@@ -9,9 +9,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.util.Optional;
 
 /** The HTTP API of one node, with the token of the fleet's operator. */
 public final class NodeApi {
@@ -69,21 +66,6 @@ public final class NodeApi {
 
   boolean isReady(Duration limit) {
     return send(request("/health/ready").timeout(limit).build()).isDone();
-  }
-
-  /** The node's wall clock, to the second; empty if it does not answer. */
-  Optional<Instant> date() {
-    try {
-      return client
-          .send(request("/health/live").build(), HttpResponse.BodyHandlers.discarding())
-          .headers()
-          .firstValue("Date")
-          .map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from));
-    } catch (IOException e) {
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      throw Processes.interrupted(e);
-    }
   }
 
   /** Sends a GET request. */

@@ -1,5 +1,8 @@
 package io.mycelium.testbed;
 
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
@@ -71,8 +74,10 @@ public record Observation(
     List<LoggedEvent> events = log.events("");
     Map<String, JsonNode> replayed = new TreeMap<>();
     Map<String, JsonNode> live = new TreeMap<>();
+    // An event from a clock that was ahead is later than now.
+    Instant end = InstantSource.system().instant().plus(Duration.ofDays(1));
     for (String kind : KINDS) {
-      items(api, "/v1/audit/at?time=now&kind=" + kind, kind)
+      items(api, "/v1/audit/at?time=%s&kind=%s".formatted(end, kind), kind)
           .forEach((name, facts) -> replayed.put(kind + "/" + name, facts));
       if (!kind.equals("tasks")) {
         items(api, "/v1/" + kind, "items")

@@ -53,8 +53,7 @@ public final class RandomFaults {
   /**
    * Faults that are in force together.
    *
-   * @param order the positions of the fleet's nodes; the first fault strikes the first of them, the
-   *     second fault the second, and so on
+   * @param order the positions of the fleet's nodes; the faults strike the first two of them in turn
    */
   public record Round(List<FaultKind> kinds, List<Integer> order, Duration time) {
     /** Copies the lists. */
@@ -91,25 +90,24 @@ public final class RandomFaults {
   }
 
   /**
-   * Draws rounds of four faults of all kinds, for a lasting fleet of at least five nodes. No fault
-   * strikes the spared node, and only two can remove theirs, so it keeps its majority.
+   * Draws rounds of four faults of all kinds, for a lasting fleet. No fault strikes the spared node.
+   * Only the last of a round can remove its node, so the spared one keeps a majority.
    */
   public static List<Round> planSparing(long seed, int count, int nodes, int spared) {
-    Network.requireRange("the number of nodes", nodes, 5, Integer.MAX_VALUE);
+    Network.requireRange("the number of nodes", nodes, 3, Integer.MAX_VALUE);
     Network.requireRange("the position of the spared node", spared, 0, nodes - 1L);
     SplittableRandom random = new SplittableRandom(seed);
-    List<FaultKind> removing = drawn(List.copyOf(REMOVING), 2 * count, random);
-    List<FaultKind> others = drawn(List.copyOf(EnumSet.complementOf(REMOVING)), 2 * count, random);
+    List<FaultKind> others = List.copyOf(EnumSet.complementOf(REMOVING));
     List<Integer> victims = IntStream.range(0, nodes).filter(i -> i != spared).boxed().toList();
     List<Round> rounds = new ArrayList<>();
-    for (int i = 0; i < 2 * count; i += 2) {
+    for (FaultKind last : drawn(List.copyOf(REMOVING), count, random).subList(0, count)) {
+      // Sorted, so that two clock steps strike different hosts, and the last victim has its warden.
+      List<FaultKind> kinds = new ArrayList<>(shuffled(others, random).subList(0, 3));
+      Collections.sort(kinds);
+      kinds.add(last);
       List<Integer> order = shuffled(victims, random);
       order.add(spared);
-      rounds.add(
-          new Round(
-              List.of(removing.get(i), removing.get(i + 1), others.get(i), others.get(i + 1)),
-              order,
-              Duration.ofSeconds(random.nextInt(MIN_SECONDS, MAX_SECONDS + 1))));
+      rounds.add(new Round(kinds, order, Duration.ofSeconds(random.nextInt(MIN_SECONDS, MAX_SECONDS + 1))));
     }
     return rounds;
   }
@@ -147,12 +145,12 @@ public final class RandomFaults {
     List<FaultKind> fired = new ArrayList<>();
     List<Runnable> undo = new ArrayList<>();
     for (FaultKind kind : round.kinds()) {
-      Collections.swap(nodes, 0, undo.size() % nodes.size());
       FaultKind.Injected fault = kind.inject(fleet, nodes, (int) round.time().toSeconds());
       undo.addFirst(fault.undo());
       if (fault.hasFired().getAsBoolean()) {
         fired.add(kind);
       }
+      Collections.swap(nodes, 0, 1);
     }
     Awaitility.await()
         .atMost(round.time().plus(Waiting.LIMIT))

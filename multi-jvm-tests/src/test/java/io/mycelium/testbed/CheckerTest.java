@@ -147,12 +147,12 @@ final class CheckerTest {
 
   @Test
   void planSparing_hasEachKind_andNoFaultForTheSparedNode() {
-    List<RandomFaults.Round> plan = RandomFaults.planSparing(7, 4, 5, 2);
+    List<RandomFaults.Round> plan = RandomFaults.planSparing(7, 10, 3, 1);
 
-    assertThat(plan).isEqualTo(RandomFaults.planSparing(7, 4, 5, 2));
-    assertThat(plan).allMatch(round -> round.order().indexOf(2) >= round.kinds().size());
+    assertThat(plan).isEqualTo(RandomFaults.planSparing(7, 10, 3, 1));
+    assertThat(plan).allMatch(round -> round.order().indexOf(1) == 2);
     assertThat(plan.stream().flatMap(round -> round.kinds().stream()))
-        .hasSize(16)
+        .hasSize(40)
         .contains(FaultKind.values());
   }
 }

@@ -63,7 +63,7 @@ final class FaultRun {
   /** Runs the rounds, and fails unless the fleet passes every check. */
   void verify(List<RandomFaults.Round> rounds) {
     begin();
-    judge(run(rounds));
+    judge(run(SUBMIT_EVERY, () -> RandomFaults.run(fleet, rounds, System.out::println)));
   }
 
   /** The tasks that the fleet accepted, with the last state that a client was told. */
@@ -90,8 +90,8 @@ final class FaultRun {
     lasting.forEach(fleet.tasks()::awaitProgress);
   }
 
-  /** Runs the rounds under load, and then cancels the lasting tasks. */
-  List<RandomFaults.Done> run(List<RandomFaults.Round> rounds) {
+  /** Runs the faults under load, and then cancels the lasting tasks. */
+  List<RandomFaults.Done> run(Duration submitEvery, Supplier<List<RandomFaults.Done>> faults) {
     List<RandomFaults.Done> done;
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
@@ -99,9 +99,9 @@ final class FaultRun {
           timer.scheduleAtFixedRate(
               () -> clients.execute(this::nextClient),
               0,
-              SUBMIT_EVERY.toMillis(),
+              submitEvery.toMillis(),
               TimeUnit.MILLISECONDS);
-      done = RandomFaults.run(fleet, rounds, System.out::println);
+      done = faults.get();
     }
     lasting.forEach(this::cancel);
     System.out.printf(

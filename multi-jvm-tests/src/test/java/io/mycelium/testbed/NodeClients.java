@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /** One client for each node, which repeats a step whatever is wrong with that node. */
 final class NodeClients implements AutoCloseable {
-  private static final long PAUSE_MS = Duration.ofMillis(500).toMillis();
+  private static final long PAUSE_MS = 2_000;
 
   private final ScheduledExecutorService threads;
   private final List<? extends Future<?>> clients;

@@ -1,5 +1,7 @@
 package io.mycelium.testbed;
 
+import java.time.Instant;
+import java.time.InstantSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -17,13 +19,14 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("soak")
 final class SoakEndToEnd {
-  private static final int HOSTS = 5;
+  private static final int HOSTS = 3;
   private static final FleetPlan PLAN =
       new FleetPlan(HOSTS, Map.of(), Map.of(RaftCounters.COMPONENT, "1h"));
 
   private final int total = Integer.getInteger("soak.faults", 200);
   private final int perPart = Integer.getInteger("soak.part", 40);
   private final int maxParts = Integer.getInteger("soak.parts", Integer.MAX_VALUE);
+  private final int maxSeconds = Integer.getInteger("soak.seconds", Integer.MAX_VALUE);
   private final SoakFolder folder =
       new SoakFolder(
           Path.of(System.getProperty("soak.folder", Fleet.home() + "/build/soak"))
@@ -38,8 +41,9 @@ final class SoakEndToEnd {
     }
     SoakProgress progress = folder.progress().orElseThrow();
     for (int parts = 0; parts < maxParts && progress.faults() < total; parts++) {
+      Instant lastRound = InstantSource.system().instant().plusSeconds(maxSeconds);
       try (HostFleet fleet = HostFleet.lasting(PLAN, folder.restore())) {
-        progress = new SoakPart(fleet, progress).run(Math.min(perPart, total - progress.faults()));
+        progress = new SoakPart(fleet, progress).run(Math.min(perPart, total - progress.faults()), lastRound);
       }
       folder.keep(progress);
       System.out.printf("%d of %d faults have passed%n", progress.faults(), total);

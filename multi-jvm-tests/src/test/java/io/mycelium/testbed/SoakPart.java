@@ -1,5 +1,6 @@
 package io.mycelium.testbed;
 
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,8 +15,11 @@ import java.util.Map;
 final class SoakPart {
   private static final int FAULTS_PER_ROUND = 4;
 
+  /** All loads are light, because a dozen JVMs may share two cores. */
+  private static final Duration SUBMIT_EVERY = Duration.ofSeconds(2);
+
   /** Less than a round takes with its recovery, so that the job ends about when the faults do. */
-  private static final Duration JOB_PER_ROUND = Duration.ofSeconds(12);
+  private static final Duration JOB_PER_ROUND = Duration.ofSeconds(16);
 
   /** Longer than idle threads, connections and slots are kept. */
   private static final Duration SETTLING = Duration.ofSeconds(150);
@@ -34,8 +38,8 @@ final class SoakPart {
     this.folder = fleet.work().resolve("part-" + number);
   }
 
-  /** Runs this many faults, rounded up to whole rounds. */
-  SoakProgress run(int faults) {
+  /** Runs this many faults, rounded up to whole rounds, but begins no round after that time. */
+  SoakProgress run(int faults, Instant lastRound) {
     report("begins, with seed %d and logs in %s".formatted(earlier.seed(), fleet.work()));
     int rounds = Math.ceilDiv(faults, FAULTS_PER_ROUND);
     Ticks ticks = Ticks.in(folder);
@@ -53,10 +57,7 @@ final class SoakPart {
     List<RandomFaults.Done> done;
     try (NodeClients _ = new NodeClients(fleet, raft::raise);
         NodeClients _ = new NodeClients(fleet, web::request)) {
-      done =
-          tasks.run(
-              RandomFaults.planSparing(
-                  earlier.seed() + number, rounds, fleet.nodes().size(), spared));
+      done = tasks.run(SUBMIT_EVERY, () -> inject(rounds, lastRound));
     }
 
     report("has undone its faults");
@@ -83,6 +84,17 @@ final class SoakPart {
     parts.add(new SoakProgress.Part(RandomFaults.fired(done), load, before, after));
     report("has passed: " + load);
     return new SoakProgress(earlier.seed(), parts, counters, tasks.acknowledged());
+  }
+
+  private List<RandomFaults.Done> inject(int rounds, Instant lastRound) {
+    List<RandomFaults.Done> done = new ArrayList<>();
+    long seed = earlier.seed() + number;
+    for (var round : RandomFaults.planSparing(seed, rounds, fleet.nodes().size(), spared)) {
+      if (done.isEmpty() || done.getLast().until().isBefore(lastRound)) {
+        done.addAll(RandomFaults.run(fleet, List.of(round), _ -> report("runs " + round)));
+      }
+    }
+    return done;
   }
 
   private Footprint awaitFootprint(Footprint before) {

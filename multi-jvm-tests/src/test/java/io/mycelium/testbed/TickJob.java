@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 
 /** A job whose items are {@link Ticks}, judged by the log and by what really ran. */
 record TickJob(HostFleet fleet, Ticks ticks, String name, int items) {
-  private static final Duration ITEM = Duration.ofSeconds(4);
-  private static final int PARALLEL = 4;
+  private static final Duration ITEM = Duration.ofSeconds(8);
+  private static final int PARALLEL = 2;
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   /** Submits a job that needs about this long without faults. */
