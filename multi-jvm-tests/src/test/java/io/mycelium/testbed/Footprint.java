@@ -13,14 +13,18 @@ import java.util.TreeMap;
  * @param amounts by names like {@code node threads} and {@code host-1 logs KiB}
  */
 record Footprint(List<Long> processes, Map<String, Long> amounts) {
-  /** By how much an amount may grow, by the end of its name. */
+  /** By how much an amount may grow in a part, by the end of its name. */
   private static final Map<String, Long> MARGINS =
       Map.of(
-          "heap KiB", 16_384L,
-          "resident KiB", 131_072L,
+          "heap KiB", 8_192L,
+          "resident KiB", 98_304L,
           "threads", 16L,
           "descriptors", 16L,
-          "files KiB", 1_024L);
+          "files KiB", 1_024L,
+"logs KiB", 4_096L,
+"Raft KiB", 8_192L,
+"journal KiB", 32_768L,
+"commit log KiB", 32_768L);
 
   /** The histogram follows a full collection. It is kept, because it explains a growth. */
   private static final String OF_A_JVM =
@@ -33,7 +37,7 @@ record Footprint(List<Long> processes, Map<String, Long> amounts) {
       echo "descriptors=$(grep -c ' -> ' "$3.descriptors")"
       """;
 
-  /** Logs and Raft's files grow with the work up to their limits, so they are counted apart. */
+  /** Logs, Raft's files and Cassandra's grow with the work, so they are counted apart. */
   private static final String OF_A_DISK =
       """
       find "$1/" -type f -printf '%k %P\\n' >"$2" 2>/dev/null || true
@@ -72,7 +76,7 @@ record Footprint(List<Long> processes, Map<String, Long> amounts) {
         (name, now) -> {
           long was = before.amounts.getOrDefault(name, 0L);
           if (now - was
-              > MARGINS.getOrDefault(name.substring(name.indexOf(' ') + 1), Long.MAX_VALUE)) {
+              > MARGINS.getOrDefault(name.substring(name.indexOf(' ') + 1), 0L)) {
             grown.add("%s: %d, was %d".formatted(name, now, was));
           }
         });

@@ -19,7 +19,7 @@ final class SoakPart {
   private static final Duration SUBMIT_EVERY = Duration.ofSeconds(2);
 
   /** Less than a round takes with its recovery, so that the job ends about when the faults do. */
-  private static final Duration JOB_PER_ROUND = Duration.ofSeconds(16);
+  private static final Duration JOB_PER_ROUND = Duration.ofSeconds(12);
 
   /** Longer than idle threads, connections and slots are kept. */
   private static final Duration SETTLING = Duration.ofSeconds(150);
@@ -63,9 +63,12 @@ final class SoakPart {
     report("has undone its faults");
     Map<String, Long> counters = raft.awaitWrites();
     web.awaitWhole();
+    report("has a whole service and Raft group");
     var _ = job.awaitEnd();
     // Before the checkers, which wake every task's entity.
     Footprint after = awaitFootprint(before);
+    Footprint first = earlier.parts().isEmpty() ? before : earlier.parts().getFirst().before();
+    assertThat(after.beyond(first)).as("since the first part").noneMatch(line -> line.contains(" files "));
     tasks.acknowledged().putAll(earlier.tasks());
     tasks.judge(done);
     report("has passed the checkers");
