@@ -129,6 +129,7 @@ public final class RuntimeSlots implements Slots {
                   wanted.component(), wanted.version(), choice.isolation().text(), choice.why()));
     }
     Path unpacked = folders.unpacked().resolve(slot);
+    boolean isInUse = false;
     try {
       CachedBundle bundle =
           cache
@@ -145,6 +146,7 @@ public final class RuntimeSlots implements Slots {
           tiers
               .tier(choice)
               .load(request(wanted, manifest, isProgram ? List.of(unpacked) : code, storage));
+      isInUse = true;
       return new Working(
           loaded,
           unpacked,
@@ -153,9 +155,7 @@ public final class RuntimeSlots implements Slots {
           manifest.manifest().declaration().healthChecks(),
           manifest.manifest().program().map(Program::fixedPort).orElse(0));
     } catch (LoadException e) {
-      if (choice.isolation() == Isolation.PROGRAM) {
-        deleteTree(unpacked);
-      }
+      isInUse = e.left().isPresent();
       throw new SlotException(
           e.reason() + ": " + e.getMessage(),
           choice.isolation() == Isolation.LAYER
@@ -173,6 +173,10 @@ public final class RuntimeSlots implements Slots {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new SlotException("the load was interrupted");
+    } finally {
+      if (!isInUse) {
+        deleteTree(unpacked);
+      }
     }
   }
 
@@ -189,13 +193,11 @@ public final class RuntimeSlots implements Slots {
       }
       return files;
     } catch (VerificationException e) {
-      deleteTree(unpacked);
       String why = String.valueOf(e.getMessage());
       throw e.reason() == VerificationException.Reason.UNKNOWN_KEY
           ? SlotException.withoutKey(why)
           : new SlotException(why);
     } catch (IOException e) {
-      deleteTree(unpacked);
       throw new SlotException(String.valueOf(e.getMessage()));
     }
   }

@@ -1,5 +1,6 @@
 package io.mycelium.actors.agent.slot;
 
+import io.mycelium.runtime.LoadException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -272,6 +273,28 @@ class RuntimeSlotsTest {
       assertThat(Files.exists(folder.resolve("unpacked/echo-1"))).isFalse();
     } finally {
       calls.shutdownNow();
+    }
+  }
+
+  @Test
+  void load_thatFailsForAnyReason_leavesNoUnpackedFiles() {
+    List<Tier> failing =
+        List.of(
+            _ -> {
+              throw new LoadException(LoadException.Reason.PROCESS_FAILED, "it has ended");
+            },
+            _ -> {
+              throw new IllegalStateException("unexpected");
+            });
+    for (Tier tier : failing) {
+      Tiers tiers =
+          new Tiers(
+              new IsolationPolicy(Isolation.PROCESS, Map.of()),
+              Map.of(Isolation.LAYER, runtime, Isolation.PROCESS, tier));
+      Slots slots = slots(tiers, root -> Optional.of(manifest));
+
+      assertThatThrownBy(() -> slots.load(wanted("echo"))).hasMessageMatching(".*(ended|unexpected)");
+      assertThat(folder.resolve("unpacked")).isEmptyDirectory();
     }
   }
 
