@@ -41,6 +41,11 @@ public record NodeFolders(Path root) {
     return root.resolve("process");
   }
 
+  /** The scratch folders of slots. */
+  public Path scratch() {
+    return root.resolve("scratch");
+  }
+
   /** How far the node has ever read the release log. */
   public Path seenReleases() {
     return root.resolve("releases.seen");
@@ -103,6 +108,6 @@ public record NodeFolders(Path root) {
 
   public RuntimeSlots.Folders slots(StorageQuotas quotas) {
     return new RuntimeSlots.Folders(
-        root.resolve("unpacked"), root.resolve("scratch"), data(), root.resolve("groups"), quotas);
+        root.resolve("unpacked"), scratch(), data(), root.resolve("groups"), quotas);
   }
 }

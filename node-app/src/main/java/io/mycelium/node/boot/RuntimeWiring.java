@@ -80,6 +80,7 @@ final class RuntimeWiring implements AutoCloseable {
     context
         .live()
         .follow(config -> programTier.limit(NodeSettings.from(config).programs().maxRunning()));
+    SlotLeftovers.delete(folders, System.nanoTime());
     this.tiers =
         NodeTiers.of(
                 context.node(),
