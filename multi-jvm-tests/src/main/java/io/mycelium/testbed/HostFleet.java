@@ -63,6 +63,8 @@ public final class HostFleet implements AutoCloseable {
         .after(
             fleet -> {
               if (Files.exists(fleet.authority())) {
+                // Makes the start-up cache of a new build, which takes longer than a start may.
+                fleet.verbs().done("up", "--help");
                 fleet.planned.forEach(host -> fleet.adopt(host).start());
                 fleet.awaitAllUp();
               } else {
