@@ -142,6 +142,17 @@ final class CheckerTest {
     assertThat(plan).isNotEqualTo(RandomFaults.plan(8, 100, 5));
     assertThat(plan.stream().flatMap(round -> round.kinds().stream()))
         .hasSize(100)
+        .hasSameElementsAs(RandomFaults.FOR_ANY_FLEET);
+  }
+
+  @Test
+  void planSparing_hasEachKind_andNoFaultForTheSparedNode() {
+    List<RandomFaults.Round> plan = RandomFaults.planSparing(7, 10, 3, 1);
+
+    assertThat(plan).isEqualTo(RandomFaults.planSparing(7, 10, 3, 1));
+    assertThat(plan).allMatch(round -> round.order().indexOf(1) == 2);
+    assertThat(plan.stream().flatMap(round -> round.kinds().stream()))
+        .hasSize(40)
         .contains(FaultKind.values());
   }
 }

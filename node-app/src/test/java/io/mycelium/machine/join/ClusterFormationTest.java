@@ -131,7 +131,6 @@ final class ClusterFormationTest {
     assertThat(roster.hasForgotten("node-1", List.of(self))).isFalse();
   }
 
-
   @Test
   void roster_thatKnowsAPromotedMemberAsAWorker_isOfAnEarlierBackup() {
     Roster roster = new Roster(store, _ -> false);

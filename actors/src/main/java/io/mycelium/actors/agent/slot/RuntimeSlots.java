@@ -133,6 +133,7 @@ public final class RuntimeSlots implements Slots {
                   wanted.component(), wanted.version(), choice.isolation().text(), choice.why()));
     }
     Path unpacked = folders.unpacked().resolve(slot);
+    boolean isInUse = false;
     try {
       CachedBundle bundle =
           cache
@@ -149,6 +150,7 @@ public final class RuntimeSlots implements Slots {
           tiers
               .tier(choice)
               .load(request(wanted, manifest, isProgram ? List.of(unpacked) : code, storage));
+      isInUse = true;
       return new Working(
           loaded,
           unpacked,
@@ -158,9 +160,7 @@ public final class RuntimeSlots implements Slots {
           manifest.manifest().program().map(Program::fixedPort).orElse(0),
           isProgram ? text -> text : text -> missingModules.failed(wanted.root(), text));
     } catch (LoadException e) {
-      if (choice.isolation() == Isolation.PROGRAM) {
-        deleteTree(unpacked);
-      }
+      isInUse = e.left().isPresent();
       throw new SlotException(
           missingModules.failed(wanted.root(), e.reason() + ": " + e.getMessage()),
           choice.isolation() == Isolation.LAYER
@@ -184,6 +184,10 @@ public final class RuntimeSlots implements Slots {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new SlotException("the load was interrupted");
+    } finally {
+      if (!isInUse) {
+        deleteTree(unpacked);
+      }
     }
   }
 
@@ -205,13 +209,11 @@ public final class RuntimeSlots implements Slots {
       }
       return files;
     } catch (VerificationException e) {
-      deleteTree(unpacked);
       String why = String.valueOf(e.getMessage());
       throw e.reason() == VerificationException.Reason.UNKNOWN_KEY
           ? SlotException.withoutKey(why)
           : new SlotException(why);
     } catch (IOException e) {
-      deleteTree(unpacked);
       throw new SlotException(String.valueOf(e.getMessage()));
     }
   }

@@ -42,6 +42,7 @@ import io.mycelium.distribution.trust.KeyFiles;
 import io.mycelium.distribution.trust.NamePattern;
 import io.mycelium.distribution.trust.SigningKey;
 import io.mycelium.distribution.trust.TrustView;
+import io.mycelium.runtime.LoadException;
 import io.mycelium.runtime.NodeFacilities;
 import io.mycelium.runtime.RuntimeLimits;
 import io.mycelium.runtime.Tier;
@@ -272,6 +273,29 @@ class RuntimeSlotsTest {
       assertThat(Files.exists(folder.resolve("unpacked/echo-1"))).isFalse();
     } finally {
       calls.shutdownNow();
+    }
+  }
+
+  @Test
+  void load_thatFailsForAnyReason_leavesNoUnpackedFiles() {
+    List<Tier> failing =
+        List.of(
+            _ -> {
+              throw new LoadException(LoadException.Reason.PROCESS_FAILED, "it has ended");
+            },
+            _ -> {
+              throw new IllegalStateException("unexpected");
+            });
+    for (Tier tier : failing) {
+      Tiers tiers =
+          new Tiers(
+              new IsolationPolicy(Isolation.PROCESS, Map.of()),
+              Map.of(Isolation.LAYER, runtime, Isolation.PROCESS, tier));
+      Slots slots = slots(tiers, root -> Optional.of(manifest));
+
+      assertThatThrownBy(() -> slots.load(wanted("echo")))
+          .hasMessageMatching(".*(ended|unexpected)");
+      assertThat(folder.resolve("unpacked")).isEmptyDirectory();
     }
   }
 
