@@ -63,7 +63,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -490,30 +489,5 @@ class RuntimeSlotsTest {
       }
     }
     return jar;
-  }
-
-  private static final class Ending implements SlotTasks.Listener {
-    final CompletableFuture<String> end = new CompletableFuture<>();
-
-    @Override
-    public void progress(double fraction, String message) {}
-
-    @Override
-    public void log(String line) {}
-
-    @Override
-    public void succeeded(byte[] result) {
-      end.complete("succeeded: " + new String(result, UTF_8));
-    }
-
-    @Override
-    public void failed(String reason) {
-      end.complete("failed: " + reason);
-    }
-
-    @Override
-    public void cancelled() {
-      end.complete("cancelled");
-    }
   }
 }
