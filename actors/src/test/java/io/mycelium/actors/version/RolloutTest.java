@@ -71,7 +71,7 @@ class RolloutTest {
     Waves waves = new Waves(List.of(List.of(OTHER)), 0);
     Rollout soak =
         in(Stage.SOAK).through(waves).seen(evidence(ONE, true)).seen(evidence(TWO, true));
-    assertThat(after(soak, Duration.ofSeconds(-60))).isEmpty();
+    assertThat(after(soak, Duration.ofMinutes(-1))).isEmpty();
 
     Instant now = START.minus(Duration.ofDays(1));
     for (int moves = 0; moves < 2; moves++) {
