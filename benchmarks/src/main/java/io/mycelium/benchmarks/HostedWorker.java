@@ -33,6 +33,7 @@ import io.mycelium.node.link.CallbackRef;
 import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.Purposes;
 import io.mycelium.node.link.Recipient;
+import io.mycelium.node.offline.StandingOrders;
 import io.mycelium.node.worker.LinkCalls;
 import io.mycelium.node.worker.LinkEntities;
 import io.mycelium.node.worker.LinkOrders;
@@ -126,7 +127,11 @@ final class HostedWorker implements Uplink.Listener, Uplink.Dialer {
                 machine.name + "-" + UUID.randomUUID(),
                 Props.empty());
     this.orders =
-        new LinkOrders(calls, order -> manager.tell(new DynamicComponentManager.Order(order)));
+        new LinkOrders(
+            calls,
+            order -> manager.tell(new DynamicComponentManager.Order(order)),
+            new StandingOrders(StandingOrders.Saved.NONE),
+            () -> false);
   }
 
   /** Starts a new process on the machine. */

@@ -1,7 +1,7 @@
 package io.mycelium.testbed;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.mycelium.distribution.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,9 +42,8 @@ final class HostClock {
   synchronized void step(Duration by) {
     offset = offset.plus(by);
     try {
-      Path next = file.resolveSibling("clock.next");
-      Files.writeString(next, (offset.isNegative() ? "" : "+") + offset.toSeconds() + "\n");
-      Files.move(next, file, ATOMIC_MOVE);
+      String line = (offset.isNegative() ? "" : "+") + offset.toSeconds() + "\n";
+      AtomicFile.replace(file, draft -> Files.writeString(draft, line));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
