@@ -1,6 +1,5 @@
 package io.mycelium.testbed;
 
-
 import io.mycelium.distribution.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
