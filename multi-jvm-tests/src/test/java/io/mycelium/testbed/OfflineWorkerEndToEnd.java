@@ -66,6 +66,16 @@ final class OfflineWorkerEndToEnd {
         .findFirst();
   }
 
+  /** The folders of the logs that the fleet does not have yet, and their segments. */
+  private static Stream<Path> unsentLogs(Worker worker) {
+    return children(worker.directory().resolve("nodes/" + worker.name() + "/attempt-logs/running"))
+        .flatMap(folder -> Stream.concat(Stream.of(folder), children(folder)));
+  }
+
+  private static Stream<Path> children(Path folder) {
+    return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of).map(folder::resolve);
+  }
+
   private static long awaitSensor(Worker worker, String logged) {
     Waiting.awaitTrue(
         logged,
@@ -109,6 +119,13 @@ final class OfflineWorkerEndToEnd {
 
     Processes.kill(first, Waiting.LIMIT);
     var _ = awaitSensor(worker, "as attempt 1001");
+    Waiting.awaitTrue(
+        "a line on the disk",
+        Waiting.LIMIT,
+        () ->
+            unsentLogs(worker)
+                .anyMatch(
+                    file -> file.toString().contains("@1001/") && file.toFile().length() > 0));
     ProcessHandle jvm = ProcessHandle.of(worker.pid()).orElseThrow();
     Stream.concat(jvm.parent().stream(), Stream.concat(Stream.of(jvm), jvm.descendants()))
         .toList()
@@ -129,6 +146,10 @@ final class OfflineWorkerEndToEnd {
     assertThat(verbs.done("audit", "why", "resident", "sensor"))
         .contains("without a link, as attempt 1,", "without a link, as attempt 1001,");
     verbs.done("wait", "resident", "brief", "--for", "state=running");
+    Waiting.awaitTrue(
+        "the upload of the logs",
+        Waiting.LIMIT,
+        () -> unsentLogs(worker).noneMatch(file -> file.toString().contains("resident.sensor.1@")));
     worker.verbs().done("down");
     for (String attempt : List.of("1", "1001", "1002")) {
       assertThat(verbs.done("task", "logs", "resident.sensor.1", "--attempt", attempt))

@@ -203,7 +203,10 @@ final class WorkersEndToEnd {
     assertThat(verbs.refused("run", "sample", "listen", "--on", one().name()))
         .contains("a worker opens no port");
     assertThat(verbs.done("cache", "list", "--node", one().name())).contains("sample");
-    assertThat(verbs.done("memory", "list", "--node", one().name())).contains("sample");
+    Waiting.awaitTrue(
+        "the next reading of the memory",
+        Waiting.LIMIT,
+        () -> verbs.done("memory", "list", "--node", one().name()).contains("sample"));
   }
 
   @Test
