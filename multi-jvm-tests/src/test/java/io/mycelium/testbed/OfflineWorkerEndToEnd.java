@@ -35,7 +35,7 @@ final class OfflineWorkerEndToEnd {
         component: sensor
         memory: 16 MiB
         operations:
-          sensor: {command: [sh, -c, "echo measuring; exec sleep %s"]}
+          sensor: {command: [sh, -c, "echo measuring >&2; exec sleep %s"]}
           brief: {command: [sh, -c, "exec sleep %s"]}
         """
             .formatted(SENSOR, BRIEF));
