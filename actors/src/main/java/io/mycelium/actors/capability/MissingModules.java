@@ -35,12 +35,12 @@ public final class MissingModules {
   private final boolean hasDesktop;
   private final SequencedMap<Digest, Capability> bundles = new LinkedHashMap<>();
 
-  /** Those of this JVM. */
+  /** The missing modules of this JVM. */
   public MissingModules() {
     this(ModuleLayer.boot().findModule(DESKTOP).isPresent());
   }
 
-  /** Those of a runtime with or without {@code java.desktop}. */
+  /** The missing modules of a runtime with or without {@code java.desktop}. */
   public MissingModules(boolean hasDesktop) {
     this.hasDesktop = hasDesktop;
   }

@@ -54,7 +54,7 @@ public final class GatewayExchange {
   }
 
   /**
-   * What the exchange works with.
+   * The collaborators of the exchange.
    *
    * @param members the processes in the cluster that can be gateways, reachable or not
    * @param lost is told each lost worker with its incarnation, perhaps repeatedly

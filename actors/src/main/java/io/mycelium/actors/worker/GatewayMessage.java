@@ -14,7 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** The messages between the {@link GatewayExchange}s of members. */
 public sealed interface GatewayMessage extends WireMessage {
   /**
-   * What a gateway knows of one worker.
+   * A gateway's report on one worker.
    *
    * @param card the worker's signed card
    * @param session counts the connections of the worker's process

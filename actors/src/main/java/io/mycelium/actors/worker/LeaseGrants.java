@@ -37,7 +37,7 @@ public final class LeaseGrants {
     last.put(new Start(worker, incarnation), nowNanos);
   }
 
-  /** Those of the workers whose incarnation has had no grant for {@link #silence}. */
+  /** The given workers whose incarnation has had no grant for {@link #silence}. */
   public Set<NodeId> silent(Map<NodeId, Long> incarnations, long nowNanos) {
     last.values().removeIf(nanos -> nowNanos - nanos >= silence().toNanos());
     Set<NodeId> silent = new TreeSet<>();

@@ -17,11 +17,11 @@ public final class WorkerBoard {
 
   /** Whether a worker has a session. */
   public enum Presence {
-    /** It has a session with a reachable member. */
+    /** The worker has a session with a reachable member. */
     CONNECTED,
-    /** It has had none for a short time, and may still run tasks. */
+    /** The worker has had no session for a short time, and may still run tasks. */
     SILENT,
-    /** It has had none for longer than its lease. */
+    /** The worker has had no session for longer than its lease. */
     GONE
   }
 

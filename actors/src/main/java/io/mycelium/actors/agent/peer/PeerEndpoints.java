@@ -34,7 +34,7 @@ public final class PeerEndpoints {
     this.actors = actors;
   }
 
-  /** What the endpoint of the member at an address has answered. */
+  /** The answer of a member's endpoint, with the member's address. */
   record Answer(InetAddress address, PeerEndpoint.Holding holding) {}
 
   /**
@@ -60,9 +60,7 @@ public final class PeerEndpoints {
     return actors.find(key, node).thenCompose(found -> found.orElseThrow().ask(question, limit));
   }
 
-  /**
-   * What a node has of a bundle; nothing if it has no endpoint, or says that it is another node.
-   */
+  /** A node's holding of a bundle; empty if it has no endpoint, or answers as another node. */
   CompletionStage<Optional<Answer>> holdingOf(NodeId node, Digest root) {
     return find(node)
         .thenCompose(
