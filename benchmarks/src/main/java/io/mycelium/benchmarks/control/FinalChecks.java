@@ -190,8 +190,7 @@ final class FinalChecks {
           if (!before.equals(replayed.get())) {
             // An event was stored meanwhile, so the answer may be of either state.
             compare(key, id, replayed, describe, agrees);
-          } else if (!agrees.test(reply, before)
-              && !journal.contested.contains(key.name() + "|" + id)) {
+          } else if (!agrees.test(reply, before)) {
             world.safety.broken(
                 new Violation("REPLAY", "%s %s differs from its replay".formatted(key.name(), id)));
           }

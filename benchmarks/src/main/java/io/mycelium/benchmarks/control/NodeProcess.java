@@ -4,14 +4,13 @@ import io.mycelium.actors.agent.memory.MemoryReading;
 import io.mycelium.actors.event.Entities;
 import io.mycelium.actors.release.ObservationSigner;
 import io.mycelium.actors.task.FleetView;
+import io.mycelium.machine.lease.WriteFence;
 import io.mycelium.persistence.AnsweringTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,8 +41,7 @@ final class NodeProcess implements Entities {
   final AnsweringTime storeTime = new AnsweringTime(this::nanos);
   final Map<String, EntityTypes.Type<?>> types = new HashMap<>();
 
-  /** The entities that this process has ever started. */
-  final Set<String> hosted = new HashSet<>();
+  final WriteFence fence = new WriteFence(this::leaseIsCurrent);
 
   FleetView.@Nullable NodeFacts card;
   Runnable onOrderlyStop = () -> {};
@@ -83,6 +81,10 @@ final class NodeProcess implements Entities {
 
   boolean runs() {
     return !dead && !paused;
+  }
+
+  private boolean leaseIsCurrent() {
+    return world.time.millis() - heardAtMs < SimulatedCluster.LEASE_MS;
   }
 
   /** Whether the rest of the cluster hears from this process. */

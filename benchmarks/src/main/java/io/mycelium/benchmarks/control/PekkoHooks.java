@@ -21,6 +21,7 @@ import org.apache.pekko.dispatch.Mailbox;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.event.LoggingAdapter;
+import org.apache.pekko.persistence.JournalProtocol;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
 import scala.concurrent.ExecutionContext;
@@ -178,22 +179,21 @@ public final class PekkoHooks {
               ? adapted.productElement(0)
               : envelope.message();
       NodeProcess sender = world.time.current();
-      if (arriving
-          || sender == null
-          || process == null
-          || !SimulatedNetwork.carries(sender, process, message)) {
-        messages.add(envelope);
-        return;
-      }
-      world.network.send(
-          sender,
-          process,
-          message,
+      Runnable arrival =
           () -> {
             arriving = true;
             receiver.tell(envelope.message(), envelope.sender());
             arriving = false;
-          });
+          };
+      if (arriving || sender == null) {
+        messages.add(envelope);
+      } else if (message instanceof JournalProtocol.WriteMessages) {
+        sender.fence.pass(arrival);
+      } else if (process != null && SimulatedNetwork.carries(sender, process, message)) {
+        world.network.send(sender, process, message, arrival);
+      } else {
+        messages.add(envelope);
+      }
     }
 
     @Override

@@ -87,12 +87,6 @@ final class SimulatedCluster {
         : null;
   }
 
-  /** Whether a process that has resumed after its removal may still write for an entity. */
-  boolean hasRemovedWriter(String entity) {
-    return processes.stream()
-        .anyMatch(process -> process.removed && process.runs() && process.hosted.contains(entity));
-  }
-
   /** The members that take requests. */
   List<NodeProcess> ready() {
     return members.stream().filter(member -> member.answers() && member.card != null).toList();
@@ -135,6 +129,7 @@ final class SimulatedCluster {
     }
     if (member.answers()) {
       member.heardAtMs = now;
+      member.afterMs(0, member.fence::release);
     } else if (member.runs() && now - member.heardAtMs >= LEASE_MS) {
       member.exit("halts at the end of its lease");
     }
@@ -175,7 +170,7 @@ final class SimulatedCluster {
     members.forEach(
         other ->
             other.afterMs(world.time.draw(other.uid, TICK_MS), () -> other.view.removed(member)));
-    // A frozen process first resumes, and may write to the journal until it learns of its removal.
+    // A frozen process first resumes, and runs until it learns of its removal.
     member.afterMs(
         0,
         () ->

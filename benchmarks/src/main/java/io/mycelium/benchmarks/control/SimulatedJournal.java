@@ -38,12 +38,10 @@ import java.io.Serial;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -69,9 +67,6 @@ final class SimulatedJournal {
   final Replay<ReleaseEvent, ReleaseState> releases =
       new Replay<>(ReleaseActor.EVENTS, ReleaseState.EMPTY);
   final List<LoggedEvent> log = new ArrayList<>();
-
-  /** The entities whose last write may be a removed process's, unknown to their successors. */
-  final Set<String> contested = new HashSet<>();
 
   private final Map<String, Replay<?, ?>> replays =
       Map.of(
@@ -164,10 +159,7 @@ final class SimulatedJournal {
     }
     write.forEach(event -> failOn(Action.FAIL_WRITE, event.payload().type()));
     write.forEach(this::store);
-    contested.remove(entity);
-    if (world.cluster.hasRemovedWriter(entity)) {
-      contested.add(entity);
-    }
+
     for (Envelope event : write) {
       if (world.faults.hit(Action.CRASH_AT_WRITE, event.payload().type()).isPresent()) {
         world.sharding.hostOf(entity).ifPresent(host -> host.exit("crashes after a write"));

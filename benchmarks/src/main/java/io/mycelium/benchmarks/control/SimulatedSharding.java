@@ -97,7 +97,7 @@ final class SimulatedSharding {
   }
 
   private ActorRef<Object> start(Shard shard) {
-    shard.host.hosted.add(shard.type + "|" + shard.id);
+
     ActorRef<ClusterSharding.ShardCommand> watcher =
         shard.host.spawn(
             Behaviors.setup(

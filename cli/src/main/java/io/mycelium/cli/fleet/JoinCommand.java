@@ -111,6 +111,9 @@ public final class JoinCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println("admitted as %s%s; starting the node".formatted(joined.name(), why));
+      if (joined.promotable()) {
+        warnUnlessPromotable();
+      }
       spec.commandLine().getErr().flush();
     }
     // The machine is a member now, so its warden keeps trying.
@@ -120,6 +123,18 @@ public final class JoinCommand implements Callable<Integer> {
         true,
         spec.commandLine());
     return ExitCodes.DONE;
+  }
+
+  private void warnUnlessPromotable() {
+    try {
+      JoinClient.requireMemberSoftware();
+    } catch (WardenException e) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "warning: the token is --promotable, but this worker can't become a member: "
+                  + e.getMessage());
+    }
   }
 
   private void prepareRestart(FleetDirectory fleet, String wanted) {

@@ -71,8 +71,9 @@ public final class JoinClient {
    * The outcome of a join.
    *
    * @param worker why the node is a worker; null for a member
+   * @param promotable whether the fleet may make the worker a member
    */
-  public record Joined(String name, @Nullable String worker) {}
+  public record Joined(String name, @Nullable String worker, boolean promotable) {}
 
   private record Approved(Applicant self, URI server, JoinMessages.Checked checked) {}
 
@@ -142,8 +143,13 @@ public final class JoinClient {
       grant.settings().install(root);
       RevokedNodes.install(root.resolve("revoked"), grant.revoked());
       machine.with(null, null, grant.zone()).write(root);
-      directory.complete(admitted(grant, keys), random);
-      return new Joined(grant.name(), whyWorker);
+      JoinedDirectory.Admitted admitted = admitted(grant, keys);
+      directory.complete(admitted, random);
+      return new Joined(
+          grant.name(),
+          whyWorker,
+          admitted.roster().stream()
+              .anyMatch(node -> node.name().equals(grant.name()) && node.promotable()));
     } catch (IOException | GeneralSecurityException e) {
       throw new WardenException(
           "the join was interrupted (%s); repeat the command to finish it".formatted(e), e);
@@ -155,7 +161,7 @@ public final class JoinClient {
    * it. It stays a worker's if anything fails. The node must start again afterwards.
    */
   public void enlist(URI url) {
-    WorkerArchive.refuse("its installation lacks the jars of the cluster");
+    requireMemberSoftware();
     FleetDirectory fleet = FleetDirectory.open(root).orElseThrow();
     NodeIdentity own = fleet.identity(name);
     KeyPair keys = new KeyPair(own.certificate().getPublicKey(), own.key());
@@ -171,6 +177,16 @@ public final class JoinClient {
           draft -> IdentityFiles.save(certificate, draft));
     } catch (IOException | CertificateException | NoAnswerException e) {
       throw new WardenException("it was interrupted: " + OperatorWords.of(e), e);
+    }
+  }
+
+  /** Refuses unless this installation can run a member of several machines. */
+  public static void requireMemberSoftware() {
+    WorkerArchive.refuse("its installation lacks the jars of the cluster");
+    try {
+      CassandraSettings.requireDriver("joining a fleet");
+    } catch (JournalUnavailableException e) {
+      throw new WardenException(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -275,11 +291,7 @@ public final class JoinClient {
   }
 
   private static void requireReachable(JoinMessages.Checked checked) {
-    try {
-      CassandraSettings.requireDriver("joining a fleet");
-    } catch (JournalUnavailableException e) {
-      throw new WardenException(String.valueOf(e.getMessage()), e);
-    }
+    requireMemberSoftware();
     if (checked.cassandra().stream().allMatch(point -> failure(point).isPresent())) {
       throw new WardenException(
           "this machine can't reach the fleet's Cassandra at %s; open the firewall, or restart the fleet with a --journal address that all machines reach"

@@ -3,12 +3,14 @@ package io.mycelium.machine.lease;
 import io.mycelium.api.NodeId;
 import io.mycelium.runtime.confinement.LeaseFiles;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
@@ -37,8 +39,8 @@ public final class LeaseKeeper {
   private static final Duration TICK = Duration.ofMillis(250);
   private static final int TICKS_PER_PROBE = 4;
 
-  /** An instant on two clocks: one that excludes this process's pauses, and the machine's. */
-  private record Moment(long runningNanos, long machineNanos) {
+  /** An instant on a clock without this process's pauses, on the machine's, and as time of day. */
+  private record Moment(long runningNanos, long machineNanos, long wallMs) {
     static final Comparator<Moment> ORDER = Comparator.comparingLong(Moment::runningNanos);
   }
 
@@ -51,11 +53,20 @@ public final class LeaseKeeper {
   /** For each member, when the last probe that it answered was sent. */
   private final Map<UniqueAddress, Moment> answered = new ConcurrentHashMap<>();
 
+  private final InstantSource clock;
+  private final WriteFence fence = new WriteFence(this::mayWrite);
   private long ticks;
+  private volatile long contactMs;
   private volatile long contactNanos = System.nanoTime();
 
   private LeaseKeeper(
-      ActorSystem<?> system, NodeId node, LeaseFiles files, LongSupplier runningNanos) {
+      ActorSystem<?> system,
+      NodeId node,
+      LeaseFiles files,
+      LongSupplier runningNanos,
+      InstantSource clock) {
+    this.clock = clock;
+    this.contactMs = clock.millis();
     this.system = system;
     this.cluster = Cluster.get(system);
     this.file = new LeaseFile(system, node, files);
@@ -70,8 +81,12 @@ public final class LeaseKeeper {
    *     keep their leases
    */
   public static LeaseKeeper start(
-      ActorSystem<?> system, NodeId node, LeaseFiles files, LongSupplier runningNanos) {
-    LeaseKeeper keeper = new LeaseKeeper(system, node, files, runningNanos);
+      ActorSystem<?> system,
+      NodeId node,
+      LeaseFiles files,
+      LongSupplier runningNanos,
+      InstantSource clock) {
+    LeaseKeeper keeper = new LeaseKeeper(system, node, files, runningNanos, clock);
     var _ =
         Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("node-lease").factory())
@@ -82,6 +97,16 @@ public final class LeaseKeeper {
   /** Whether a majority has answered within the lease, pauses of this process included. */
   public boolean isCurrent() {
     return System.nanoTime() - contactNanos < length.toNanos();
+  }
+
+  /** Starts writes to the journal, except after a pause in which the node may have been removed. */
+  public Executor writes() {
+    return fence::pass;
+  }
+
+  // Only the time of day shows that the whole machine was suspended.
+  private boolean mayWrite() {
+    return isCurrent() && clock.millis() - contactMs < length.toMillis();
   }
 
   /**
@@ -101,7 +126,7 @@ public final class LeaseKeeper {
   }
 
   private void tick() {
-    Moment now = new Moment(runningNanos.getAsLong(), System.nanoTime());
+    Moment now = new Moment(runningNanos.getAsLong(), System.nanoTime(), clock.millis());
     Optional<CoordinatedShutdown.Reason> shutdown =
         CoordinatedShutdown.get(system).getShutdownReason();
     MemberStatus status = cluster.selfMember().status();
@@ -117,6 +142,8 @@ public final class LeaseKeeper {
       halt("no majority of the cluster has answered it for %d s".formatted(length.toSeconds()));
     }
     contactNanos = contact.machineNanos();
+    contactMs = contact.wallMs();
+    fence.release();
     file.write(now.machineNanos() + leftNanos, contactNanos);
   }
 

@@ -8,6 +8,7 @@ import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.RelayedLogs;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 
 /** Wires the logs of attempts: their folder, its upkeep, and the reading across nodes. */
 final class LogWiring {
@@ -28,10 +29,10 @@ final class LogWiring {
     this.sources = new RelayedLogs(folder, files, relay, InstantSource.system());
   }
 
-  /** Starts the timers. */
-  void start(AttemptStore store, LateLogs.Tasks tasks) {
+  /** Starts the timers; {@code expiry} deletes old logs. */
+  void start(AttemptStore store, LateLogs.Tasks tasks, Consumer<LogFolder> expiry) {
     LateLogs late = new LateLogs(store, tasks);
-    context.repeatBlocking("deleting old logs", UPKEEP_INTERVAL, folder::expire);
+    context.repeatBlocking("deleting old logs", UPKEEP_INTERVAL, () -> expiry.accept(folder));
     context.repeatBlocking("storing logs", STORE_INTERVAL, () -> folder.recover(late));
   }
 

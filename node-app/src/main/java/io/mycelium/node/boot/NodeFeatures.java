@@ -21,6 +21,7 @@ import io.mycelium.node.api.actors.SubmissionPace;
 import io.mycelium.node.api.actors.TaskBoard;
 import io.mycelium.node.attempt.AttemptSlots;
 import io.mycelium.node.attempt.LateLogs;
+import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.node.metrics.Exposition;
 import io.mycelium.node.metrics.JournalProbe;
@@ -123,7 +124,7 @@ final class NodeFeatures implements AutoCloseable {
     cache.start(bundles);
     HealingWiring.start(context, bundles, dataPlane);
     runtime.start();
-    logs.start(files.attempts(), new LateLogs.OfEntities(context.entities()));
+    logs.start(files.attempts(), new LateLogs.OfEntities(context.entities()), LogFolder::expire);
     security.start(runtime::memory);
     address.start();
     return started;

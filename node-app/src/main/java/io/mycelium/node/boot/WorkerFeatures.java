@@ -32,6 +32,7 @@ import io.mycelium.node.api.http.Route;
 import io.mycelium.node.attempt.AttemptSlots;
 import io.mycelium.node.link.Frame;
 import io.mycelium.node.link.LinkCodec;
+import io.mycelium.node.log.LogFolder;
 import io.mycelium.node.log.RelayedLogs;
 import io.mycelium.node.metrics.ComponentMetrics;
 import io.mycelium.node.metrics.Latencies;
@@ -197,7 +198,8 @@ final class WorkerFeatures implements AutoCloseable {
         agent.start(card.client(), RELEASES_EVERY, bundles, policed(slots), observations);
     cache.start(bundles);
     runtime.start();
-    logs.start(files.attempts(), remote);
+    // The only copy of an offline run's log may wait here for months.
+    logs.start(files.attempts(), remote, LogFolder::expireCopied);
     OrderlyStop.install(context, incarnation, started);
     context.repeatBlocking("following the witnesses", CHECKS_EVERY, witnesses::follow);
     context.repeat(CHORES_EVERY, CHORES_EVERY, this::chores);

@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -203,6 +204,19 @@ public final class LogFolder implements AttemptLogs {
 
   /** Deletes expired logs once an hour, and the oldest ones when the folder exceeds its limit. */
   public void expire() {
+    expire(_ -> false);
+  }
+
+  /** Like {@link #expire()}, but keeps each log until {@link #recover} has handed it over. */
+  public void expireCopied() {
+    expire(this::lacksCopy);
+  }
+
+  private boolean lacksCopy(File log) {
+    return Files.exists(running.resolve(log.getName()));
+  }
+
+  private void expire(Predicate<File> spared) {
     Instant now = clock.instant();
     if (!Files.isDirectory(ended)
         || (now.isBefore(nextExpiry) && endedBytes.get() <= settings.totalBytes())) {
@@ -236,12 +250,12 @@ public final class LogFolder implements AttemptLogs {
     Instant limit = oldest;
     forEachEnded(
         (file, time) -> {
-          if (!time.isBefore(limit)) {
+          if (!time.isBefore(limit) || spared.test(file)) {
             return;
           }
           if (!file.delete()) {
             LOG.warn("{} can't be deleted", file);
-          } else if (Files.exists(running.resolve(file.getName()))) {
+          } else if (lacksCopy(file)) {
             LOG.warn(
                 "the log {} was deleted before it had a copy; raise mycelium.files.max-bytes or mycelium.logs.max-total-size",
                 file.getName());

@@ -171,7 +171,7 @@ final class WorkerJoinTest {
     moveToCassandra();
 
     assertThat(join(temp.resolve("c"), token(false, true), false))
-        .isEqualTo(new JoinClient.Joined("worker-2", "the join token admits only workers"));
+        .isEqualTo(new JoinClient.Joined("worker-2", "the join token admits only workers", false));
   }
 
   @Test

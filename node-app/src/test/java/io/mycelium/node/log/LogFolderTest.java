@@ -200,6 +200,24 @@ final class LogFolderTest {
     assertThat(recent).allMatch(Files::exists);
   }
 
+  @Test
+  void expireCopied_afterALongTimeWithoutALink_keepsLogsUntilTheyAreHandedOver()
+      throws IOException {
+    List<Path> logs =
+        List.of(
+            ended("old", 1, Duration.ofDays(15)),
+            ended("a", 60, Duration.ofDays(2)),
+            ended("b", 60, Duration.ofDays(1)));
+    folder().recover((_, _) -> false);
+    folder().expireCopied();
+    assertThat(logs).allMatch(Files::exists);
+
+    folder().recover((_, _) -> true);
+    folder().expireCopied();
+
+    assertThat(logs).filteredOn(Files::exists).containsExactly(logs.getLast());
+  }
+
   private Path ended(String task, int lines, Duration age) throws IOException {
     AttemptLogs.Log log = folder().open(new LeaseHolder(new TaskId(task), 1));
     Collections.nCopies(lines, "x".repeat(10_000)).forEach(log::append);

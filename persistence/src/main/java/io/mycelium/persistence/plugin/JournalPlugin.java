@@ -72,7 +72,11 @@ public final class JournalPlugin extends AsyncWriteJournal {
     }
     SystemStore.WriteObserver observer = SystemStore.observer(context().system());
     long start = System.nanoTime();
-    var write = store.events().append(events, change);
+    Openness last = change;
+    var write =
+        CompletableFuture.completedFuture(events)
+            .thenComposeAsync(
+                all -> store.events().append(all, last), SystemStore.fence(context().system()));
     var _ =
         write.whenComplete(
             (_, error) -> observer.written(System.nanoTime() - start, error == null));

@@ -2,6 +2,7 @@ package io.mycelium.persistence.plugin;
 
 import io.mycelium.persistence.JournalSettings;
 import io.mycelium.persistence.JournalStore;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -13,6 +14,8 @@ public final class SystemStore implements Extension {
 
   private final JournalStore store;
   private volatile WriteObserver observer = (_, _) -> {};
+
+  private volatile Executor fence = Runnable::run;
 
   /** Hears of each write of an entity when it has ended; must not block. */
   @FunctionalInterface
@@ -32,6 +35,15 @@ public final class SystemStore implements Extension {
   /** Sets the one observer of writes. */
   public static void observe(ClassicActorSystemProvider system, WriteObserver observer) {
     ID.get(system).observer = observer;
+  }
+
+  /** Lets this executor decide when the write of an entity starts. */
+  public static void fence(ClassicActorSystemProvider system, Executor fence) {
+    ID.get(system).fence = fence;
+  }
+
+  static Executor fence(ClassicActorSystemProvider system) {
+    return ID.get(system).fence;
   }
 
   static WriteObserver observer(ClassicActorSystemProvider system) {

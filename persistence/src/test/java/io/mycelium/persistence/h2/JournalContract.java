@@ -10,8 +10,12 @@ import io.mycelium.persistence.audit.ChainVerifier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +64,22 @@ public abstract class JournalContract {
     assertThat(stored(id).stream().map(StoredRow::envelope).map(Envelope::writer))
         .containsExactly(1L, 1L, 2L);
     assertIntact();
+  }
+
+  @Test
+  void write_behindAFence_isStoredOnlyWhenReleased() throws InterruptedException {
+    BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
+    try (Ledgers ledgers = new Ledgers(journal())) {
+      ledgers.fence(held::add);
+      CompletableFuture<Ledger.Sum> answer =
+          ledgers.enter(ledgers.open(id), 3L).toCompletableFuture();
+      Runnable write = Objects.requireNonNull(held.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+      assertThat(stored(id)).isEmpty();
+
+      write.run();
+
+      assertThat(answer.join()).isEqualTo(new Ledger.Sum(3, 1));
+    }
   }
 
   @Test

@@ -3,11 +3,13 @@ package io.mycelium.persistence.h2;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.mycelium.persistence.plugin.ReadAhead;
+import io.mycelium.persistence.plugin.SystemStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -44,6 +46,11 @@ public final class Ledgers implements AutoCloseable {
   /** Has the journal read for a ledger that is about to be opened. */
   public void expect(String id) {
     ReadAhead.of(actors.system()).expect(id);
+  }
+
+  /** Lets the executor start the writes. */
+  public void fence(Executor writes) {
+    SystemStore.fence(actors.system(), writes);
   }
 
   /** Stores the entries and waits for the answer. */
