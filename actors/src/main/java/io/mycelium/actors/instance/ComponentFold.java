@@ -305,7 +305,9 @@ final class ComponentFold {
         is ->
             is.failed(
                 switch (failed.stage()) {
-                  case FETCH -> Bundle.Phase.FAILED;
+                  // A later slot may have fetched the bundle before this failure was reported.
+                  case FETCH ->
+                      is.phase() == Bundle.Phase.CACHED ? is.phase() : Bundle.Phase.FAILED;
                   case UNENTITLED -> is.phase().isUnderWay() ? Bundle.Phase.FAILED : is.phase();
                   case LOAD, MEMORY -> is.used().phase();
                 },

@@ -69,4 +69,18 @@ class FailedForGoodTest {
     instance.acquire("second", 1);
     assertThat(instance.refused().retryable()).isTrue();
   }
+
+  @Test
+  void lateFailureOfAFetch_leavesTheBundleThatALaterSlotHasCached() {
+    long first = instance.last().generation();
+    instance.acquire("suspect", 3, "its node died twice");
+    instance.works();
+
+    instance.tell(new AgentReport.LoadFailed(first, AgentReport.Stage.FETCH, "no source", true));
+
+    assertThat(instance.last().generation()).isGreaterThan(first);
+    assertThat(instance.state().bundles())
+        .extracting(Bundle::phase)
+        .containsExactly(Bundle.Phase.CACHED);
+  }
 }
